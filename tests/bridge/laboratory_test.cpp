@@ -5,7 +5,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-
 #include "explore/processes/effects.h"
 #include "explore/processes/judgement.h"
 #include "tests/bridge/workers.h"
