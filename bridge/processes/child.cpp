@@ -135,7 +135,9 @@ bool polls_one(const std::filesystem::path& thread) {
 }
 
 bool awaits_answer(const std::filesystem::path& thread, const std::string& place) {
-    if (place.starts_with("poll_schedule_timeout")) return polls_one(thread);
+    // Which of them a kernel names depends on what its compiler has inlined.
+    for (const char* const in_poll : {"poll_schedule_timeout", "do_poll", "do_sys_poll"})
+        if (place.starts_with(in_poll)) return polls_one(thread);
     return place == "wait_woken" || place == "sk_wait_data";
 }
 
