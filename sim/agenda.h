@@ -1,19 +1,24 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
+#include "sim/ensure.h"
 #include "sim/time.h"
 
 namespace redeliver::sim {
 
 /// What is due, and when: a binary order over (instant, priority, sequence).
 ///
-/// What is due up to a horizon lies in an indexed 4-ary heap. The rest lies beyond it in no order,
-/// for most of that is the deadline of a request that will be answered long before. An event that
-/// is no longer wanted is taken out at once, so that it does not slow every later operation down.
-/// After its largest size has been reached once, scheduling allocates nothing.
+/// Most events are messages on the wire: few at a time, and due soon. They lie in a short sorted
+/// list. All others lie in a pairing heap, where the deadline of a request that is answered in time
+/// comes and goes as a leaf, at the cost of one comparison. After its largest size has been reached
+/// once, scheduling allocates nothing.
 class Agenda {
+    struct Item;
+
 public:
     /// What an event means is up to whoever dispatches it.
     struct Event {
@@ -25,24 +30,46 @@ public:
 
     /// Names a scheduled event until it is taken or cancelled; afterwards it names nothing.
     struct Handle {
-        std::uint32_t slot = 0xffff'ffff;
-        std::uint32_t generation = 0;
+        Item* item = nullptr;
+        std::uint64_t order = 0;
     };
 
+    Agenda() = default;
+    Agenda(const Agenda&) = delete;
+    Agenda& operator=(const Agenda&) = delete;
+
     /// Lower priorities come first among events of one instant, then order of scheduling.
-    Handle schedule(const Event& event, std::uint16_t priority = 0);
-
-    /// Takes the event out; false when it has happened or was cancelled already.
-    bool cancel(Handle handle);
-
-    bool empty() const { return heap_.empty() && far_.empty(); }
-    std::size_t size() const { return heap_.size() + far_.size(); }
-    bool has_event_due_by(Instant limit) const {
-        return heap_.empty() ? has_far_event_due_by(limit) : heap_.front().at <= limit;
+    Handle schedule(const Event& event, std::uint16_t priority = 0) {
+        if (free_ == nullptr) [[unlikely]]
+            grow();
+        Item& item = *free_;
+        free_ = item.next;
+        item.event = event;
+        item.order = (std::uint64_t{priority} << sequence_bits) | ++sequence_;
+        if (event.at - nearby > last_taken_ || !put_among_soon(item)) put_among_later(item);
+        return {&item, item.order};
     }
 
+    /// Takes the event out; false when it has happened or was cancelled already.
+    bool cancel(Handle handle) {
+        if (!names_something(handle)) return false;
+        take_out(*handle.item);
+        return true;
+    }
+
+    bool empty() const { return soon_ == nullptr && later_ == nullptr; }
+    /// Counts them.
+    std::size_t size() const;
+    bool has_event_due_by(Instant limit) const { return !empty() && first().event.at <= limit; }
+
     /// The next event, which must exist.
-    Event take_next();
+    Event take_next() {
+        ensure(!empty(), "there is an event to take");
+        Item& item = first();
+        last_taken_ = item.event.at;
+        take_out(item);
+        return item.event;
+    }
 
     /// An event with its name.
     struct Due {
@@ -54,8 +81,9 @@ public:
     /// All events, in no order that means anything.
     template <class Visit>
     void for_each(Visit visit) const {
-        for (const std::vector<Item>* const items : {&heap_, &far_})
-            for (const Item& item : *items) visit(event_of(item));
+        for (const auto& block : blocks_)
+            for (const Item& item : *block)
+                if (item.order != unused) visit(item.event);
     }
     /// Takes out an event that is still there, next or not.
     Event take(Handle handle);
@@ -64,57 +92,70 @@ public:
     void clear();
 
 private:
+    static constexpr unsigned sequence_bits = 48;
+    static constexpr std::uint64_t unused = 0;
+    // These two decide where an event lies, and never when it is taken.
+    static constexpr Duration nearby = std::chrono::milliseconds{50};
+    static constexpr int longest_walk = 16;
+
     struct Item {
-        Instant at;
-        std::uint64_t order;  // priority in the upper 16 bits, sequence below
-        std::uint32_t slot;
+        Event event;
+        std::uint64_t order = unused;  // Priority in the upper 16 bits, sequence below.
+        Item* next = nullptr;          // In the list, among its siblings, or among the unused.
+        Item** link = nullptr;         // What points at it.
+        Item* children = nullptr;      // In the heap: none of them comes before it.
 
         bool before(const Item& other) const {
-            return at != other.at ? at < other.at : order < other.order;
+            return event.at != other.event.at ? event.at < other.event.at : order < other.order;
+        }
+        void insert_at(Item*& place) {
+            next = place;
+            if (next != nullptr) next->link = &next;
+            link = &place;
+            place = this;
         }
     };
-    struct Slot {
-        std::uint32_t kind, index, extra;
-        std::uint32_t generation = 0;
-        std::uint32_t position = 0;
-        bool is_far = false;
-    };
+    using Block = std::array<Item, 32>;
 
-    Event event_of(const Item& item) const {
-        const Slot& slot = slots_[item.slot];
-        return {item.at, slot.kind, slot.index, slot.extra};
+    static bool names_something(Handle handle) {
+        return handle.item != nullptr && handle.item->order == handle.order;
     }
-    Due due_of(const Item& item) const {
-        return {event_of(item), {item.slot, slots_[item.slot].generation}};
+    Item& first() const {
+        return soon_ == nullptr || (later_ != nullptr && later_->before(*soon_)) ? *later_ : *soon_;
     }
+    /// False where too many come before it.
+    bool put_among_soon(Item& item) {
+        Item** place = &soon_;
+        for (int walked = 0; *place != nullptr && (*place)->before(item); place = &(*place)->next)
+            if (++walked == longest_walk) return false;
+        item.insert_at(*place);
+        return true;
+    }
+    /// With its children.
+    void put_among_later(Item& item) {
+        if (later_ != nullptr) {
+            if (later_->before(item)) return item.insert_at(later_->children);
+            later_->insert_at(item.children);
+            later_ = nullptr;
+        }
+        item.insert_at(later_);
+    }
+    void take_out(Item& item) {
+        *item.link = item.next;
+        if (item.next != nullptr) item.next->link = item.link;
+        if (item.children != nullptr) put_back_children(item);
+        item.order = unused;
+        item.next = free_;
+        free_ = &item;
+    }
+    [[gnu::noinline]] void put_back_children(Item& item);
+    [[gnu::noinline]] void grow();
 
-    void place(std::size_t position, const Item& item) {
-        heap_[position] = item;
-        slots_[item.slot].position = static_cast<std::uint32_t>(position);
-    }
-    void place_far(std::size_t position, const Item& item) {
-        far_[position] = item;
-        slots_[item.slot].position = static_cast<std::uint32_t>(position);
-    }
-    void push(const Item& item) {
-        slots_[item.slot].is_far = false;
-        heap_.emplace_back();
-        sift_up(heap_.size() - 1, item);
-    }
-    bool has_far_event_due_by(Instant limit) const;
-    void move_horizon();
-    void take_out(const Slot& slot);
-    void sift_up(std::size_t position, const Item& item);
-    void sift_down(std::size_t position, const Item& item);
-    void remove_at(std::size_t position);
-    void release(std::uint32_t slot);
-    void collect(std::size_t position, Instant limit, std::vector<Item>& found) const;
-
-    std::vector<Item> heap_;  // What is due by the horizon.
-    std::vector<Item> far_;   // What is not.
-    Instant horizon_ = Instant::min();
-    std::vector<Slot> slots_;
-    std::vector<std::uint32_t> free_slots_;
+    Item* soon_ = nullptr;   // The head of the list.
+    Item* later_ = nullptr;  // The root of the heap.
+    Item* free_ = nullptr;
+    std::vector<std::unique_ptr<Block>> blocks_;
+    Instant last_taken_{};
     std::uint64_t sequence_ = 0;
 };
 

@@ -49,12 +49,10 @@ Duration scale(Duration unit, std::uint64_t factor) {
 
 }  // namespace
 
-Duration Distribution::sample(std::uint64_t bits) const {
+Duration Distribution::sample_by_table(std::uint64_t bits) const {
     switch (shape) {
-    case Shape::fixed: return low;
-    case Shape::uniform:
-        return low + Duration{static_cast<std::int64_t>(
-                         below(static_cast<std::uint64_t>((high - low).count()) + 1, bits))};
+    case Shape::fixed:
+    case Shape::uniform: break;
     case Shape::exponential: return scale(low, interpolate(exponential_quantiles, bits));
     case Shape::lognormal: return scale(low, interpolate(lognormal_quantiles, bits));
     case Shape::heavy_tail: return sim::heavy_tail(low, high, bits);

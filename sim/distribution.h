@@ -26,7 +26,11 @@ struct Distribution {
     const Histogram* histogram = nullptr;
 
     /// The duration that 64 uniform bits stand for.
-    Duration sample(std::uint64_t bits) const;
+    Duration sample(std::uint64_t bits) const {
+        if (shape != Shape::uniform) return sample_by_table(bits);
+        return low + Duration{static_cast<std::int64_t>(
+                         below(static_cast<std::uint64_t>((high - low).count()) + 1, bits))};
+    }
 
     /// No sample is longer.
     Duration longest() const;
@@ -34,6 +38,9 @@ struct Distribution {
     Duration mean() const;
 
     bool operator==(const Distribution&) const = default;
+
+private:
+    [[gnu::noinline]] Duration sample_by_table(std::uint64_t bits) const;
 };
 
 constexpr Distribution fixed(Duration always) {

@@ -12,7 +12,8 @@ class HarnessError : public std::logic_error {
 };
 
 /// Throws HarnessError naming the place.
-[[noreturn]] void fail_harness(const char* what_should_be_true, std::source_location where);
+[[noreturn, gnu::noinline]] void fail_harness(const char* what_should_be_true,
+                                              std::source_location where);
 
 /// Stops the trial unless `claim` is true. Never compiled out: a harness that runs on after a
 /// broken invariant reports lies.

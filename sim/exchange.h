@@ -1,6 +1,7 @@
 #pragma once
 
 #include <concepts>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <type_traits>
@@ -22,6 +23,7 @@ template <class T>
 class Outcome {
 public:
     explicit Outcome(T value) : fate_(Fate::arrived), value_(std::move(value)) {}
+    Outcome(std::in_place_t, T&& value) : fate_(Fate::arrived), value_(std::move(value)) {}
     explicit Outcome(Fate fate) : fate_(fate) {
         ensure(fate != Fate::arrived, "what has arrived has a value");
     }
@@ -66,12 +68,18 @@ public:
     };
 
     Content& operator[](ExchangeId id) {
-        if (id.index >= contents_.size()) contents_.resize(id.index + 1);
-        return contents_[id.index];
+        if (id.index >= contents_.size() || !contents_[id.index]) [[unlikely]]
+            make(id);
+        return *contents_[id.index];
     }
 
 private:
-    std::vector<Content> contents_;
+    [[gnu::noinline]] void make(ExchangeId id) {
+        if (id.index >= contents_.size()) contents_.resize(id.index + 1);
+        contents_[id.index] = std::make_unique<Content>();
+    }
+
+    std::vector<std::unique_ptr<Content>> contents_;
 };
 
 /// How a request is addressed.
@@ -84,23 +92,30 @@ struct RequestTo {
 };
 
 /// Sends a request and blocks until its fate is known. `write(request)` writes it into its slot,
-/// which may hold what is left of an earlier one.
-template <class Request, class Reply, std::invocable<Request&> Write>
-Outcome<Reply> request(Process& self, Exchanges<Request, Reply>& exchanges, const RequestTo& to,
-                       Write write) {
+/// which may hold what is left of an earlier one. `read(reply)` takes what it needs out of the
+/// answer, and does not block.
+template <class Request, class Reply, std::invocable<Request&> Write, std::invocable<Reply&> Read>
+auto request(Process& self, Exchanges<Request, Reply>& exchanges, const RequestTo& to, Write write,
+             Read read) {
+    using Result = Outcome<std::remove_reference_t<std::invoke_result_t<Read, Reply&>>>;
     Network& network = self.world().network();
     const ExchangeId id =
         network.begin(self, to.connection, to.operation, to.subject, to.continuity);
-    if (!Network::is_valid(id)) return Outcome<Reply>(Fate::refused);
-    write(exchanges[id].request);
+    if (!Network::is_valid(id)) return Result(Fate::refused);
+    auto& slot = exchanges[id];
+    write(slot.request);
     const Fate fate = network.await(self, id, to.timeout);
-    if (fate != Fate::arrived) {
-        network.finish(id);
-        return Outcome<Reply>(fate);
-    }
-    Outcome<Reply> outcome(std::move(exchanges[id].reply));
-    network.finish(id);
-    return outcome;
+    network.finish(id);  // Nobody else runs, and takes the slot, before it has been read.
+    if (fate != Fate::arrived) return Result(fate);
+    return Result(std::in_place, read(slot.reply));
+}
+
+/// The same for the whole answer.
+template <class Request, class Reply, std::invocable<Request&> Write>
+Outcome<Reply> request(Process& self, Exchanges<Request, Reply>& exchanges, const RequestTo& to,
+                       Write write) {
+    return request(self, exchanges, to, write,
+                   [](Reply& reply) -> Reply&& { return std::move(reply); });
 }
 
 /// The same for a request at hand.

@@ -1,5 +1,7 @@
 #include "sim/fault_table.h"
 
+#include <algorithm>
+
 #include "sim/ensure.h"
 
 namespace redeliver::sim {
@@ -18,16 +20,19 @@ void FaultTable::add(const Armed& fault) {
     if (fault.at) {
         ++timed_left_;
     } else {
-        operations_ |= std::uint64_t{1} << (fault.address.operation & 63u);
+        addresses_ |= bit_of(fault.address);
     }
+}
+
+bool FaultTable::has_fault_at(const Address& address) const {
+    return std::ranges::any_of(
+        armed_, [&](const Armed& fault) { return fault.address == address && !fault.is_spent; });
 }
 
 FaultTable::Armed* FaultTable::search(const Address& address, NodeId performer, Point point) {
     for (Armed& fault : armed_) {
         if (fault.is_spent || fault.at || fault.point != point) continue;
-        if (fault.address.operation != address.operation) continue;
-        if (fault.address.subject != address.subject) continue;
-        if (fault.address.occurrence != address.occurrence) continue;
+        if (fault.address != address) continue;
         if (fault.performer != NodeId::none && fault.performer != performer) continue;
         fault.is_spent = fault.has_fired = true;
         return &fault;
@@ -36,8 +41,11 @@ FaultTable::Armed* FaultTable::search(const Address& address, NodeId performer, 
 }
 
 void FaultTable::introduce(std::string_view text, Subject subject) {
-    for (Armed& fault : armed_)
-        if (!fault.awaited.empty() && fault.awaited == text) fault.address.subject = subject;
+    for (Armed& fault : armed_) {
+        if (fault.awaited.empty() || fault.awaited != text) continue;
+        fault.address.subject = subject;
+        addresses_ |= bit_of(fault.address);
+    }
 }
 
 bool FaultTable::fire(std::size_t index) {
@@ -56,7 +64,7 @@ std::uint32_t FaultTable::lapse() {
         fault.is_spent = true;
         ++lapsed;
     }
-    operations_ = 0;
+    addresses_ = 0;
     timed_left_ = 0;
     return lapsed;
 }

@@ -47,9 +47,14 @@ public:
 
     void add(const Armed& fault);
 
+    /// Whether a fault waits for some point of this operation. For nearly all none does.
+    bool aims_at(const Address& address) const {
+        return (addresses_ & bit_of(address)) != 0 && has_fault_at(address);
+    }
+
     /// The first unspent fault for this point of this operation, marked as fired; or nullptr.
     Armed* match(const Address& address, NodeId performer, Point point) {
-        if (((operations_ >> (address.operation & 63u)) & 1) == 0) return nullptr;
+        if ((addresses_ & bit_of(address)) == 0) return nullptr;
         return search(address, performer, point);
     }
 
@@ -80,10 +85,16 @@ public:
     std::vector<std::uint32_t> effective() const;
 
 private:
+    static std::uint64_t bit_of(const Address& address) {
+        const std::uint32_t spread = static_cast<std::uint32_t>(address.subject) +
+                                     address.operation * 9u + address.occurrence * 5u;
+        return std::uint64_t{1} << (spread & 63u);
+    }
+    [[gnu::noinline]] bool has_fault_at(const Address& address) const;
     Armed* search(const Address& address, NodeId performer, Point point);
 
     std::vector<Armed> armed_;
-    std::uint64_t operations_ = 0;  // Bit per kind of operation that some unspent fault addresses.
+    std::uint64_t addresses_ = 0;  // The bits of those that unspent faults have, and maybe more.
     std::size_t timed_left_ = 0;
 };
 

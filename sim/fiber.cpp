@@ -3,6 +3,7 @@
 #include <cxxabi.h>
 #include <sys/mman.h>
 
+#include <memory>
 #include <new>
 #include <utility>
 
@@ -35,21 +36,6 @@ void arrive_on(void* saved, const void** bottom, std::size_t* size) {
     if (is_sanitized()) [[unlikely]]
         __sanitizer_finish_switch_fiber(saved, bottom, size);
 }
-
-/// While it lives, another stack runs with exceptions of its own. C++ keeps those that are caught
-/// or fly per thread, so that two fibers which sleep in a `catch` would rethrow each other's.
-class OwnExceptions {
-public:
-    explicit OwnExceptions(ThreadExceptions& of_thread)
-        : of_thread_(of_thread), ours_(std::exchange(of_thread, ThreadExceptions{})) {}
-    OwnExceptions(const OwnExceptions&) = delete;
-    OwnExceptions& operator=(const OwnExceptions&) = delete;
-    ~OwnExceptions() { of_thread_ = ours_; }
-
-private:
-    ThreadExceptions& of_thread_;
-    const ThreadExceptions ours_;
-};
 
 /// Addresses, not memory. The odd page keeps the tops of the stacks, where they are busy, apart in
 /// the processor's caches.
@@ -106,6 +92,7 @@ void Fiber::start(StackPool& stacks, Body body, void* argument) {
     stacks_ = &stacks;
     stack_ = stacks.take();
     exceptions_ = reinterpret_cast<ThreadExceptions*>(abi::__cxa_get_globals());
+    own_exceptions_ = {};
     namespace context = boost::context;
     self_ =
         context::fiber{std::allocator_arg, context::preallocated{stack_.sp, stack_.size, stack_},
@@ -124,22 +111,20 @@ boost::context::fiber Fiber::run(boost::context::fiber&& caller, Body body, void
 
 void Fiber::resume() {
     ensure(static_cast<bool>(self_), "only a started fiber is resumed");
-    const char* const bottom = static_cast<const char*>(stack_.sp) - stack_.size;
-    leave_for(&caller_fake_stack_, bottom, stack_.size);
-    {
-        const OwnExceptions ours(*exceptions_);
-        self_ = std::move(self_).resume();
-    }
+    // C++ keeps exceptions that are caught or fly per thread, so that two fibers which sleep in a
+    // `catch` would rethrow each other's.
+    const ThreadExceptions outer = std::exchange(*exceptions_, own_exceptions_);
+    leave_for(&caller_fake_stack_, static_cast<const char*>(stack_.sp) - stack_.size, stack_.size);
+    // Resuming leaves it empty, so that there is nothing to destroy first.
+    std::construct_at(&self_, std::move(self_).resume());
     arrive_on(caller_fake_stack_, nullptr, nullptr);
+    own_exceptions_ = std::exchange(*exceptions_, outer);
     if (!self_) release_stack();
 }
 
 void Fiber::suspend() {
     leave_for(&own_fake_stack_, caller_bottom_, caller_size_);
-    {
-        const OwnExceptions ours(*exceptions_);
-        caller_ = std::move(caller_).resume();
-    }
+    std::construct_at(&caller_, std::move(caller_).resume());
     arrive_on(own_fake_stack_, &caller_bottom_, &caller_size_);
 }
 

@@ -67,13 +67,14 @@ public:
 
 private:
     boost::context::fiber run(boost::context::fiber&& caller, Body body, void* argument);
-    void release_stack();
+    [[gnu::noinline]] void release_stack();
 
     boost::context::fiber self_;
     boost::context::fiber caller_;
     StackPool* stacks_ = nullptr;
     boost::context::stack_context stack_;
     ThreadExceptions* exceptions_ = nullptr;
+    ThreadExceptions own_exceptions_;  // While it is suspended.
     // What AddressSanitizer and ThreadSanitizer need to follow a switch; unused otherwise.
     void* own_fake_stack_ = nullptr;
     void* caller_fake_stack_ = nullptr;

@@ -74,7 +74,9 @@ public:
     /// The step that put the request on the wire: the cause of whatever serves it.
     StepNumber sent_step(ExchangeId exchange) const { return at(exchange).sent; }
     /// Whether the server still owes an answer: the request was not cut off meanwhile.
-    bool is_owed(ExchangeId exchange) const;
+    bool is_owed(ExchangeId exchange) const {
+        return is_current(exchange) && at(exchange).place == Place::at_server;
+    }
     /// Sends the answer of `content` (a hash of it) on its way; ignored when none is owed.
     void reply(ExchangeId exchange, std::uint64_t content);
 
@@ -142,7 +144,21 @@ private:
     };
     /// Where a request, or its answer, is.
     enum class Place : std::uint8_t { with_client, to_server, at_server, to_client, gone };
-    struct Exchange {
+    /// How far a request has come.
+    struct Progress {
+        Process* waiting = nullptr;  // The client, while it waits.
+        Agenda::Handle deadline{};
+        StepNumber sent = no_step;
+        StepNumber replied = no_step;
+        StepNumber trouble = no_step;  // What kept the answer away.
+        std::uint32_t dropped_by = no_fault;
+        Place place = Place::with_client;
+        bool client_holds = true;
+        bool has_arrived = false;
+        bool was_reset = false;
+        bool is_aimed_at = false;  // By a fault, at one of its points.
+    };
+    struct Exchange : Progress {
         std::uint32_t generation = 0;
         std::uint32_t connection = 0;
         SessionNumber session = 0;
@@ -150,16 +166,8 @@ private:
         NodeId client{};
         NodeId server{};
         Address address{};
-        Process* waiting = nullptr;  // The client, while it waits.
-        Agenda::Handle deadline{};
-        StepNumber sent = no_step;
-        StepNumber replied = no_step;
-        StepNumber trouble = no_step;  // What kept the answer away.
-        Place place = Place::gone;
-        bool client_holds = false;
-        std::uint32_t dropped_by = no_fault;
-        bool has_arrived = false;
-        bool was_reset = false;
+        SubjectKey key{};  // Of its subject.
+        std::uint32_t next_free = ExchangeId{}.index;
     };
     struct Wall {
         NodeId from;
@@ -183,25 +191,35 @@ private:
     bool is_current(ExchangeId id) const {
         return exchanges_[id.index].generation == id.generation;
     }
+    /// False when the request is refused.
+    [[gnu::noinline]] bool reconnect(Process& self, ConnectionId id, Address address,
+                                     Continuity continuity);
     bool is_reachable(const Connection& connection);
     void open(Connection& connection);
     void refuse(Process& self, const Connection& connection, const Address& address);
+    [[gnu::noinline]] void add_slot();
     ExchangeId allocate(ConnectionId connection, const Address& address);
     void put(std::uint32_t index, Place place);
     void let_go(std::uint32_t index);
-    void send(Process& self, ExchangeId id);
+    void send(Process& self, ExchangeId id, Duration timeout);
+    // What goes wrong, apart from the path that nearly all requests take.
+    [[gnu::cold, gnu::noinline]] bool loses_request(ExchangeId id);
+    [[gnu::cold, gnu::noinline]] bool holds_up_request(ExchangeId id);
+    [[gnu::cold, gnu::noinline]] bool loses_reply(ExchangeId id);
     void swallow(Exchange& exchange, Swallowed what, StepNumber because);
+    bool is_served(const Exchange& exchange) const;
     bool reached_dead_end(const Exchange& exchange);
-    Fate conclude_loss(Process& self, ExchangeId id);
+    [[gnu::cold, gnu::noinline]] Fate conclude_loss(Process& self, ExchangeId id);
     void close_by_client(std::uint32_t connection);
     void cut_off(SessionNumber session, StepNumber because);
     void client_crashed(std::uint32_t index, CrashOf of);
     void tell_client_gone(std::uint32_t connection, Duration after);
     void tell_server_gone(std::uint32_t connection, SessionNumber session);
-    Duration latency(Label label, const Address& address, const Connection& connection);
+    Duration latency(Label label, SubjectKey key, const Address& address,
+                     const Connection& connection);
     Duration farewell_latency(const Connection& connection);
     /// How much longer a message between the two takes.
-    Duration delay_between(NodeId one, NodeId other);
+    [[gnu::noinline]] Duration delay_between(NodeId one, NodeId other);
     const Wall* wall_between(NodeId from, NodeId to) const;
     /// The same for a message that is to go there now and would arrive but for the wall.
     const Wall* wall_met(NodeId from, NodeId to);
@@ -212,7 +230,7 @@ private:
     Configuration configuration_;
     std::vector<Connection> connections_;
     std::vector<Exchange> exchanges_;
-    std::vector<std::uint32_t> free_;
+    std::uint32_t free_ = ExchangeId{}.index;  // The first slot that nobody has.
     std::vector<Wall> walls_;
     std::vector<Delay> delays_;
     std::size_t about_subjects_ = 0;

@@ -16,6 +16,7 @@ struct Address {
     OperationKind operation = 0;
     Subject subject = Subject::none;
     std::uint32_t occurrence = 0;
+    bool operator==(const Address&) const = default;
 };
 
 /// The places within an operation at which a fault can strike. The first four belong to requests,

@@ -33,7 +33,7 @@ std::uint64_t World::outline_of(const Agenda::Event& event) const {
     case EventKind::wake:
     case EventKind::deadline:
     case EventKind::signal: {
-        const Process& process = processes_[event.index];
+        const Process& process = *processes_[event.index];
         if (process.is_over_ || process.wait_generation_ != event.extra) return 0;
         return chain(event.kind, process.node_);
     }

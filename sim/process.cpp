@@ -54,7 +54,7 @@ WallTime Process::wall_now() const { return world_.wall_now(node_); }
 
 void Process::sleep_for(Duration duration) { sleep_until(now() + duration); }
 
-void Process::sleep_until(Instant instant) {
+[[gnu::flatten]] void Process::sleep_until(Instant instant) {
     if (is_refused()) return;
     wake_at(instant);
     park();
@@ -89,12 +89,13 @@ void Process::work(OperationKind operation, Subject subject, Duration duration) 
     is_doing_ = true;
     doing_phase_ = CutAt::working;
     const Node& node = world_.node(node_);
-    world_.strike_within(*this, address, Point::start);
+    const bool is_aimed_at = world_.faults().aims_at(address);
+    if (is_aimed_at) world_.strike_within(*this, address, Point::start);
     if (node.slow_percent != 100) world_.stall(*this, node.trouble);
     sleep_for(world_.slowed(node_, duration / 2));
-    world_.strike_within(*this, address, Point::middle);
+    if (is_aimed_at) world_.strike_within(*this, address, Point::middle);
     sleep_for(world_.slowed(node_, duration - duration / 2));
-    world_.strike_within(*this, address, Point::end);
+    if (is_aimed_at) world_.strike_within(*this, address, Point::end);
     is_doing_ = false;
 }
 

@@ -117,7 +117,7 @@ private:
     /// Whether a call has to do nothing, because the process is dying and unwinds. Throws Killed
     /// where something has swallowed its death.
     bool is_refused() { return dying_ && refuse(); }
-    bool refuse();
+    [[gnu::noinline]] bool refuse();
     Agenda::Handle wake_at(Instant instant);
     Agenda::Handle deadline_at(Instant instant);
     static void run_body(void* process);

@@ -1,10 +1,11 @@
 #pragma once
 
 #include <array>
-#include <boost/container/small_vector.hpp>
 #include <cstdint>
+#include <vector>
 
 #include "sim/choices.h"
+#include "sim/happenings.h"
 #include "sim/step.h"
 #include "sim/subject_table.h"
 
@@ -41,8 +42,13 @@ public:
     template <Payload P>
     StepNumber record(Step& step, const P& what) {
         step.carry(what);
-        return append(step, is_timeless<P> ? sizeof(P) : 0);
+        timeless_bytes_ = is_timeless<P> ? sizeof(P) : 0;
+        if constexpr (!contains(fault_marks, P::kind)) add_to_behaviour<P>(step);
+        return append(step);
     }
+
+    /// The same for a step that carries its payload already; it is no part of `behaviour`.
+    StepNumber append(Step& step);
 
     /// Mixes something that is no step, such as a new name, into the fingerprint.
     void include(std::uint64_t value) { fingerprint_ = mix(fingerprint_, value); }
@@ -53,14 +59,37 @@ public:
     std::uint64_t fingerprint() const { return fingerprint_; }
     std::uint64_t behaviour() const { return behaviour_; }
     StepNumber last() const { return last_; }
+    LastStep last_about(Subject subject) const { return subjects_.last_step(subject); }
     /// How much of the last step's payload says nothing about time.
     std::size_t timeless_bytes() const { return timeless_bytes_; }
 
 private:
-    StepNumber append(Step& step, std::size_t timeless_bytes);
+    /// Steps that mark a fault rather than tell what it did.
+    static constexpr KindMask fault_marks = kinds_of<FaultFired, Healed>;
+
+    /// Of one sink to one kind.
+    struct Subscription {
+        StepSink* sink = nullptr;
+        Subscription* next = nullptr;
+    };
+
+    template <Payload P>
+    void add_to_behaviour(const Step& step) {
+        const auto who = (std::uint64_t{static_cast<std::uint32_t>(step.subject)} << 32) |
+                         (std::uint64_t{static_cast<std::uint16_t>(step.actor)} << 16) | P::kind;
+        behaviour_ = mix(behaviour_, who);
+        if constexpr (is_timeless<P>) {
+            for (std::size_t at = 0; at < sizeof(P); at += sizeof(std::uint64_t)) {
+                std::uint64_t word;  // Whatever a payload does not fill is zero.
+                std::memcpy(&word, step.payload + at, sizeof word);
+                behaviour_ = mix(behaviour_, word);
+            }
+        }
+    }
 
     SubjectTable& subjects_;
-    std::array<boost::container::small_vector<StepSink*, 4>, kind_limit> sinks_;
+    std::array<Subscription*, kind_limit> by_kind_{};
+    std::vector<std::vector<Subscription>> by_sink_;
     std::uint64_t fingerprint_ = 0;
     std::uint64_t behaviour_ = 0;
     StepNumber last_ = no_step;

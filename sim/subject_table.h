@@ -13,6 +13,12 @@
 
 namespace redeliver::sim {
 
+/// The last step about a subject.
+struct LastStep {
+    Instant at{};
+    StepNumber number = no_step;
+};
+
 /// Per subject: its last step, and how often each kind of operation has been performed for it.
 ///
 /// One dense row per subject, so that counting costs an index and not a search. A byte does for
@@ -28,16 +34,14 @@ public:
         kinds_ = operation_kinds;
     }
 
-    StepNumber& last_step(Subject subject) {
+    LastStep& last_step(Subject subject) {
         return series_with(subject).last_steps[number_of(subject)];
     }
 
     /// Counts one more operation and says which occurrence it is, from 1.
     std::uint32_t count(Subject subject, OperationKind operation) {
         std::uint8_t& few = count_of(subject, operation);
-        if (few < outgrown - 1) return ++few;
-        if (few < outgrown) many_[{subject, operation}] = few++;
-        return ++many_[{subject, operation}];
+        return few < outgrown - 1 ? ++few : count_many(subject, operation);
     }
 
     /// How often it has been performed so far.
@@ -50,7 +54,8 @@ private:
     static constexpr std::uint8_t outgrown = 0xff;
 
     struct Rows {
-        std::vector<StepNumber> last_steps;
+        std::size_t size = 0;
+        std::vector<LastStep> last_steps;
         std::vector<std::uint8_t> counts;
     };
 
@@ -62,19 +67,23 @@ private:
     /// The rows of a subject's series, its own among them.
     Rows& series_with(Subject subject) {
         Rows& rows = series_[series_of(subject)];
-        if (number_of(subject) >= rows.last_steps.size()) [[unlikely]]
+        if (number_of(subject) >= rows.size) [[unlikely]]
             make_row(rows, number_of(subject));
         return rows;
     }
 
-    void make_row(Rows& rows, std::uint32_t number) {
-        constexpr std::size_t first_rows = 16;  // As most trials are tiny.
-        if (rows.last_steps.empty()) {
-            rows.last_steps.reserve(first_rows);
-            rows.counts.reserve(first_rows * kinds_);
-        }
-        rows.last_steps.resize(std::size_t{number} + 1, no_step);
-        rows.counts.resize((std::size_t{number} + 1) * kinds_);
+    [[gnu::noinline]] std::uint32_t count_many(Subject subject, OperationKind operation) {
+        std::uint8_t& few = count_of(subject, operation);
+        std::uint32_t& many = many_[{subject, operation}];
+        if (few < outgrown) many = few++;
+        return ++many;
+    }
+
+    [[gnu::noinline]] void make_row(Rows& rows, std::uint32_t number) const {
+        constexpr std::size_t at_a_time = 16;
+        rows.size = (number / at_a_time + 1) * at_a_time;
+        rows.last_steps.resize(rows.size);
+        rows.counts.resize(rows.size * kinds_);
     }
 
     std::size_t kinds_;

@@ -26,9 +26,9 @@ World::World(Configuration configuration, StackPool& stacks)
 
 void World::stop() {
     is_silent_ = true;
-    for (Node& node : nodes_) {
-        close_idle_processes(node);
-        end_all_processes(node);
+    for (const auto& node : nodes_) {
+        close_idle_processes(*node);
+        end_all_processes(*node);
     }
 }
 
@@ -36,7 +36,7 @@ NodeId World::add_node(NodeSpec spec) {
     ensure(!find_node(spec.name), "no two nodes have one name");
     ensure(nodes_.size() < static_cast<std::size_t>(NodeId::none), "nodes fit 16 bits");
     const NodeId id{static_cast<std::uint16_t>(nodes_.size())};
-    Node& node = nodes_.emplace_back();
+    Node& node = *nodes_.emplace_back(std::make_unique<Node>());
     node.key = SubjectKey{text_hash(spec.draws_as.empty() ? spec.name : spec.draws_as)};
     recorder_.include(text_hash(spec.name));
     node.spec = std::move(spec);
@@ -46,7 +46,7 @@ NodeId World::add_node(NodeSpec spec) {
 
 std::optional<NodeId> World::find_node(std::string_view name) const {
     for (std::size_t index = 0; index < nodes_.size(); ++index)
-        if (nodes_[index].spec.name == name) return NodeId{static_cast<std::uint16_t>(index)};
+        if (nodes_[index]->spec.name == name) return NodeId{static_cast<std::uint16_t>(index)};
     return {};
 }
 
@@ -98,8 +98,8 @@ Ending World::run(const Supervisor& supervisor) {
 
 Ending World::conclude(Ending ending) {
     std::uint64_t state = 0;
-    for (const Node& node : nodes_)
-        if (node.spec.service != nullptr) state = mix(state, node.spec.service->digest());
+    for (const auto& node : nodes_)
+        if (node->spec.service != nullptr) state = mix(state, node->spec.service->digest());
     record_because(no_step, NodeId::none, Subject::none,
                    Concluded{.ending = static_cast<std::uint32_t>(ending), .state = state});
     return ending;
@@ -108,6 +108,7 @@ Ending World::conclude(Ending ending) {
 WallTime World::wall_now(NodeId id) const {
     const NodeSpec& spec = node(id).spec;
     const Duration elapsed = now_.time_since_epoch();
+    if (spec.clock_drift_ppm == 0) return wall_start + spec.clock_offset + elapsed;
     const std::int64_t scaled = elapsed.count() * spec.clock_drift_ppm;
     const Duration drifted{scaled >= 0 ? scaled / 1'000'000 : -((999'999 - scaled) / 1'000'000)};
     return wall_start + spec.clock_offset + elapsed + drifted;
@@ -124,17 +125,14 @@ Instant World::instant_of(NodeId id, WallTime wall) const {
     return Instant{Duration{whole * 1'000'000 + rest}};
 }
 
-SubjectKey World::key_of(Subject subject) const {
-    const std::uint32_t series = series_of(subject);
-    if (series == node_series) return nodes_[number_of(subject)].key;
-    // Numbers of texts follow their first use, which a plan with less in it changes.
-    if (series == texts_) return SubjectKey{text_hash(text(subject))};
-    return SubjectKey{static_cast<std::uint64_t>(subject)};
+// Numbers of texts follow their first use, which a plan with less in it changes.
+SubjectKey World::key_of_text(Subject subject) const {
+    return SubjectKey{text_hash(text(subject))};
 }
 
 std::string World::text(Subject subject) const {
     if (subject == Subject::none) return {};
-    if (series_of(subject) == node_series) return nodes_[number_of(subject)].spec.name;
+    if (series_of(subject) == node_series) return nodes_[number_of(subject)]->spec.name;
     const auto written = subject_text(configuration_.series, subject);
     ensure(written.has_value(), "every subject belongs to a series of the world");
     return *written;
@@ -149,13 +147,13 @@ Name World::intern(std::string_view text) {
 
 bool World::is_at_rest(Instant until) const {
     if (network_.in_flight_about_subjects() > 0 || faults_.timed_left() > 0) return false;
-    for (const Node& node : nodes_)
-        if (!node.is_alive || node.is_paused) return false;
+    for (const auto& node : nodes_)
+        if (!node->is_alive || node->is_paused) return false;
     bool is_anybody_asleep = false;
     agenda_.for_each([&](const Agenda::Event& event) {
         const auto kind = static_cast<EventKind>(event.kind);
         if ((kind != EventKind::wake && kind != EventKind::deadline) || event.at <= until) return;
-        const Process& process = processes_[event.index];
+        const Process& process = *processes_[event.index];
         const bool is_asleep = kind == EventKind::wake || process.has_alarm_;
         is_anybody_asleep |=
             is_asleep && !process.is_over_ && process.wait_generation_ == event.extra;
@@ -163,10 +161,9 @@ bool World::is_at_rest(Instant until) const {
     return !is_anybody_asleep;
 }
 
-void World::set_timer(NodeId id, std::optional<Instant> instant) {
+void World::move_timer(NodeId id, std::optional<Instant> instant) {
     Node& node = at(id);
     const Instant wanted = instant ? std::max(*instant, now_) : Instant::max();
-    if (wanted == node.timer_at) return;
     if (node.timer_at != Instant::max()) agenda_.cancel(node.timer);
     node.timer_at = wanted;
     ++node.timer_generation;
@@ -215,7 +212,7 @@ NodeId World::owner_of(const Agenda::Event& event) const {
     switch (static_cast<EventKind>(event.kind)) {
     case EventKind::wake:
     case EventKind::deadline:
-    case EventKind::signal: return processes_[event.index].node_;
+    case EventKind::signal: return processes_[event.index]->node_;
     case EventKind::arrival: return network_.server_of_exchange(event.index);
     case EventKind::reply_arrival: return network_.client_of_exchange(event.index);
     case EventKind::disconnect: return network_.server_of_connection(event.index);
@@ -242,14 +239,14 @@ Turn World::turn_of(const Agenda::Event& event) const {
 }
 
 Turn World::turn_of_process(const Agenda::Event& event) const {
-    const Process& process = processes_[event.index];
+    const Process& process = *processes_[event.index];
     if (process.is_over_ || process.wait_generation_ != event.extra)
         return {.order = Turn::Order::moot};
     // Numbered apart from the sessions of the network.
     return {Turn::Order::free, process.node_, (std::uint64_t{1} << 63) | event.index};
 }
 
-void World::dispatch(const Agenda::Event& event) {
+inline void World::dispatch(const Agenda::Event& event) {
     if (paused_nodes_ > 0) {
         const NodeId owner = owner_of(event);
         if (owner != NodeId::none && at(owner).is_paused) {
@@ -258,7 +255,7 @@ void World::dispatch(const Agenda::Event& event) {
         }
     }
     handle(event);
-    if (!pending_strikes_.empty() || !pending_crashes_.empty()) carry_out_strikes();
+    if (owes_strikes()) carry_out_strikes();
 }
 
 void World::handle(const Agenda::Event& event) {
@@ -302,7 +299,8 @@ void World::boot(NodeId id) {
 Process& World::spawn(NodeId id, Body body) {
     if (free_processes_.empty()) {
         const auto index = static_cast<std::uint32_t>(processes_.size());
-        free_processes_.push_back(&processes_.emplace_back(*this, index));
+        free_processes_.push_back(
+            processes_.emplace_back(std::make_unique<Process>(*this, index)).get());
     }
     Process& process = *free_processes_.back();
     free_processes_.pop_back();
@@ -325,8 +323,8 @@ void World::signal(Process& process) {
 
 void World::resume_signalled(Process& process) { resume(process, Process::Wake::signal); }
 
-void World::handle_wake(const Agenda::Event& event, Process::Wake how) {
-    Process& process = processes_[event.index];
+[[gnu::flatten]] void World::handle_wake(const Agenda::Event& event, Process::Wake how) {
+    Process& process = *processes_[event.index];
     if (process.is_over_ || process.wait_generation_ != event.extra) return;
     resume(process, how);
 }

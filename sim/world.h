@@ -1,6 +1,5 @@
 #pragma once
 
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -67,7 +66,7 @@ public:
     std::optional<NodeId> find_node(std::string_view name) const;
     std::size_t node_count() const { return nodes_.size(); }
     std::size_t paused_nodes() const { return paused_nodes_; }
-    const Node& node(NodeId id) const { return nodes_[static_cast<std::size_t>(id)]; }
+    const Node& node(NodeId id) const { return *nodes_[static_cast<std::size_t>(id)]; }
 
     /// The operation of this name, a new one if there is none. Call before `run`.
     OperationKind operation(std::string_view name);
@@ -118,7 +117,12 @@ public:
     Network& network() { return network_; }
     const FaultTable& faults() const { return faults_; }
     void note_effect(std::uint32_t fault) { faults_.note_effect(fault); }
-    SubjectKey key_of(Subject subject) const;
+    SubjectKey key_of(Subject subject) const {
+        const std::uint32_t series = series_of(subject);
+        if (series == node_series) return nodes_[number_of(subject)]->key;
+        return series == texts_ ? key_of_text(subject)
+                                : SubjectKey{static_cast<std::uint64_t>(subject)};
+    }
     /// A subject or a node as text.
     std::string text(Subject subject) const;
     const std::vector<Series>& series() const { return configuration_.series; }
@@ -141,8 +145,7 @@ public:
         step.cause = cause;
         step.subject = subject;
         step.actor = actor;
-        step.incarnation =
-            actor == NodeId::none ? 0 : nodes_[static_cast<std::size_t>(actor)].incarnation;
+        step.incarnation = actor == NodeId::none ? 0 : node(actor).incarnation;
         return recorder_.record(step, what);
     }
     StepNumber cause() const { return cause_; }
@@ -151,7 +154,10 @@ public:
     // For services.
 
     /// (Re)arms the one timer of a node; none cancels it.
-    void set_timer(NodeId node, std::optional<Instant> instant);
+    void set_timer(NodeId id, std::optional<Instant> instant) {
+        if (std::max(instant.value_or(Instant::max()), now_) != node(id).timer_at)
+            move_timer(id, instant);
+    }
 
     // For processes and the network.
 
@@ -176,11 +182,14 @@ public:
         StepNumber because = no_step;  // The fault that fired last.
     };
     /// Within a process: faults strike before this returns, or throw Killed.
-    Struck strike_within(Process& self, const Address& address, Point point);
+    [[gnu::noinline]] Struck strike_within(Process& self, const Address& address, Point point);
     /// Outside processes. `server` is who serves the operation.
     enum class Timing : std::uint8_t { at_once, after_this_event };
     Struck strike_outside(const Address& address, NodeId performer, NodeId server, Point point,
                           Timing timing);
+
+    /// Whether something has fired, or was asked for, and is yet to be carried out.
+    bool owes_strikes() const { return !pending_strikes_.empty() || !pending_crashes_.empty(); }
 
     /// As a strike, but for a reason that is no fault of the plan.
     void crash_soon(NodeId node, const Crash& how) { pending_crashes_.push_back({node, how}); }
@@ -229,6 +238,8 @@ private:
 
     Agenda::Handle schedule(Instant instant, EventKind kind, std::uint32_t index,
                             std::uint32_t extra = 0);
+    [[gnu::noinline]] SubjectKey key_of_text(Subject subject) const;
+    void move_timer(NodeId id, std::optional<Instant> instant);
     NodeId owner_of(const Agenda::Event& event) const;
     Turn turn_of(const Agenda::Event& event) const;
     std::uint64_t outline_of(const Agenda::Event& event) const;
@@ -241,9 +252,9 @@ private:
     void resume(Process& process, Process::Wake how);
     void close_idle_processes(Node& node);
     void end_all_processes(Node& node);
-    void retire(Process& process);
+    [[gnu::noinline]] void retire(Process& process);
     std::exception_ptr kill(Process& process);
-    Node& at(NodeId id) { return nodes_[static_cast<std::size_t>(id)]; }
+    Node& at(NodeId id) { return *nodes_[static_cast<std::size_t>(id)]; }
 
     FaultTable::Armed resolve(const Fault& fault, std::uint32_t number) const;
     void resolve_step(const AtStep& step, FaultTable::Armed& armed) const;
@@ -251,7 +262,7 @@ private:
     Strike fire(const FaultTable::Armed& fault, NodeId performer, Subject subject);
     void strike(const Strike& strike);
     void strike_timed(std::uint32_t index);
-    void carry_out_strikes();
+    [[gnu::noinline]] void carry_out_strikes();
     // True when the state is otherwise because of it already.
     bool crash(NodeId id, const Crash& crash);
     void restart(NodeId id);
@@ -288,9 +299,9 @@ private:
     FaultTable faults_;
     Agenda agenda_;
     std::optional<Scheduler> scheduler_;
-    std::deque<Node> nodes_;
+    std::vector<std::unique_ptr<Node>> nodes_;
     std::size_t paused_nodes_ = 0;
-    std::deque<Process> processes_;
+    std::vector<std::unique_ptr<Process>> processes_;
     std::vector<Process*> free_processes_;
     std::vector<Strike> pending_strikes_;
     std::vector<std::pair<NodeId, Crash>> pending_crashes_;

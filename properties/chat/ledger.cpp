@@ -272,7 +272,7 @@ Outcomes Ledger::outcomes() const {
     intentions_.for_each([&](Subject subject, const Intention& intention) {
         if (intention.attempts == 0) return;
         Handled message;
-        for (std::uint32_t handling = 1; handling <= model::ids_per_intention; ++handling)
+        for (std::uint32_t handling = 1; handling <= runs_.handlings(); ++handling)
             if (const Biography* const run =
                     runs_.find(model::run_of(sim::number_of(subject), handling)))
                 message.add(*run);
@@ -304,7 +304,7 @@ template <class Visit>
 void Ledger::for_each_run_of(MessageRange messages, Visit visit) const {
     const std::uint32_t last = last_of(messages);
     for (std::uint32_t number = messages.first; number <= last; ++number)
-        for (std::uint32_t handling = 1; handling <= model::ids_per_intention; ++handling)
+        for (std::uint32_t handling = 1; handling <= runs_.handlings(); ++handling)
             if (const Subject run = model::run_of(number, handling); runs_.find(run) != nullptr)
                 visit(run, *runs_.find(run));
 }

@@ -34,7 +34,7 @@ PoisonIsIsolated::PoisonIsIsolated(const Terms& terms)
 
 void PoisonIsIsolated::observe(const sim::Step& step) {
     const auto is_in = [&](sim::KindMask kinds) { return sim::contains(kinds, step.kind); };
-    if (is_in(requests)) return judge_acts(step);
+    if (step.kind == sim::Sent::kind || step.kind == sim::Arrived::kind) return judge_acts(step);
     if (step.kind == sim::Disturbed::kind) return disturbed(step);
     if (step.kind == sim::FailedOver::kind) return orders_end(step.actor);
     if (step.kind == sim::Crashed::kind) orders_end(step.actor);

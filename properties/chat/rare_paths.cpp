@@ -34,7 +34,7 @@ bool writes_the_database(sim::OperationKind kind) {
 
 }  // namespace
 
-void RarePaths::start(const Servers& servers) {
+void RarePaths::start(const Servers& servers, const Streams* streams) {
     servers_ = servers;
     counts_ = {};
     runs_.clear();
@@ -47,6 +47,7 @@ void RarePaths::start(const Servers& servers) {
     messages_.clear();
     order_.clear();
     streams_.clear();
+    streams_.rely_on(streams);
 }
 
 RarePaths::Node& RarePaths::node(NodeId id) {
@@ -121,13 +122,13 @@ void RarePaths::crashed(const Step& step) {
     for (const Subject run : dead.working_on) {
         reach(RarePath::crash_during_work);
         if (messages_.content(run) == Content::killer) reach(RarePath::killer_struck);
-        if (runs_[run].is_published && !streams_.is_pending(run))
+        if (runs_[run].is_published && !streams_->is_pending(run))
             reach(RarePath::crash_during_acknowledged_work);
         sim::ensure(runs_[run].being_worked_on > 0, "a node works on what is being worked on");
         --runs_[run].being_worked_on;
     }
     for (const Subject run : dead.finished)
-        if (streams_.is_pending(run)) reach(RarePath::crash_between_work_and_xack);
+        if (streams_->is_pending(run)) reach(RarePath::crash_between_work_and_xack);
     dead.working_on.clear();
     dead.finished.clear();
     dead.crashed = step.number;
@@ -290,7 +291,8 @@ void RarePaths::added(const Step& step) {
 }
 
 void RarePaths::claimed(const Step& step, const model::Claimed& claimed) {
-    const Streams::Row* const row = streams_.pending_row(step.subject, claimed.entry, claimed.from);
+    const Streams::Row* const row =
+        streams_->pending_row(step.subject, claimed.entry, claimed.from);
     if (row == nullptr || row->holder == NodeId::none) return;
     const Node& owner = node(row->holder);
     if (!owner.is_alive || owner.crashed > row->since)
@@ -307,7 +309,7 @@ void RarePaths::claimed(const Step& step, const model::Claimed& claimed) {
 
 void RarePaths::acknowledged(const Step& step, const model::Acknowledged& acknowledged) {
     const Streams::Row* const row =
-        streams_.pending_row(step.subject, acknowledged.entry, acknowledged.owner);
+        streams_->pending_row(step.subject, acknowledged.entry, acknowledged.owner);
     if (row != nullptr && row->holder != NodeId::none && row->holder != step.actor)
         reach(RarePath::late_xack_cleared_anothers_row);
     if (!model::is_run(step.subject)) return;
@@ -390,7 +392,7 @@ void RarePaths::work_finished(const Step& step, const model::WorkFinished& finis
     }
     if (run.works_failed > 0 && messages_.content(step.subject) == Content::flaky)
         reach(RarePath::flaky_recovered);
-    if (!streams_.is_pending(step.subject)) return;
+    if (!streams_->is_pending(step.subject)) return;
     worker.finished.push_back(step.subject);
     run.finished_by = step.actor;
 }

@@ -135,7 +135,9 @@ public:
                       model::RunUnknown, model::KeptOut, model::LeaseTaken, model::StatementFailed>;
 
     /// Forgets every step, for the next trial, in which these are the servers.
-    void start(const Servers& servers);
+    /// `streams` are those of somebody who is shown each step after this; without, it follows them
+    /// itself.
+    void start(const Servers& servers, const Streams* streams = nullptr);
 
     void observe(const sim::Step& step) override;
 
@@ -212,7 +214,7 @@ private:
     std::vector<Node> nodes_;
     Messages messages_;
     SessionOrder order_;
-    Streams streams_;
+    StreamsInSight streams_{Terms{}};
 };
 
 }  // namespace redeliver::properties

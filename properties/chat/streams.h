@@ -163,6 +163,7 @@ public:
     void observe(const sim::Step& step) {
         if (given_ == nullptr) own_.observe(step);
     }
+    void rely_on(const Streams* given) { given_ = given; }
     void clear() { own_.clear(); }
     const Streams* operator->() const { return given_ == nullptr ? &own_ : given_; }
 

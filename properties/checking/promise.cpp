@@ -47,7 +47,8 @@ void Promise::owed(sim::Subject run, std::string_view evidence) {
 }
 
 std::string run_text(sim::Subject run) {
-    return sim::subject_text(model::run_series(), run).value_or("something else");
+    static const std::vector<sim::Series> series = model::run_series();
+    return sim::subject_text(series, run).value_or("something else");
 }
 
 }  // namespace redeliver::properties

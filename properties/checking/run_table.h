@@ -22,11 +22,10 @@ public:
     T& operator[](sim::Subject run) {
         sim::ensure(model::is_run(run), "a biography is about a run");
         const std::uint32_t series = sim::series_of(run) - sim::first_free_series;
-        used_ = std::max(used_, series + 1);
         std::vector<T>& row = rows_[series];
         const std::uint32_t number = sim::number_of(run);
         if (number >= row.size()) [[unlikely]]
-            row.resize(number + 1);
+            lengthen(series, number);
         return row[number];
     }
 
@@ -37,6 +36,9 @@ public:
         const std::uint32_t number = sim::number_of(run);
         return number < row.size() ? &row[number] : nullptr;
     }
+
+    /// No message has more ids with a value than this.
+    std::uint32_t handlings() const { return used_; }
 
     /// The largest number that a run with a value has in any series, and maybe a larger one.
     std::uint32_t last_number() const {
@@ -61,6 +63,11 @@ public:
     }
 
 private:
+    [[gnu::noinline]] void lengthen(std::uint32_t series, std::uint32_t number) {
+        used_ = std::max(used_, series + 1);
+        while (rows_[series].size() <= number) rows_[series].emplace_back();
+    }
+
     std::array<std::vector<T>, model::ids_per_intention> rows_;
     std::uint32_t used_ = 0;  // Series with rows.
 };

@@ -25,6 +25,7 @@ bool same_terms(const properties::Terms& one, const properties::Terms& other) {
 
 std::vector<Total> totals_of(const properties::Totals& totals) {
     std::vector<Total> all;
+    all.reserve(properties::named_totals().size());
     for (const properties::NamedTotal& total : properties::named_totals())
         all.push_back({total.name, totals.*total.value});
     return all;
@@ -42,6 +43,11 @@ public:
         for (const Message& message : plan.messages)
             last_strike_ = std::max(last_strike_, message.at);
         ledger_.clear();
+        // Rare paths ask how the streams were before a step, and promises how they are after it.
+        if (judges == Judges::yes) {
+            paths_.start({.broker = broker_node, .database = database_node}, &ledger_.streams());
+            world_->recorder().add_sink(paths_, properties::RarePaths::kinds);
+        }
         world_->recorder().add_sink(ledger_, properties::Ledger::kinds);
         judges_ = judges;
         if (judges != Judges::yes) return;
@@ -49,9 +55,7 @@ public:
                    .stream_bound = scenario.stream_bound,
                    .excuse = scenario.expect.excuse,
                    .streams = &ledger_.streams()});
-        paths_.start({.broker = broker_node, .database = database_node});
-        world_->recorder().add_sink(paths_, properties::RarePaths::kinds);
-        world_->recorder().add_sink(jury_, properties::Jury::observes());
+        jury_.watch(world_->recorder());
     }
 
     std::optional<sim::Ending> ending(sim::Instant now) const override {
@@ -85,6 +89,8 @@ public:
 private:
     void add_verdicts(Judged& judged, sim::Ending ending) {
         const auto& verdicts = jury_.conclude(ending);
+        judged.verdicts.reserve(verdicts.size());
+        judged.reached.reserve(properties::rare_path_count);
         for (std::size_t index = 0; index < verdicts.size(); ++index)
             judged.verdicts.push_back({jury_[index].name(), verdicts[index]});
         for (std::size_t index = 0; index < properties::rare_path_count; ++index)
@@ -93,7 +99,7 @@ private:
     }
 
     void seat_jury(const properties::Terms& wanted) {
-        if (jury_.size() > 0 && same_terms(wanted, terms_)) return jury_.reset();
+        if (jury_.size() > 0 && same_terms(wanted, terms_)) return;
         terms_ = wanted;
         jury_ = {};
         for (const properties::PromiseInfo& promise : properties::promises())

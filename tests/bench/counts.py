@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import re
 import subprocess
 import sys
@@ -35,8 +36,8 @@ class Counted(NamedTuple):
 
 
 def requests_in(profile: str) -> int:
-    """How often a request was sent: calls of Network::send."""
-    named = re.search(r"fn=\((\d+)\) redeliver::sim::Network::send\(", profile)
+    """How many requests were sent and seen to their end: calls of Network::finish."""
+    named = re.search(r"fn=\((\d+)\) redeliver::sim::Network::finish\(", profile)
     if not named:
         return 0
     calls = re.findall(rf"cfn=\({named[1]}\)[^\n]*\ncalls=(\d+)", profile)
@@ -61,8 +62,17 @@ def difference(command: str, less: int, more: int) -> Counted:
     return Counted(large.instructions - small.instructions, large.requests - small.requests)
 
 
-def report(what: str, instructions: int) -> None:
-    print(f"{what:46}{instructions:>12,} instructions", flush=True)
+def peak_memory(command: str) -> int:
+    """In bytes."""
+    with subprocess.Popen(command.split(), stdout=subprocess.DEVNULL) as process:
+        _, status, usage = os.wait4(process.pid, 0)
+    if status != 0:
+        sys.exit(f"counts.py: {command}: exit code {os.waitstatus_to_exitcode(status)}")
+    return usage.ru_maxrss * 1024
+
+
+def report(what: str, amount: int, unit: str = "instructions") -> None:
+    print(f"{what:46}{amount:>12,} {unit}", flush=True)
 
 
 def main() -> None:
@@ -79,15 +89,20 @@ def main() -> None:
             report(measure["what"], found.instructions // (more - less))
     busy = difference(f"{options.redeliver} run {BUSY} --jobs 1 --seeds {{}}", 2, 5)
     report("a request where nobody is idle", busy.instructions // busy.requests)
+    less, more = 50_000, 250_000
+    small, large = (peak_memory(f"{options.redeliver} run long --set workload.runs={n}") for n in (less, more))
+    report("memory for a message that has passed", (large - small) // (more - less), "bytes")
 
     less, more = 20, 120
     exchanges = {"a request and its answer, by the engine alone": f"{options.exchange} engine {{}}"}
     if options.simgrid:
         exchanges["the same as actors of SimGrid"] = f"{options.simgrid} {{}}"
     exchanges["a heap and bare fibers"] = f"{options.exchange} bare {{}}"
+    ours = 0
     for what, command in exchanges.items():
-        found = difference(command, less, more)
-        report(what, found.instructions // (more - less) // CLIENTS)
+        each = difference(command, less, more).instructions // (more - less) // CLIENTS
+        report(what, each, f"instructions, {each / ours:.2f} times as many" if ours else "instructions")
+        ours = ours or each
 
 
 if __name__ == "__main__":

@@ -210,6 +210,15 @@ Jury all_promises() {
     return jury;
 }
 
+/// Recording the steps is a part of it.
+const std::vector<Verdict>& verdicts_on(const History& steps, Jury& jury) {
+    sim::SubjectTable subjects{1};
+    sim::Recorder recorder{subjects};
+    jury.watch(recorder);
+    for (sim::Step step : steps) recorder.append(step);
+    return jury.conclude(sim::Ending::settled);
+}
+
 void judge_with_ledger(benchmark::State& state) {
     const History steps = trial(static_cast<std::uint32_t>(state.range(0)));
     Ledger ledger;
@@ -236,9 +245,7 @@ void judge_with_all_promises(benchmark::State& state) {
     const History steps = trial(static_cast<std::uint32_t>(state.range(0)));
     Jury jury = all_promises();
     for (auto _ : state) {
-        jury.reset();
-        show(steps, jury, Jury::observes());
-        benchmark::DoNotOptimize(jury.conclude(sim::Ending::settled));
+        benchmark::DoNotOptimize(verdicts_on(steps, jury));
     }
     report(state, steps);
 }
@@ -252,12 +259,10 @@ void judge_with_everything(benchmark::State& state) {
     for (auto _ : state) {
         ledger.clear();
         paths.start({.broker = broker, .database = database});
-        jury.reset();
         show(steps, ledger, Ledger::kinds);
         show(steps, paths, RarePaths::kinds);
-        show(steps, jury, Jury::observes());
         benchmark::DoNotOptimize(ledger.totals());
-        benchmark::DoNotOptimize(jury.conclude(sim::Ending::settled));
+        benchmark::DoNotOptimize(verdicts_on(steps, jury));
     }
     report(state, steps);
 }

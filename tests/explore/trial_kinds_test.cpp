@@ -11,7 +11,7 @@
 
 #include "properties/chat/ledger.h"
 #include "properties/chat/rare_paths.h"
-#include "properties/checking/jury.h"
+#include "properties/checking/property.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/chat/chat_world.h"
 #include "scenarios/story/node_names.h"
@@ -54,18 +54,19 @@ public:
             .stream_bound = scenario.stream_bound,
             .excuse = scenario.expect.excuse};
         for (const properties::PromiseInfo& promise : properties::promises())
-            jury_.add(properties::make_property(promise.name, terms));
+            promises_.push_back(properties::make_property(promise.name, terms));
     }
 
     Observed without(std::optional<sim::StepKind> kind, const TrialResult& trial) {
         ledger_.clear();
         paths_.start({.broker = broker_node, .database = database_node});
-        jury_.reset();
+        for (const auto& promise : promises_) promise->reset();
         for (const sim::Step& step : trial.recording->steps) {
             if (kind == step.kind) continue;
             ledger_.observe(step);
             paths_.observe(step);
-            jury_.observe(step);
+            for (const auto& promise : promises_)
+                if (sim::contains(promise->observes(), step.kind)) promise->observe(step);
         }
         return observed(trial.ending);
     }
@@ -77,7 +78,8 @@ private:
         for (const properties::NamedTotal& total : properties::named_totals())
             seen.totals.push_back(totals.*total.value);
         seen.paths.assign(paths_.counts().begin(), paths_.counts().end());
-        for (const properties::Verdict& verdict : jury_.conclude(ending)) {
+        for (const auto& promise : promises_) {
+            const properties::Verdict verdict = promise->conclude(ending);
             // What is owed names the last step on its subject, of whatever kind.
             const bool is_done = verdict.breach == properties::Breach::done;
             seen.verdicts.emplace_back(verdict.holds, is_done ? verdict.step : sim::no_step);
@@ -88,7 +90,7 @@ private:
 
     properties::Ledger ledger_;
     properties::RarePaths paths_;
-    properties::Jury jury_;
+    std::vector<std::unique_ptr<properties::Property>> promises_;
 };
 
 /// Trials of all stories but the long one, which has nothing that the others lack.

@@ -50,8 +50,10 @@ protected:
     }
 
     std::vector<Verdict> judge_all(std::vector<Step> steps) {
-        jury.reset();
-        for (const Step& step : history(std::move(steps))) jury.observe(step);
+        sim::SubjectTable subjects{1};
+        sim::Recorder recorder{subjects};
+        jury.watch(recorder);
+        for (Step& step : history(std::move(steps))) recorder.append(step);
         return jury.conclude(sim::Ending::quiet);
     }
 

@@ -1,4 +1,4 @@
-#include "scenarios/own_world.h"
+#include "scenarios/released/own_world.h"
 
 #include <gmock/gmock.h>
 

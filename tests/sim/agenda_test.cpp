@@ -154,6 +154,28 @@ TEST(Agenda, TakesTheLastInstantThereIs) {
     EXPECT_THAT(take_all(agenda), ElementsAre(2, 1));
 }
 
+/// More are due soon than the short list is walked for.
+RC_GTEST_PROP(Agenda, TellsWhatIsDueWithinSomeTimeHoweverManyThereAre, ()) {
+    Agenda agenda;
+    SortedEvents specified;
+    for (std::uint32_t index = 0; index < 200; ++index) schedule_in_both(agenda, specified, index);
+    while (!specified.empty()) {
+        constexpr std::chrono::milliseconds slack{30};
+        const Instant limit = std::get<0>(specified.begin()->first) + slack;
+        std::vector<std::uint32_t> wanted, told;
+        for (const auto& [key, handle] : specified)
+            if (std::get<0>(key) <= limit) wanted.push_back(std::get<2>(key));
+        std::vector<Agenda::Due> due;
+        agenda.due_within(slack, due);
+        for (const Agenda::Due& each : due) told.push_back(each.event.index);
+        RC_ASSERT(told == wanted);
+        for (int each = 0; each < 10; ++each) {
+            take_from_both(agenda, specified);
+            cancel_in_both(agenda, specified);
+        }
+    }
+}
+
 RC_GTEST_PROP(Agenda, BehavesLikeASortedMap, ()) {
     Agenda agenda;
     SortedEvents specified;

@@ -1,0 +1,233 @@
+// How connections end, and what stands between nodes.
+
+#include <algorithm>
+
+#include "sim/network.h"
+#include "sim/world.h"
+
+namespace redeliver::sim {
+
+void Network::close_by_client(std::uint32_t index) {
+    Connection& connection = connections_[index];
+    connection.is_open = false;
+    const bool is_heard =
+        !connection.loses_requests && wall_met(connection.client, connection.server) == nullptr;
+    tell_client_gone(index, is_heard ? farewell_latency(connection) : configuration_.keepalive);
+}
+
+void Network::on_disconnect(std::uint32_t index, SessionNumber session) {
+    Connection& connection = connections_[index];
+    const Node& server = world_.node(connection.server);
+    connection.ended = std::max(connection.ended, session);
+    if (!server.is_alive) return;
+    cut_off(session, server.trouble);
+    if (server.spec.service != nullptr) server.spec.service->on_disconnect(session);
+}
+
+void Network::on_server_gone(std::uint32_t index, SessionNumber session) {
+    Connection& connection = connections_[index];
+    if (connection.session != session || !connection.is_open) return;
+    connection.is_open = false;
+    const ExchangeId current = connection.current;
+    if (current == ExchangeId{}) return;
+    Exchange& exchange = exchanges_[current.index];
+    Process* const client = exchange.waiting;
+    if (client == nullptr || exchange.has_arrived) return;
+    exchange.was_reset = true;
+    if (exchange.trouble == no_step) exchange.trouble = world_.node(exchange.server).trouble;
+    world_.resume_signalled(*client);
+}
+
+void Network::cut_off(SessionNumber session, StepNumber because) {
+    for (std::uint32_t index = 0; index < exchanges_.size(); ++index) {
+        Exchange& exchange = exchanges_[index];
+        if (exchange.session != session || exchange.place != Place::at_server) continue;
+        if (exchange.trouble == no_step) exchange.trouble = because;
+        put(index, Place::gone);
+    }
+}
+
+void Network::node_crashed(NodeId node, CrashOf of) {
+    for (std::uint32_t index = 0; index < connections_.size(); ++index)
+        if (connections_[index].client == node) client_crashed(index, of);
+    server_lost(node, of);
+}
+
+void Network::client_crashed(std::uint32_t index, CrashOf of) {
+    Connection& connection = connections_[index];
+    const ExchangeId current = connection.current;
+    connection.current = {};
+    if (current != ExchangeId{} && is_current(current)) {
+        Exchange& exchange = exchanges_[current.index];
+        world_.cancel(exchange.deadline);
+        exchange.waiting = nullptr;
+        exchange.client_holds = false;
+        let_go(current.index);
+    }
+    if (!connection.is_open) return;
+    if (of == CrashOf::process) return close_by_client(index);
+    connection.is_open = false;
+    tell_client_gone(index, configuration_.keepalive);
+}
+
+void Network::server_lost(NodeId node, CrashOf of) {
+    // Requests of sessions that their clients have left are there too: they would stay for ever.
+    for (std::uint32_t index = 0; index < exchanges_.size(); ++index) {
+        Exchange& exchange = exchanges_[index];
+        if (exchange.server != node || exchange.place != Place::at_server) continue;
+        exchange.trouble = world_.node(node).trouble;
+        put(index, Place::gone);
+    }
+    if (of == CrashOf::machine) return;
+    for (std::uint32_t index = 0; index < connections_.size(); ++index) {
+        const Connection& connection = connections_[index];
+        if (connection.server == node && connection.is_open)
+            tell_server_gone(index, connection.session);
+    }
+}
+
+bool Network::reset_node(NodeId node) {
+    bool had_any = false;
+    for (std::uint32_t index = 0; index < connections_.size(); ++index) {
+        Connection& connection = connections_[index];
+        if (connection.client != node && connection.server != node) continue;
+        if (!connection.is_open) continue;
+        had_any = true;
+        const StepNumber reset = world_.record(connection.client, subject_of(connection.client),
+                                               ConnectionReset{.server = connection.server});
+        if (connection.current != ExchangeId{}) {
+            const std::uint32_t current = connection.current.index;
+            exchanges_[current].trouble = reset;
+            // A kernel that is told of a reset throws away what was still to be read.
+            if (exchanges_[current].place == Place::to_client) put(current, Place::gone);
+        }
+        on_disconnect(index, connection.session);
+        tell_server_gone(index, connection.session);
+    }
+    return had_any;
+}
+
+bool Network::half_open(NodeId node) {
+    bool had_any = false;
+    for (std::uint32_t index = 0; index < connections_.size(); ++index) {
+        const Connection connection = connections_[index];
+        if (connection.client != node && connection.server != node) continue;
+        if (!connection.is_open) continue;
+        had_any = true;
+        const bool is_client = connection.client == node;
+        const NodeId other = is_client ? connection.server : connection.client;
+        const StepNumber because =
+            world_.record(node, subject_of(node),
+                          Disturbed{.what = Disturbed::What::half_open,
+                                    .detail = static_cast<std::uint32_t>(other)});
+        if (is_client) {
+            lose_client_end(index, because);
+        } else {
+            lose_server_end(index, because);
+        }
+    }
+    return had_any;
+}
+
+void Network::lose_client_end(std::uint32_t index, StepNumber because) {
+    Connection& connection = connections_[index];
+    connection.is_open = false;
+    tell_client_gone(index, configuration_.keepalive);
+    if (connection.current == ExchangeId{}) return;
+    Exchange& exchange = exchanges_[connection.current.index];
+    if (exchange.waiting == nullptr || exchange.has_arrived) return;
+    exchange.was_reset = true;
+    exchange.trouble = because;
+    // The answer that is on the wire reaches a machine that knows no such connection.
+    if (exchange.place == Place::to_client) put(connection.current.index, Place::gone);
+    world_.signal(*exchange.waiting);
+}
+
+void Network::lose_server_end(std::uint32_t index, StepNumber because) {
+    const Connection& connection = connections_[index];
+    if (connection.current != ExchangeId{}) exchanges_[connection.current.index].trouble = because;
+    on_disconnect(index, connection.session);
+}
+
+void Network::tell_client_gone(std::uint32_t index, Duration after) {
+    Connection& connection = connections_[index];
+    connection.last_request_arrival =
+        std::max(connection.last_request_arrival, world_.now() + after);
+    world_.schedule_disconnect(connection.last_request_arrival, index, connection.session);
+}
+
+void Network::tell_server_gone(std::uint32_t index, SessionNumber session) {
+    Connection& connection = connections_[index];
+    if (wall_met(connection.server, connection.client) != nullptr) return;
+    Instant arrival = world_.now() + farewell_latency(connection);
+    if (connection.session == session) {  // Answers that are on the wire already come first.
+        arrival = std::max(arrival, connection.last_reply_arrival);
+        connection.last_reply_arrival = arrival;
+    }
+    world_.schedule_server_gone(arrival, index, session);
+}
+
+Duration Network::farewell_latency(const Connection& connection) {
+    return configuration_.latency.sample(world_.choices().bits(
+               Label{"latency.farewell"}, world_.node(connection.client).key, connection.opened)) +
+           delay_between(connection.client, connection.server);
+}
+
+Duration Network::delay_between(NodeId one, NodeId other) {
+    const Delay* longest = nullptr;
+    for (const Delay& delay : delays_)
+        if ((delay.node == one || delay.node == other) &&
+            (longest == nullptr || delay.by > longest->by))
+            longest = &delay;
+    if (longest == nullptr) return {};
+    world_.note_effect(longest->fault);
+    return longest->by;
+}
+
+void Network::delay(NodeId node, Duration by, Instant until, std::uint32_t fault) {
+    delays_.push_back({node, by, until, fault});
+}
+
+bool Network::end_delay(NodeId node, Instant now) {
+    return std::erase_if(delays_, [&](const Delay& delay) {
+               return delay.node == node && delay.until <= now;
+           }) > 0;
+}
+
+const Network::Wall* Network::wall_between(NodeId from, NodeId to) const {
+    for (const Wall& wall : walls_)
+        if (wall.from == from && wall.to == to) return &wall;
+    return nullptr;
+}
+
+const Network::Wall* Network::wall_met(NodeId from, NodeId to) {
+    const Wall* const wall = wall_between(from, to);
+    if (wall != nullptr) world_.note_effect(wall->fault);
+    return wall;
+}
+
+bool Network::partition(NodeId from, NodeId to, Instant until, StepNumber because,
+                        std::uint32_t fault) {
+    for (Wall& wall : walls_) {
+        if (wall.from != from || wall.to != to) continue;
+        const bool is_longer = until > wall.until;
+        wall.until = std::max(wall.until, until);
+        return is_longer;
+    }
+    walls_.push_back({from, to, until, because, fault});
+    return false;
+}
+
+bool Network::heal_partition(NodeId from, NodeId to, Instant now) {
+    return std::erase_if(walls_, [&](const Wall& wall) {
+               return wall.from == from && wall.to == to && wall.until <= now;
+           }) > 0;
+}
+
+std::vector<std::pair<NodeId, NodeId>> Network::partitions() const {
+    std::vector<std::pair<NodeId, NodeId>> all;
+    for (const Wall& wall : walls_) all.emplace_back(wall.from, wall.to);
+    return all;
+}
+
+}  // namespace redeliver::sim
