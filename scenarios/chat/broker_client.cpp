@@ -26,49 +26,49 @@ BrokerClient::BrokerClient(sim::Process& self, RedisService& service, sim::Durat
       connection_(self.world().network().connect(self.node(), service.node())),
       timeout_(timeout) {}
 
-template <class Write>
-sim::Outcome<Reply> BrokerClient::send_written(const Sending& how, Write write) {
-    return sim::request(self_, service_.exchanges(),
-                        {.connection = connection_,
-                         .operation = model::number(how.operation),
-                         .subject = how.about,
-                         .timeout = timeout_ + how.patience,
-                         .continuity = how.continuity},
-                        [&](RedisRequest& slot) {
-                            slot.commands.clear();
-                            write(slot);
-                        });
+sim::RequestTo BrokerClient::addressed(const Sending& how) const {
+    return {.connection = connection_,
+            .operation = model::number(how.operation),
+            .subject = how.about,
+            .timeout = timeout_ + how.patience,
+            .continuity = how.continuity};
 }
 
-template <class Which>
-sim::Outcome<Reply> BrokerClient::send(const Sending& how, Which command) {
-    return send_written(
-        how, [&](RedisRequest& slot) { slot.commands.emplace_back(std::move(command)); });
+template <class Make, class... Read>
+auto BrokerClient::send(const Sending& how, Make make, Read... read) {
+    const auto write = [&](RedisRequest& slot) {
+        slot.commands.clear();
+        slot.commands.emplace_back(std::in_place, make);
+    };
+    return sim::request(self_, service_.exchanges(), addressed(how), write, read...);
 }
 
 sim::Outcome<Reply> BrokerClient::send_all(const Sending& how, std::span<redis::Command> commands) {
-    return send_written(how, [&](RedisRequest& slot) {
+    return sim::request(self_, service_.exchanges(), addressed(how), [&](RedisRequest& slot) {
+        slot.commands.clear();
         for (redis::Command& command : commands) slot.commands.push_back(std::move(command));
     });
 }
 
 sim::Outcome<Reply> BrokerClient::create_group() {
-    return send({Operation::xgroup_create, sim::Subject::none},
-                redis::XgroupCreate{.key = keys::runs,
-                                    .group = keys::workers,
-                                    .if_missing = redis::XgroupCreate::IfMissing::create_stream});
+    return send({Operation::xgroup_create, sim::Subject::none}, [&] {
+        return redis::XgroupCreate{.key = keys::runs,
+                                   .group = keys::workers,
+                                   .if_missing = redis::XgroupCreate::IfMissing::create_stream};
+    });
 }
 
 sim::Outcome<Reply> BrokerClient::publish(sim::Subject run, std::uint32_t session,
                                           std::optional<redis::Trim> trim) {
     const std::string run_text = self_.world().text(run);
     const fmt::format_int session_text(session);
-    return send({Operation::xadd, run},
-                redis::Xadd{.key = keys::runs,
-                            .body = {{"runId", run_text},
-                                     {"sessionId", {session_text.data(), session_text.size()}}},
-                            .trim = trim,
-                            .label = label_of(run)});
+    return send({Operation::xadd, run}, [&] {
+        return redis::Xadd{.key = keys::runs,
+                           .body = {{"runId", run_text},
+                                    {"sessionId", {session_text.data(), session_text.size()}}},
+                           .trim = trim,
+                           .label = label_of(run)};
+    });
 }
 
 sim::Outcome<BrokerClient::Batch> BrokerClient::read_new(const std::string& consumer,
@@ -86,55 +86,63 @@ sim::Outcome<BrokerClient::Batch> BrokerClient::read(Operation operation,
                                                      const std::string& consumer, EntryId after,
                                                      std::uint32_t count,
                                                      std::optional<sim::Duration> block) {
-    redis::Xreadgroup command{
-        .group = keys::workers, .consumer = consumer, .streams = {}, .count = count};
-    command.streams.push_back({.key = keys::runs, .after = after});
-    if (block) command.block = milliseconds(*block);
-    auto outcome =
-        send({operation, sim::Subject::none, block.value_or(sim::Duration{})}, std::move(command));
-    if (!outcome.arrived()) return Outcome<Batch>(outcome.fate());
-    Batch batch{.entries = {}, .refusal = redis::refusal(outcome.value())};
-    if (auto* const read = std::get_if<redis::ReadReply>(&outcome.value()))
-        batch.entries = std::move(read->streams.front().entries);
-    return Outcome<Batch>(std::move(batch));
+    const auto command = [&] {
+        redis::Xreadgroup read{.group = keys::workers, .consumer = consumer, .count = count};
+        read.streams.emplace_back(sim::Made{[&] {
+            return redis::Xreadgroup::Position{keys::runs, after};
+        }});
+        if (block) read.block = milliseconds(*block);
+        return read;
+    };
+    const Sending how{operation, sim::Subject::none, block.value_or(sim::Duration{})};
+    return send(how, command, [](Reply& reply) {
+        auto* const read = std::get_if<redis::ReadReply>(&reply);
+        if (read == nullptr) return Batch{.entries = {}, .refusal = redis::refusal(reply)};
+        return Batch{.entries = std::move(read->streams.front().entries), .refusal = {}};
+    });
 }
 
 sim::Outcome<BrokerClient::Claim> BrokerClient::claim(const std::string& consumer,
                                                       sim::Duration min_idle_time, EntryId start,
                                                       std::uint32_t count) {
-    auto outcome = send({Operation::xautoclaim, sim::Subject::none},
-                        redis::Xautoclaim{.key = keys::runs,
-                                          .group = keys::workers,
-                                          .consumer = consumer,
-                                          .min_idle_time = milliseconds(min_idle_time),
-                                          .start = {.id = start},
-                                          .count = count});
-    if (!outcome.arrived()) return Outcome<Claim>(outcome.fate());
-    Claim claim{.entries = {}, .cursor = {}, .refusal = redis::refusal(outcome.value())};
-    if (auto* const claimed = std::get_if<redis::Autoclaimed>(&outcome.value())) {
-        claim.entries = std::move(claimed->claimed);
-        claim.cursor = claimed->cursor;
-    }
-    return Outcome<Claim>(std::move(claim));
+    const auto command = [&] {
+        return redis::Xautoclaim{.key = keys::runs,
+                                 .group = keys::workers,
+                                 .consumer = consumer,
+                                 .min_idle_time = milliseconds(min_idle_time),
+                                 .start = {.id = start},
+                                 .count = count};
+    };
+    return send({Operation::xautoclaim, sim::Subject::none}, command, [](Reply& reply) {
+        auto* const claimed = std::get_if<redis::Autoclaimed>(&reply);
+        if (claimed == nullptr)
+            return Claim{.entries = {}, .cursor = {}, .refusal = redis::refusal(reply)};
+        return Claim{
+            .entries = std::move(claimed->claimed), .cursor = claimed->cursor, .refusal = {}};
+    });
 }
 
 sim::Outcome<Reply> BrokerClient::acknowledge(sim::Subject run, EntryId id) {
-    return send({Operation::xack, run},
-                redis::Xack{.key = keys::runs, .group = keys::workers, .ids = {id}});
+    return send({Operation::xack, run}, [&] {
+        return redis::Xack{.key = keys::runs, .group = keys::workers, .ids = {id}};
+    });
 }
 
 sim::Outcome<Reply> BrokerClient::acknowledge_all(std::vector<EntryId> ids) {
-    return send({Operation::xack, sim::Subject::none},
-                redis::Xack{.key = keys::runs, .group = keys::workers, .ids = std::move(ids)});
+    return send({Operation::xack, sim::Subject::none}, [&] {
+        return redis::Xack{.key = keys::runs, .group = keys::workers, .ids = std::move(ids)};
+    });
 }
 
 sim::Outcome<std::optional<redis::PendingRow>> BrokerClient::pending(sim::Subject run, EntryId id) {
     using Row = std::optional<redis::PendingRow>;
-    auto outcome = send({Operation::xpending, run}, redis::XpendingRange{.key = keys::runs,
-                                                                         .group = keys::workers,
-                                                                         .start = {.id = id},
-                                                                         .end = {.id = id},
-                                                                         .count = 1});
+    auto outcome = send({Operation::xpending, run}, [&] {
+        return redis::XpendingRange{.key = keys::runs,
+                                    .group = keys::workers,
+                                    .start = {.id = id},
+                                    .end = {.id = id},
+                                    .count = 1};
+    });
     if (!outcome.arrived()) return Outcome<Row>(outcome.fate());
     auto* const found = std::get_if<redis::PendingRows>(&outcome.value());
     if (found == nullptr || found->rows.empty()) return Outcome<Row>(Row{});
@@ -154,7 +162,7 @@ redis::Xadd BrokerClient::dead_letter_command(const DeadLetter& letter) const {
 }
 
 sim::Outcome<Reply> BrokerClient::add_dead_letter(const DeadLetter& letter) {
-    return send({Operation::xadd_dead, letter.run}, dead_letter_command(letter));
+    return send({Operation::xadd_dead, letter.run}, [&] { return dead_letter_command(letter); });
 }
 
 sim::Outcome<Reply> BrokerClient::move_to_dead_letters(const DeadLetter& letter) {
@@ -176,19 +184,21 @@ sim::Outcome<Reply> BrokerClient::move_to_dead_letters(const DeadLetter& letter)
 }
 
 sim::Outcome<bool> BrokerClient::mark(sim::Subject run, sim::Duration expiry) {
-    auto outcome = send({Operation::set_nx, run},
-                        redis::Set{.key = fmt::format("koda:done:{}", self_.world().text(run)),
-                                   .value = "1",
-                                   .condition = redis::Set::Condition::if_absent,
-                                   .expiry = redis::ExpireIn{milliseconds(expiry)}});
+    auto outcome = send({Operation::set_nx, run}, [&] {
+        return redis::Set{.key = fmt::format("koda:done:{}", self_.world().text(run)),
+                          .value = "1",
+                          .condition = redis::Set::Condition::if_absent,
+                          .expiry = redis::ExpireIn{milliseconds(expiry)}};
+    });
     if (!outcome.arrived()) return Outcome<bool>(outcome.fate());
     return Outcome<bool>(std::holds_alternative<redis::Ok>(outcome.value()));
 }
 
 sim::Outcome<std::vector<redis::ConsumerInfo>> BrokerClient::consumers() {
     using Infos = std::vector<redis::ConsumerInfo>;
-    auto outcome = send({Operation::xinfo, sim::Subject::none},
-                        redis::XinfoConsumers{.key = keys::runs, .group = keys::workers});
+    auto outcome = send({Operation::xinfo, sim::Subject::none}, [&] {
+        return redis::XinfoConsumers{.key = keys::runs, .group = keys::workers};
+    });
     if (!outcome.arrived()) return Outcome<Infos>(outcome.fate());
     auto* const infos = std::get_if<redis::ConsumerInfos>(&outcome.value());
     return Outcome<Infos>(infos == nullptr ? Infos{} : std::move(infos->consumers));
@@ -196,8 +206,8 @@ sim::Outcome<std::vector<redis::ConsumerInfo>> BrokerClient::consumers() {
 
 sim::Outcome<std::optional<std::uint64_t>> BrokerClient::backlog() {
     using Count = std::optional<std::uint64_t>;
-    auto outcome =
-        send({Operation::xinfo, sim::Subject::none}, redis::XinfoGroups{.key = keys::runs});
+    auto outcome = send({Operation::xinfo, sim::Subject::none},
+                        [&] { return redis::XinfoGroups{.key = keys::runs}; });
     if (!outcome.arrived()) return Outcome<Count>(outcome.fate());
     const auto* const infos = std::get_if<redis::GroupInfos>(&outcome.value());
     if (infos == nullptr || infos->groups.empty() || !infos->groups.front().lag)
@@ -208,11 +218,12 @@ sim::Outcome<std::optional<std::uint64_t>> BrokerClient::backlog() {
 }
 
 sim::Outcome<bool> BrokerClient::owes_anything() {
-    auto seen = send({Operation::xinfo, sim::Subject::none}, redis::XinfoStream{.key = keys::runs});
+    auto seen = send({Operation::xinfo, sim::Subject::none},
+                     [&] { return redis::XinfoStream{.key = keys::runs}; });
     if (!seen.arrived()) return Outcome<bool>(seen.fate());
     const auto* const stream = std::get_if<redis::StreamInfo>(&seen.value());
-    auto outcome =
-        send({Operation::xinfo, sim::Subject::none}, redis::XinfoGroups{.key = keys::runs});
+    auto outcome = send({Operation::xinfo, sim::Subject::none},
+                        [&] { return redis::XinfoGroups{.key = keys::runs}; });
     if (!outcome.arrived()) return Outcome<bool>(outcome.fate());
     const auto* const infos = std::get_if<redis::GroupInfos>(&outcome.value());
     const bool is_empty = stream == nullptr || !stream->last_entry;
@@ -223,9 +234,10 @@ sim::Outcome<bool> BrokerClient::owes_anything() {
 }
 
 sim::Outcome<Reply> BrokerClient::delete_consumer(const std::string& consumer) {
-    return send(
-        {Operation::xgroup_delconsumer, sim::Subject::none},
-        redis::XgroupDelconsumer{.key = keys::runs, .group = keys::workers, .consumer = consumer});
+    return send({Operation::xgroup_delconsumer, sim::Subject::none}, [&] {
+        return redis::XgroupDelconsumer{
+            .key = keys::runs, .group = keys::workers, .consumer = consumer};
+    });
 }
 
 }  // namespace redeliver::scenarios

@@ -93,11 +93,11 @@ private:
         sim::Duration patience{};  ///< Beyond the timeout.
         sim::Network::Continuity continuity = sim::Network::Continuity::any_session;
     };
-    /// One command, which is built where it will be read.
-    template <class Which>
-    Outcome<model::redis::Reply> send(const Sending& how, Which command);
-    template <class Write>
-    Outcome<model::redis::Reply> send_written(const Sending& how, Write write);
+    sim::RequestTo addressed(const Sending& how) const;
+    /// The command that `make` returns, which is built where the server will read it. Of the reply
+    /// it returns what `read` makes of it, or all.
+    template <class Make, class... Read>
+    auto send(const Sending& how, Make make, Read... read);
     /// The answer is the last reply.
     Outcome<model::redis::Reply> send_all(const Sending& how,
                                           std::span<model::redis::Command> commands);

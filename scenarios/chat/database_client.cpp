@@ -97,17 +97,11 @@ bool DatabaseClient::borrow_connection(sim::Subject about) {
     return true;
 }
 
-sim::Outcome<Result> DatabaseClient::send(Operation operation, sim::Subject about,
-                                          database::Statement statement) {
-    if (!shared_) return send_over_connection(operation, about, std::move(statement));
-    if (!is_in_transaction_ && !borrow_connection(about)) return Outcome<Result>(Fate::refused);
-    auto outcome = send_over_connection(operation, about, std::move(statement));
-    if (!is_in_transaction_) shared_->pool.give_back(connection_);
-    return outcome;
-}
-
-sim::Outcome<Result> DatabaseClient::send_over_connection(Operation operation, sim::Subject about,
-                                                          database::Statement&& statement) {
+sim::Outcome<Result> DatabaseClient::send_written(
+    Operation operation, sim::Subject about,
+    const std::function<void(database::Statement&)>& write) {
+    if (shared_ && !is_in_transaction_ && !borrow_connection(about))
+        return Outcome<Result>(Fate::refused);
     auto outcome =
         sim::request(self_, service_.exchanges(),
                      {.connection = connection_,
@@ -116,28 +110,32 @@ sim::Outcome<Result> DatabaseClient::send_over_connection(Operation operation, s
                       .timeout = timeout_,
                       .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
                                                        : sim::Network::Continuity::any_session},
-                     std::move(statement));
+                     std::cref(write));
     if (operation == Operation::begin)
         is_in_transaction_ = succeeded(outcome);
     else if (!outcome.arrived() || ends_transaction(operation))
         is_in_transaction_ = false;
+    if (shared_ && !is_in_transaction_) shared_->pool.give_back(connection_);
     return outcome;
 }
 
 sim::Outcome<Result> DatabaseClient::insert_run(sim::Subject run, std::string_view key,
                                                 std::uint32_t session, sim::Subject about) {
-    database::Insert insert{
-        .table = chat::runs, .row = {}, .on_conflict = database::Insert::OnConflict::do_nothing};
-    insert.row = {id_of(run),      key,     session, chat::RunStatus::pending, nullptr,
-                  database::now(), nullptr, nullptr};
-    return send(Operation::insert_run, about, std::move(insert));
+    return send(Operation::insert_run, about, [&] {
+        return database::Insert{
+            .table = chat::runs,
+            .row = database::terms_of(id_of(run), key, session, chat::RunStatus::pending, nullptr,
+                                      database::now(), nullptr, nullptr),
+            .on_conflict = database::Insert::OnConflict::do_nothing};
+    });
 }
 
 sim::Outcome<std::optional<DatabaseClient::Run>> DatabaseClient::find(
     Operation operation, sim::Subject about, database::Condition condition) {
-    database::Select select{.table = chat::runs, .where = {}, .limit = 1};
-    select.where.push_back(std::move(condition));
-    const auto outcome = send(operation, about, std::move(select));
+    const auto outcome = send(operation, about, [&] {
+        return database::Select{
+            .table = chat::runs, .where = database::all_true(std::move(condition)), .limit = 1};
+    });
     using Found = std::optional<Run>;
     if (const Fate fate = fate_of_rows(outcome); fate != Fate::arrived) return Outcome<Found>(fate);
     const database::Rows& rows = outcome.value().rows;
@@ -156,14 +154,20 @@ sim::Outcome<std::optional<DatabaseClient::Run>> DatabaseClient::find_run(sim::S
 sim::Outcome<std::vector<DatabaseClient::Run>> DatabaseClient::stale_runs(sim::Duration age,
                                                                           std::size_t limit,
                                                                           Stale statuses) {
-    database::Select select{.table = chat::runs, .where = {}, .order = {}, .limit = limit};
-    select.where = {
-        statuses == Stale::pending
-            ? database::eq(chat::run::status, chat::RunStatus::pending)
-            : database::in(chat::run::status, {chat::RunStatus::pending, chat::RunStatus::running}),
-        database::lt(chat::run::created_at, database::now(-age))};
-    select.order.push_back({.column = chat::run::created_at});
-    const auto outcome = send(Operation::select_stale, sim::Subject::none, std::move(select));
+    const auto outcome = send(Operation::select_stale, sim::Subject::none, [&] {
+        database::Select select{
+            .table = chat::runs,
+            .where = database::all_true(
+                statuses == Stale::pending
+                    ? database::eq(chat::run::status, chat::RunStatus::pending)
+                    : database::in(chat::run::status,
+                                   {chat::RunStatus::pending, chat::RunStatus::running}),
+                database::lt(chat::run::created_at, database::now(-age))),
+            .order = {},
+            .limit = limit};
+        select.order.push_back({.column = chat::run::created_at});
+        return select;
+    });
     if (const Fate fate = fate_of_rows(outcome); fate != Fate::arrived)
         return Outcome<std::vector<Run>>(fate);
     std::vector<Run> runs;
@@ -174,52 +178,58 @@ sim::Outcome<std::vector<DatabaseClient::Run>> DatabaseClient::stale_runs(sim::D
 
 sim::Outcome<Result> DatabaseClient::set_status(sim::Subject run, model::Status status,
                                                 std::string_view reason, StatusChanges changes) {
-    database::Update update{.table = chat::runs, .where = {}, .set = {}};
-    update.where.push_back(database::eq(chat::run::run_id, id_of(run)));
-    if (changes == StatusChanges::conditional) {
-        update.where.push_back(database::ne(chat::run::status, chat::RunStatus::done));
-        update.where.push_back(database::ne(chat::run::status, chat::RunStatus::failed));
-    }
-    update.set.push_back({chat::run::status, column_value(status)});
-    if (!reason.empty()) update.set.push_back({chat::run::reason, reason});
-    return send(update_of(status), run, std::move(update));
+    return send(update_of(status), run, [&] {
+        database::Update update{
+            .table = chat::runs,
+            .where = database::all_true(database::eq(chat::run::run_id, id_of(run))),
+            .set = {}};
+        if (changes == StatusChanges::conditional) {
+            update.where.push_back(database::ne(chat::run::status, chat::RunStatus::done));
+            update.where.push_back(database::ne(chat::run::status, chat::RunStatus::failed));
+        }
+        update.set.push_back({chat::run::status, column_value(status)});
+        if (!reason.empty()) update.set.push_back({chat::run::reason, reason});
+        return update;
+    });
 }
 
 sim::Outcome<Result> DatabaseClient::begin(sim::Subject about) {
-    return send(Operation::begin, about, database::Begin{});
+    return send(Operation::begin, about, [] { return database::Begin{}; });
 }
 
 sim::Outcome<Result> DatabaseClient::commit(sim::Subject about) {
-    return send(Operation::commit, about, database::Commit{});
+    return send(Operation::commit, about, [] { return database::Commit{}; });
 }
 
 sim::Outcome<Result> DatabaseClient::rollback(sim::Subject about) {
-    return send(Operation::rollback, about, database::Rollback{});
+    return send(Operation::rollback, about, [] { return database::Rollback{}; });
 }
 
 sim::Outcome<Result> DatabaseClient::insert_reply(const Message& message, OnConflict on_conflict) {
     using Clause = database::Insert::OnConflict;
-    database::Insert insert{
-        .table = chat::messages,
-        .row = {},
-        .on_conflict = on_conflict == OnConflict::do_nothing ? Clause::do_nothing : Clause::fail};
     const std::int64_t message_id = id_of(message.run) | (std::int64_t{message.execution} << 32);
-    insert.row = {message_id, id_of(message.run), 1, message.session, "echo"};
-    return send(Operation::insert_reply, message.run, std::move(insert));
+    return send(Operation::insert_reply, message.run, [&] {
+        return database::Insert{
+            .table = chat::messages,
+            .row = database::terms_of(message_id, id_of(message.run), 1, message.session, "echo"),
+            .on_conflict =
+                on_conflict == OnConflict::do_nothing ? Clause::do_nothing : Clause::fail};
+    });
 }
 
 sim::Outcome<bool> DatabaseClient::has_reply(sim::Subject run) {
-    database::Select select{.table = chat::messages, .where = {}, .limit = 1};
-    select.where = {database::eq(chat::message::run_id, id_of(run)),
-                    database::eq(chat::message::seq, 1)};
-    return finds_any(Operation::select_reply, run, std::move(select));
+    return has_rows(send(Operation::select_reply, run, [&] {
+        return database::Select{
+            .table = chat::messages,
+            .where = database::all_true(database::eq(chat::message::run_id, id_of(run)),
+                                        database::eq(chat::message::seq, 1)),
+            .limit = 1};
+    }));
 }
 
-sim::Outcome<bool> DatabaseClient::finds_any(Operation operation, sim::Subject about,
-                                             database::Select select) {
-    const auto outcome = send(operation, about, std::move(select));
-    if (const Fate fate = fate_of_rows(outcome); fate != Fate::arrived) return Outcome<bool>(fate);
-    return Outcome<bool>(!outcome.value().rows.empty());
+sim::Outcome<bool> DatabaseClient::has_rows(const Outcome<Result>& selected) {
+    if (const Fate fate = fate_of_rows(selected); fate != Fate::arrived) return Outcome<bool>(fate);
+    return Outcome<bool>(!selected->rows.empty());
 }
 
 database::TableId DatabaseClient::outbox() const {
@@ -230,17 +240,20 @@ database::TableId DatabaseClient::outbox() const {
 
 sim::Outcome<Result> DatabaseClient::insert_outbox(sim::Subject run, std::uint32_t session,
                                                    sim::Subject about) {
-    database::Insert insert{.table = outbox(), .row = {}};
-    insert.row = {id_of(run), session, database::now()};
-    return send(Operation::insert_outbox, about, std::move(insert));
+    return send(Operation::insert_outbox, about, [&] {
+        return database::Insert{.table = outbox(),
+                                .row = database::terms_of(id_of(run), session, database::now())};
+    });
 }
 
 sim::Outcome<std::vector<DatabaseClient::Run>> DatabaseClient::read_outbox(std::size_t limit,
                                                                            OutboxLock lock) {
-    database::Select select{
-        .table = outbox(), .where = {}, .lock = lock_of(lock), .order = {}, .limit = limit};
-    select.order.push_back({.column = chat::outbox::created_at});
-    const auto outcome = send(Operation::select_outbox, sim::Subject::none, std::move(select));
+    const auto outcome = send(Operation::select_outbox, sim::Subject::none, [&] {
+        database::Select select{
+            .table = outbox(), .where = {}, .lock = lock_of(lock), .order = {}, .limit = limit};
+        select.order.push_back({.column = chat::outbox::created_at});
+        return select;
+    });
     if (const Fate fate = fate_of_rows(outcome); fate != Fate::arrived)
         return Outcome<std::vector<Run>>(fate);
     std::vector<Run> runs;
@@ -253,9 +266,11 @@ sim::Outcome<std::vector<DatabaseClient::Run>> DatabaseClient::read_outbox(std::
 }
 
 sim::Outcome<Result> DatabaseClient::delete_outbox(sim::Subject run) {
-    database::Delete removal{.table = outbox(), .where = {}};
-    removal.where.push_back(database::eq(chat::outbox::run_id, id_of(run)));
-    return send(Operation::delete_outbox, run, std::move(removal));
+    return send(Operation::delete_outbox, run, [&] {
+        return database::Delete{
+            .table = outbox(),
+            .where = database::all_true(database::eq(chat::outbox::run_id, id_of(run)))};
+    });
 }
 
 }  // namespace redeliver::scenarios

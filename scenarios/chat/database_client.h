@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "scenarios/chat/connection_pool.h"
 #include "scenarios/story/policies.h"
 #include "sim/exchange.h"
+#include "sim/made.h"
 #include "sim/process.h"
 
 namespace redeliver::scenarios {
@@ -108,16 +110,20 @@ public:
     bool is_in_transaction() const { return is_in_transaction_; }
 
 private:
-    Outcome<Result> send(model::Operation operation, sim::Subject about,
-                         model::database::Statement statement);
-    Outcome<Result> send_over_connection(model::Operation operation, sim::Subject about,
-                                         model::database::Statement&& statement);
+    /// The statement that `make` returns, which is built where the server will read it.
+    template <class Make>
+    Outcome<Result> send(model::Operation operation, sim::Subject about, const Make& make) {
+        return send_written(operation, about, [&make](model::database::Statement& slot) {
+            slot.emplace<std::invoke_result_t<Make>>(sim::Made{make});
+        });
+    }
+    Outcome<Result> send_written(model::Operation operation, sim::Subject about,
+                                 const std::function<void(model::database::Statement&)>& write);
     bool borrow_connection(sim::Subject about);
     model::database::TableId outbox() const;
     Outcome<std::optional<Run>> find(model::Operation operation, sim::Subject about,
                                      model::database::Condition condition);
-    Outcome<bool> finds_any(model::Operation operation, sim::Subject about,
-                            model::database::Select select);
+    static Outcome<bool> has_rows(const Outcome<Result>& selected);
 
     sim::Process& self_;
     ChatDatabase& service_;

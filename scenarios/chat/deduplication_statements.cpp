@@ -24,80 +24,99 @@ database::TableId existing(const std::optional<database::TableId>& table) {
 sim::Outcome<Result> DatabaseClient::start_running(sim::Subject run, std::string_view worker,
                                                    RunningFrom from) {
     const auto pending = database::Value(chat::RunStatus::pending);
-    database::Update update{.table = chat::runs, .where = {}, .set = {}};
-    update.where.push_back(database::eq(chat::run::run_id, id_of(run)));
-    update.where.push_back(
-        from == RunningFrom::pending
-            ? database::eq(chat::run::status, pending)
-            : database::in(chat::run::status, {pending, chat::RunStatus::running}));
-    update.set.push_back({chat::run::status, chat::RunStatus::running});
-    update.set.push_back({chat::run::worker, worker});
-    update.set.push_back({chat::run::claimed_at, database::now()});
-    return send(Operation::mark_running, run, std::move(update));
+    return send(Operation::mark_running, run, [&] {
+        database::Update update{
+            .table = chat::runs,
+            .where = database::all_true(database::eq(chat::run::run_id, id_of(run))),
+            .set = {}};
+        update.where.push_back(
+            from == RunningFrom::pending
+                ? database::eq(chat::run::status, pending)
+                : database::in(chat::run::status, {pending, chat::RunStatus::running}));
+        update.set.push_back({chat::run::status, chat::RunStatus::running});
+        update.set.push_back({chat::run::worker, worker});
+        update.set.push_back({chat::run::claimed_at, database::now()});
+        return update;
+    });
 }
 
 sim::Outcome<Result> DatabaseClient::finish_running(sim::Subject run) {
-    database::Update update{.table = chat::runs, .where = {}, .set = {}};
-    update.where = {database::eq(chat::run::run_id, id_of(run)),
-                    database::eq(chat::run::status, chat::RunStatus::running)};
-    update.set.push_back({chat::run::status, chat::RunStatus::done});
-    return send(Operation::mark_done, run, std::move(update));
+    return send(Operation::mark_done, run, [&] {
+        database::Update update{
+            .table = chat::runs,
+            .where = database::all_true(database::eq(chat::run::run_id, id_of(run)),
+                                        database::eq(chat::run::status, chat::RunStatus::running)),
+            .set = {}};
+        update.set.push_back({chat::run::status, chat::RunStatus::done});
+        return update;
+    });
 }
 
 sim::Outcome<Result> DatabaseClient::insert_mark(sim::Subject run) {
-    database::Insert insert{.table = existing(service_.optional_tables().processed_messages),
-                            .row = {},
-                            .on_conflict = database::Insert::OnConflict::do_nothing};
-    insert.row = {id_of(run), database::now()};
-    return send(Operation::insert_mark, run, std::move(insert));
+    return send(Operation::insert_mark, run, [&] {
+        return database::Insert{.table = existing(service_.optional_tables().processed_messages),
+                                .row = database::terms_of(id_of(run), database::now()),
+                                .on_conflict = database::Insert::OnConflict::do_nothing};
+    });
 }
 
 sim::Outcome<bool> DatabaseClient::has_mark(sim::Subject run) {
-    database::Select select{
-        .table = existing(service_.optional_tables().processed_messages), .where = {}, .limit = 1};
-    select.where.push_back(database::eq(chat::processed::run_id, id_of(run)));
-    return finds_any(Operation::select_mark, run, std::move(select));
+    return has_rows(send(Operation::select_mark, run, [&] {
+        return database::Select{
+            .table = existing(service_.optional_tables().processed_messages),
+            .where = database::all_true(database::eq(chat::processed::run_id, id_of(run))),
+            .limit = 1};
+    }));
 }
 
 sim::Outcome<Result> DatabaseClient::insert_lease(sim::Subject run, std::string_view owner,
                                                   sim::Duration lasts) {
-    database::Insert insert{.table = existing(service_.optional_tables().leases),
-                            .row = {},
-                            .on_conflict = database::Insert::OnConflict::do_nothing};
-    insert.row = {id_of(run), owner, 1, database::now(lasts)};
-    return send(Operation::insert_lease, run, std::move(insert));
+    return send(Operation::insert_lease, run, [&] {
+        return database::Insert{
+            .table = existing(service_.optional_tables().leases),
+            .row = database::terms_of(id_of(run), owner, 1, database::now(lasts)),
+            .on_conflict = database::Insert::OnConflict::do_nothing};
+    });
 }
 
 sim::Outcome<Result> DatabaseClient::take_over_lease(sim::Subject run, std::string_view owner,
                                                      sim::Duration lasts) {
-    database::Update update{
-        .table = existing(service_.optional_tables().leases), .where = {}, .set = {}};
-    update.where = {database::eq(chat::lease::run_id, id_of(run)),
-                    database::lt(chat::lease::expires_at, database::now())};
-    update.set.push_back({chat::lease::owner, owner});
-    update.set.push_back({chat::lease::token, database::plus(1)});
-    update.set.push_back({chat::lease::expires_at, database::now(lasts)});
-    return send(Operation::take_over_lease, run, std::move(update));
+    return send(Operation::take_over_lease, run, [&] {
+        database::Update update{
+            .table = existing(service_.optional_tables().leases),
+            .where = database::all_true(database::eq(chat::lease::run_id, id_of(run)),
+                                        database::lt(chat::lease::expires_at, database::now())),
+            .set = {}};
+        update.set.push_back({chat::lease::owner, owner});
+        update.set.push_back({chat::lease::token, database::plus(1)});
+        update.set.push_back({chat::lease::expires_at, database::now(lasts)});
+        return update;
+    });
 }
 
 sim::Outcome<Result> DatabaseClient::renew_lease(sim::Subject run, std::string_view owner,
                                                  sim::Duration lasts) {
-    database::Update update{
-        .table = existing(service_.optional_tables().leases), .where = {}, .set = {}};
-    update.where.push_back(database::eq(chat::lease::run_id, id_of(run)));
-    update.set.push_back({chat::lease::owner, owner});
-    update.set.push_back({chat::lease::expires_at, database::now(lasts)});
-    return send(Operation::take_over_lease, run, std::move(update));
+    return send(Operation::take_over_lease, run, [&] {
+        database::Update update{
+            .table = existing(service_.optional_tables().leases),
+            .where = database::all_true(database::eq(chat::lease::run_id, id_of(run))),
+            .set = {}};
+        update.set.push_back({chat::lease::owner, owner});
+        update.set.push_back({chat::lease::expires_at, database::now(lasts)});
+        return update;
+    });
 }
 
 sim::Outcome<std::optional<std::int64_t>> DatabaseClient::lease_token(sim::Subject run,
                                                                       std::string_view owner) {
     using Token = std::optional<std::int64_t>;
-    database::Select select{
-        .table = existing(service_.optional_tables().leases), .where = {}, .limit = 1};
-    select.where = {database::eq(chat::lease::run_id, id_of(run)),
-                    database::eq(chat::lease::owner, owner)};
-    const auto outcome = send(Operation::select_lease, run, std::move(select));
+    const auto outcome = send(Operation::select_lease, run, [&] {
+        return database::Select{
+            .table = existing(service_.optional_tables().leases),
+            .where = database::all_true(database::eq(chat::lease::run_id, id_of(run)),
+                                        database::eq(chat::lease::owner, owner)),
+            .limit = 1};
+    });
     if (!succeeded(outcome))
         return Outcome<Token>(outcome.arrived() ? sim::Fate::refused : outcome.fate());
     const database::Rows& rows = outcome.value().rows;
@@ -106,13 +125,14 @@ sim::Outcome<std::optional<std::int64_t>> DatabaseClient::lease_token(sim::Subje
 
 sim::Outcome<Result> DatabaseClient::keep_lease(sim::Subject run, std::string_view owner,
                                                 std::int64_t token) {
-    database::Select select{.table = existing(service_.optional_tables().leases),
-                            .where = {},
-                            .lock = database::Select::Lock::for_update};
-    select.where = {database::eq(chat::lease::run_id, id_of(run)),
-                    database::eq(chat::lease::owner, owner),
-                    database::eq(chat::lease::token, token)};
-    return send(Operation::select_lease, run, std::move(select));
+    return send(Operation::select_lease, run, [&] {
+        return database::Select{
+            .table = existing(service_.optional_tables().leases),
+            .where = database::all_true(database::eq(chat::lease::run_id, id_of(run)),
+                                        database::eq(chat::lease::owner, owner),
+                                        database::eq(chat::lease::token, token)),
+            .lock = database::Select::Lock::for_update};
+    });
 }
 
 }  // namespace redeliver::scenarios

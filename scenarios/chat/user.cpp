@@ -2,6 +2,7 @@
 
 #include "model/operations.h"
 #include "scenarios/chat/stage.h"
+#include "scenarios/story/node_names.h"
 
 namespace redeliver::scenarios {
 
@@ -12,6 +13,7 @@ using sim::ConnectionId;
 class User {
 public:
     User(sim::Process& self, Stage& stage) : self_(self), stage_(stage) {
+        connections_.reserve(stage.gateways.size());
         for (const sim::NodeId gateway : stage.gateways)
             connections_.push_back(self.world().network().connect(self.node(), gateway));
     }
@@ -58,7 +60,7 @@ private:
     /// Names the intention, unless the policy is to name the attempt.
     std::string key_of(const Message& message, std::uint32_t attempt) const {
         if (stage_.system().users.retry_key == RetryKey::same)
-            return fmt::format("key-{}", message.number);
+            return numbered("key", message.number);
         return fmt::format("key-{}-{}", message.number, attempt);
     }
 

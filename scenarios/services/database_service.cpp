@@ -23,12 +23,6 @@ DatabaseService::DatabaseService(sim::World& world, database::Schema schema,
 
 DatabaseService::~DatabaseService() = default;
 
-DatabaseService::Session& DatabaseService::session(database::SessionId id) {
-    const auto number = static_cast<std::size_t>(id);
-    if (number >= sessions_.size()) sessions_.resize(number + 1);
-    return sessions_[number];
-}
-
 void DatabaseService::on_request(sim::ExchangeId exchange) {
     const database::SessionId id{world_.network().session_of(exchange)};
     Session& client = session(id);

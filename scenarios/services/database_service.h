@@ -73,7 +73,12 @@ protected:
     };
 
     sim::World& world() { return world_; }
-    Session& session(model::database::SessionId id);
+    Session& session(model::database::SessionId id) {
+        const auto number = static_cast<std::size_t>(id);
+        if (number >= sessions_.size()) [[unlikely]]
+            sessions_.resize(number + 32);
+        return sessions_[number];
+    }
     /// Records what somebody should know of it.
     virtual void report(const model::database::Event& event) = 0;
     void report_rollback(const model::database::RolledBack& event);

@@ -30,8 +30,9 @@ RedisService::RedisService(sim::World& world, const redis::Configuration& config
 
 RedisService::~RedisService() = default;
 
-RedisService::Session& RedisService::session(std::uint64_t number) {
-    if (number >= sessions_.size()) sessions_.resize(number + 1);
+inline RedisService::Session& RedisService::session(std::uint64_t number) {
+    if (number >= sessions_.size()) [[unlikely]]
+        sessions_.resize(number + 32);
     return sessions_[number];
 }
 
@@ -152,7 +153,7 @@ void RedisService::deliver() {
     arm_timer();
 }
 
-void RedisService::answer(std::uint64_t number, redis::Reply& reply) {
+inline void RedisService::answer(std::uint64_t number, redis::Reply& reply) {
     Session& client = session(number);
     if (client.replies_to_come == 0 || --client.replies_to_come > 0) return;
     if (!world_.network().is_owed(client.exchange)) return;

@@ -39,17 +39,18 @@ mutate() {
     printf '%s\n' "${text/"$2"/"$3"}" >"$4"
 }
 
-# build_mutant FILE SOURCE FOLDER: FOLDER/judge, with SOURCE in place of FILE. The mutant is linked first,
-# and of two definitions the linker takes the first: its library is compiled so that every call of a
-# function that other files can call goes to that one.
+# build_mutant FILE SOURCE FOLDER: FOLDER/judge, with SOURCE in place of FILE. All sources that are compiled as
+# one with it are compiled anew, for they may have inlined it. They are linked first, and of two definitions the
+# linker takes the first.
 build_mutant() {
     local merged object compile link
     merged=$(grep --files-with-matches --fixed-strings "\"$root/$1\"" \
         "$build/model/CMakeFiles/redeliver_model.dir/Unity/"*.cxx)
     object=${merged#"$build/"}.o
     compile=$(command_for "$object")
-    compile=${compile/"-c $merged"/"-c $2"}
-    compile=${compile/"-o $object"/"-g0 -Wno-error -o $3/mutant.o"}
+    mutate "$merged" "\"$root/$1\"" "\"$2\"" "$3/merged.cpp"
+    compile=${compile/"-c $merged"/"-c $3/merged.cpp"}
+    compile=${compile/"-o $object"/"-g0 -Og -Wno-error -o $3/mutant.o"}
     compile=$(sed -E 's/ -MD -MT [^ ]+ -MF [^ ]+//' <<<"$compile")
     link=$(command_for "$judge")
     link=${link/"-o $judge"/"$3/mutant.o -Wl,--allow-multiple-definition -Wl,--strip-debug -o $3/judge"}

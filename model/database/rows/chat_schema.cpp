@@ -89,8 +89,9 @@ std::string_view name(RunStatus status) {
 }
 
 Schema schema(Options options) {
-    Schema schema{.tables = {runs_table(options.unique_idempotency_key),
-                             messages_table(options.unique_reply)}};
+    Schema schema;
+    schema.tables.push_back(runs_table(options.unique_idempotency_key));
+    schema.tables.push_back(messages_table(options.unique_reply));
     if (options.outbox == Options::Has::yes) schema.tables.push_back(outbox_table());
     if (options.processed_messages == Options::Has::yes)
         schema.tables.push_back(processed_messages_table());

@@ -14,7 +14,7 @@ inline constexpr RowId no_row = ~RowId{0};
 /// rows.
 class HashIndex {
 public:
-    HashIndex() : entries_(16) {}
+    HashIndex() : entries_(32) {}
 
     void add(std::uint32_t hash, RowId row);
 

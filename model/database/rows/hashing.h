@@ -18,6 +18,19 @@ constexpr std::uint64_t mix(std::uint64_t bits) {
 }
 
 /// A digest of a value with its kind: null, 0 and '' all differ.
-std::uint64_t hash(const Value& value, std::uint64_t seed);
+inline std::uint64_t hash(const Value& value, std::uint64_t seed) {
+    const std::uint64_t kind_seed = mix(seed + static_cast<std::uint64_t>(value.kind()) + 1);
+    if (value.is_null()) return kind_seed;
+    if (value.is_integer())
+        return mix(kind_seed ^ mix(static_cast<std::uint64_t>(value.integer())));
+    const std::string_view text = value.text();
+    return hash_bytes(text.data(), text.size(), kind_seed);
+}
+
+/// For indexes, whose order nobody sees: quicker for numbers, and free to change.
+inline std::uint64_t index_hash(const Value& value, std::uint64_t seed) {
+    return value.is_integer() ? mix(seed + static_cast<std::uint64_t>(value.integer()))
+                              : hash(value, seed);
+}
 
 }  // namespace redeliver::model::database

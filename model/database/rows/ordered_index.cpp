@@ -24,10 +24,15 @@ Wanted pick(const Value* values, const std::vector<ColumnId>& columns) {
 void SortedEntries::add(const SortedEntry& entry) {
     const bool at_the_end = chunks_.empty() || last_.back() < entry;
     if (at_the_end && (chunks_.empty() || chunks_.back().size() == chunk_capacity)) {
-        chunks_.emplace_back();
+        chunks_.emplace_back().reserve(chunk_capacity / 8);
         last_.emplace_back();
     }
-    std::size_t chunk = at_the_end ? chunks_.size() - 1 : chunk_for(entry);
+    if (at_the_end) {
+        chunks_.back().push_back(entry);
+        last_.back() = entry;
+        return;
+    }
+    std::size_t chunk = chunk_for(entry);
     if (chunks_[chunk].size() == chunk_capacity) {
         split(chunk);
         chunk = chunk_for(entry);
@@ -137,7 +142,7 @@ SortedEntry OrderedIndex::entry_of(const Value* values, std::uint64_t birth, Row
 std::uint32_t OrderedIndex::hash_of(const Value* const* wanted) const {
     std::uint64_t digest = 0;
     for (std::size_t place = 0; place < matched_.size(); ++place)
-        digest = hash(*wanted[place], digest);
+        digest = index_hash(*wanted[place], digest);
     return static_cast<std::uint32_t>(digest);
 }
 

@@ -24,7 +24,7 @@ std::optional<std::uint32_t> hash_columns(std::size_t columns, ValueOf value_of)
     for (std::size_t place = 0; place < columns; ++place) {
         const Value& value = value_of(place);
         if (value.is_null()) return std::nullopt;
-        digest = hash(value, digest);
+        digest = index_hash(value, digest);
     }
     return static_cast<std::uint32_t>(digest);
 }

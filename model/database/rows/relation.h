@@ -123,7 +123,9 @@ public:
     /// A copy of the values that stays until `reclaim`.
     const Value* keep_copy(const Value* values);
     /// Uses again what was removed or replaced before this call.
-    void reclaim();
+    void reclaim() {
+        if (!retired_places_.empty() || !retired_images_.empty()) reclaim_retired();
+    }
 
     /// The values' hash in a key; nothing if one is null, for then no key has them.
     std::optional<std::uint32_t> hash_key(KeyId key, const Value* values) const;
@@ -161,6 +163,7 @@ private:
     void leave_superseded(RowId row, const Value* survivor);
     void enter_all(RowId row);
     void retire_images(Row& row);
+    void reclaim_retired();
     void retire_place(RowId row);
 
     const Table& table_;

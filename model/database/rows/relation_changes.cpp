@@ -156,13 +156,13 @@ const Value* Relation::keep_copy(const Value* values) {
     return image_values_[copy];
 }
 
-void Relation::reclaim() {
+void Relation::reclaim_retired() {
     for (const RowId place : retired_places_) {
         ensure(rows_[place]->queue == 0, "nobody waits for a row that is gone");
         free_places_.push_back(place);
     }
     retired_places_.clear();
-    free_images_.insert(free_images_.end(), retired_images_.begin(), retired_images_.end());
+    for (const std::uint32_t image : retired_images_) free_images_.push_back(image);
     retired_images_.clear();
 }
 
@@ -197,7 +197,9 @@ std::uint64_t Relation::touched_columns(const Row& row) const {
 
 // Takes every image but the survivor's out of the keys and indexes.
 void Relation::leave_superseded(RowId row_id, const Value* survivor) {
-    const std::uint64_t touched = touched_columns(*rows_[row_id]);
+    const Row& row = *rows_[row_id];
+    if (row.pending == in_place && survivor != nullptr) return;  // It has had no other.
+    const std::uint64_t touched = touched_columns(row);
     if ((touched & indexed_columns_) == 0) return;
     for (const Value* const superseded : all_images(row_id))
         if (superseded != survivor) leave_all(row_id, superseded, survivor, touched);

@@ -1,11 +1,11 @@
 #pragma once
 
-#include <boost/container/small_vector.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "model/database/rows/schema.h"
 #include "model/database/rows/value.h"
@@ -49,7 +49,7 @@ public:
     void append(RowView row);
 
 private:
-    boost::container::small_vector<Value, 8> values_;
+    std::vector<Value> values_;
     std::size_t width_ = 0;
 };
 

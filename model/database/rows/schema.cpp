@@ -1,7 +1,6 @@
 #include "model/database/rows/schema.h"
 
 #include <algorithm>
-#include <set>
 
 #include "sim/ensure.h"
 
@@ -13,10 +12,9 @@ using sim::ensure;
 
 void ensure_columns_exist(const Table& table, const std::vector<ColumnId>& columns) {
     ensure(!columns.empty() && columns.size() <= max_key_columns, "a key has one to eight columns");
-    std::set<ColumnId> seen;
     for (const ColumnId column : columns) {
         ensure(index(column) < table.columns.size(), "a key's columns are the table's");
-        ensure(seen.insert(column).second, "a key names a column once");
+        ensure(std::ranges::count(columns, column) == 1, "a key names a column once");
     }
 }
 
@@ -31,9 +29,9 @@ void ensure_valid_key(const Table& table, const UniqueKey& key) {
 void ensure_valid(const Table& table) {
     ensure(!table.columns.empty() && table.columns.size() <= max_columns,
            "a table has one to 64 columns");
-    std::set<std::string> names;
     for (const Column& column : table.columns)
-        ensure(names.insert(column.name).second, "a table's columns have different names");
+        ensure(std::ranges::count(table.columns, column.name, &Column::name) == 1,
+               "a table's columns have different names");
     std::size_t primary_keys = 0;
     for (const UniqueKey& key : table.unique_keys) {
         ensure_valid_key(table, key);
@@ -59,9 +57,9 @@ std::optional<TableId> Schema::find_table(std::string_view table_name) const {
 
 void ensure_valid(const Schema& schema) {
     ensure(schema.tables.size() <= 256, "a schema has at most 256 tables");
-    std::set<std::string> names;
     for (const Table& table : schema.tables) {
-        ensure(names.insert(table.name).second, "tables have different names");
+        ensure(std::ranges::count(schema.tables, table.name, &Table::name) == 1,
+               "tables have different names");
         ensure_valid(table);
     }
 }

@@ -14,13 +14,10 @@ Value::Value(std::string_view text) {
     storage_.form = Form::small;
 }
 
-std::string_view Value::text() const {
-    sim::ensure(is_text(), "the value is a text");
-    return raw_text();
-}
-
 void Value::set_large(std::string_view text) {
-    const Large made{.bytes = new char[text.size()], .size = text.size()};
+    sim::ensure(std::in_range<std::uint32_t>(text.size()), "a text is shorter than 4 GiB");
+    const Large made{.bytes = new char[text.size()],
+                     .size = static_cast<std::uint32_t>(text.size())};
     std::memcpy(made.bytes, text.data(), text.size());
     std::memcpy(storage_.bytes, &made, sizeof made);
     storage_.form = Form::large;
@@ -30,12 +27,6 @@ void Value::clone_large() {
     const Large theirs = large();
     storage_.form = Form::null;  // Should the allocation throw, their bytes are not ours to free.
     set_large({theirs.bytes, theirs.size});
-}
-
-Truth equals(const Value& left, const Value& right) {
-    if (left.is_null() || right.is_null()) return Truth::unknown;
-    sim::ensure(left.kind() == right.kind(), "values of one type are compared");
-    return left == right ? Truth::yes : Truth::no;
 }
 
 Truth less_than(const Value& left, const Value& right) {

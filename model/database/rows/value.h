@@ -18,14 +18,14 @@ enum class Truth : std::uint8_t { no, yes, unknown };
 
 /// One field of a row: null, a whole number of 64 bits, or a text.
 ///
-/// Texts of up to 22 bytes live inside the value, so that ids and keys cost no allocation. Texts
+/// Texts of up to 14 bytes live inside the value, so that ids and keys cost no allocation. Texts
 /// are bytes: two are equal, and one is less, as memcmp() says (PostgreSQL's collation "C").
 class Value {
 public:
     enum class Kind : std::uint8_t { null, integer, text };
 
     /// Longest text that needs no allocation, in bytes.
-    static constexpr std::size_t inline_capacity = 22;
+    static constexpr std::size_t inline_capacity = 14;
 
     Value() noexcept = default;
     Value(std::nullptr_t) noexcept {}
@@ -81,7 +81,10 @@ public:
     }
     /// The bytes of a value known to be a text, valid while the value is; another kind is a harness
     /// error.
-    std::string_view text() const;
+    std::string_view text() const {
+        sim::ensure(is_text(), "the value is a text");
+        return raw_text();
+    }
 
     /// Sameness, not SQL: null equals null, and values of different kinds differ.
     friend bool operator==(const Value& left, const Value& right) noexcept {
@@ -93,9 +96,9 @@ public:
 
 private:
     enum class Form : std::uint8_t { null, integer, small, large };
-    struct Large {
+    struct [[gnu::packed]] Large {
         char* bytes;
-        std::uint64_t size;
+        std::uint32_t size;
     };
     struct alignas(8) Storage {
         char bytes[inline_capacity];
@@ -132,11 +135,15 @@ private:
     Storage storage_{.bytes = {}, .size = 0, .form = Form::null};
 };
 
-static_assert(sizeof(Value) == 24, "rows are arrays of values, so their size is what a scan costs");
+static_assert(sizeof(Value) == 16, "rows are arrays of values, so their size is what a scan costs");
 
 /// SQL's `left = right`: unknown when either is null. Comparing a number with a text is a harness
 /// error, for PostgreSQL would refuse the statement.
-Truth equals(const Value& left, const Value& right);
+inline Truth equals(const Value& left, const Value& right) {
+    if (left.is_null() || right.is_null()) return Truth::unknown;
+    sim::ensure(left.kind() == right.kind(), "values of one type are compared");
+    return left == right ? Truth::yes : Truth::no;
+}
 
 /// SQL's `left < right`, unknown when either is null.
 Truth less_than(const Value& left, const Value& right);

@@ -51,7 +51,7 @@ void Engine::submit(SessionId id, const Statement& statement, sim::WallTime now,
         return;
     }
     start(*session, statement);
-    drain();
+    if (!ready_.empty()) drain();
 }
 
 void Engine::disconnect(SessionId id, sim::WallTime now, Output& out) {
@@ -87,6 +87,7 @@ void Engine::advance(sim::WallTime now, Output& out) {
 }
 
 std::optional<sim::WallTime> Engine::next_deadline() const {
+    if (waiting_.empty()) return std::nullopt;
     const std::optional<Deadline> deadline = earliest_deadline();
     if (!deadline) return std::nullopt;
     return deadline->at;

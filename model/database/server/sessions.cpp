@@ -19,9 +19,11 @@ void Run::restart(sim::WallTime now) {
 }
 
 Session* Sessions::find(SessionId id) {
+    Session*& recent = recent_of(id);
+    if (recent != nullptr && recent->id == id) return recent;
     const auto place = place_of(id);
     if (place == by_id_.end() || place->first != id) return nullptr;
-    return slots_[place->second].get();
+    return recent = slots_[place->second].get();
 }
 
 Session& Sessions::open(SessionId id) {
@@ -62,6 +64,7 @@ void Sessions::clear() {
     slots_.clear();
     free_slots_.clear();
     by_id_.clear();
+    recent_ = {};
     size_ = 0;
 }
 
@@ -86,6 +89,7 @@ void Sessions::unlist(const Session& session) {
     const auto place = place_of(session.id);
     sim::ensure(place != by_id_.end() && place->second == session.slot, "the session is listed");
     by_id_.erase(place);
+    recent_of(session.id) = nullptr;
 }
 
 }  // namespace redeliver::model::database

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <utility>
@@ -101,11 +102,15 @@ private:
     using Entry = std::pair<SessionId, Slot>;
 
     std::vector<Entry>::iterator place_of(SessionId id);
+    Session*& recent_of(SessionId id) {
+        return recent_[static_cast<std::size_t>(id) % recent_.size()];
+    }
     void unlist(const Session& session);
 
     std::vector<std::unique_ptr<Session>> slots_;  // Closed ones stay, with their memory.
     std::vector<Slot> free_slots_;
     std::vector<Entry> by_id_;
+    std::array<Session*, 128> recent_{};  // Of those listed, so that most need no search.
     std::size_t size_ = 0;
 };
 

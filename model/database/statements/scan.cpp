@@ -19,7 +19,8 @@ public:
         if (look_up_key()) return Sorted::yes;  // One row at most.
         for (const OrderedIndex& plain : scan_.relation.indexes())
             if (serves(plain)) return walk(plain);
-        for (RowId row = 0; row < scan_.relation.places(); ++row) consider(row);
+        for (RowId row = 0; row < scan_.relation.places(); ++row)
+            if (scan_.relation.row(row).birth != 0) consider(row);
         return Sorted::no;
     }
 

@@ -74,12 +74,30 @@ inline Condition in(ColumnId column, std::vector<Value> list) {
 }
 
 /// All must be true; none at all matches every row.
-using Conditions = boost::container::small_vector<Condition, 2>;
+using Conditions = boost::container::small_vector<Condition, 3>;
 
 struct Assignment {
     ColumnId column;
     Term value;
 };
+
+using Assignments = boost::container::small_vector<Assignment, 3>;
+using Terms = boost::container::small_vector<Term, 8>;
+
+// The lists of a statement. Braces do as well, but build each element and then copy it.
+
+template <typename... Each>
+Terms terms_of(Each&&... each) {
+    Terms terms;
+    (terms.emplace_back(std::forward<Each>(each)), ...);
+    return terms;
+}
+template <std::same_as<Condition>... Each>
+Conditions all_true(Each... each) {
+    Conditions conditions;
+    (conditions.push_back(std::move(each)), ...);
+    return conditions;
+}
 
 /// BEGIN. Inside a transaction PostgreSQL only warns: the answer is `ok`.
 struct Begin {};
@@ -97,7 +115,7 @@ struct Rollback {};
 struct Insert {
     enum class OnConflict : std::uint8_t { fail, do_nothing };
     TableId table;
-    boost::container::small_vector<Term, 8> row;
+    Terms row;
     OnConflict on_conflict = OnConflict::fail;
 };
 
@@ -129,7 +147,7 @@ struct Select {
 struct Update {
     TableId table;
     Conditions where = {};
-    boost::container::small_vector<Assignment, 2> set;
+    Assignments set;
 };
 
 struct Delete {

@@ -1,11 +1,9 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,50 +30,74 @@ struct BlockedRead {
 };
 
 /// Who waits for which stream, first come first served, and which streams have had news.
+///
+/// A worker waits with the same read over and over. So a session's last read stays, with the way to
+/// its queues, until the session waits with another one or is forgotten.
 class BlockedReads {
 public:
-    bool empty() const { return by_session_.empty(); }
-    std::size_t size() const { return by_session_.size(); }
+    using Reads = boost::container::small_vector<const BlockedRead*, 16>;
+
+    BlockedReads() = default;
+    BlockedReads(BlockedReads&&) = default;
+    BlockedReads& operator=(BlockedReads&&) = default;
+
+    bool empty() const { return size_ == 0; }
+    std::size_t size() const { return size_; }
 
     /// Joins the tail of the queue of each of its keys.
-    void add(BlockedRead read);
+    void add(SessionId session, const Xreadgroup& command, std::optional<sim::WallTime> deadline);
+    void add(SessionId session, Xread command, std::optional<sim::WallTime> deadline);
+    /// The same with the read that was removed last, and its deadline.
+    void add_again(SessionId session) { enqueue(readers_.at(session)); }
     /// Leaves every queue; the session must be waiting.
-    void remove(SessionId session) { spare_reads_.push_back(leave(session)); }
-    /// The same, for whoever goes on with it.
-    BlockedRead take(SessionId session);
+    void remove(SessionId session);
+    /// The session is gone, whether it waited or not.
+    void forget(SessionId session);
 
-    const BlockedRead* find(SessionId session) const;
+    /// Null unless it waits.
+    const BlockedRead* find(SessionId session) const {
+        const auto found = readers_.find(session);
+        return found != readers_.end() && found->second.waits ? &found->second.read : nullptr;
+    }
     /// All of them, first come first.
     std::vector<const BlockedRead*> by_arrival() const;
 
     /// Who waits for `key` now, in order.
-    std::vector<SessionId> waiting_for(std::string_view key) const;
+    Reads waiting_for(std::string_view key) const;
 
     /// Something happened to `key` that may concern those who wait; kept once until taken.
     void signal(std::string_view key);
-    std::optional<std::string> take_signalled();
+    bool has_signalled() const { return !signalled_.empty(); }
+    std::string take_signalled();
 
-    /// When the first of them gives up.
-    std::optional<sim::WallTime> next_deadline() const;
-    /// Who gives up at `next_deadline()`.
-    SessionId next_to_time_out() const;
+    /// Who gives up first; null if nobody ever does.
+    const BlockedRead* next_to_time_out() const {
+        return by_deadline_.empty() ? nullptr : by_deadline_.front();
+    }
 
 private:
-    using Deadline = std::tuple<sim::WallTime, std::uint64_t, SessionId>;
-    using Reads = std::map<SessionId, BlockedRead>;
-    using Deadlines = std::set<Deadline>;
+    struct Queue {
+        std::vector<const BlockedRead*> waiting;
+        std::size_t readers = 0;  // Who knows the way to it.
+    };
+    using Queues = std::map<std::string, Queue, std::less<>>;
+    struct Reader {
+        BlockedRead read{};
+        std::vector<Queues::iterator> queues;
+        bool waits = false;
+    };
 
-    void enter(Deadline deadline);
-    Reads::node_type leave(SessionId session);
+    Reader& reader_of(SessionId session, std::optional<sim::WallTime> deadline);
+    template <typename Read>
+    void remember(Reader& reader, Read command);
+    void forget_queues(Reader& reader);
+    void enqueue(Reader& reader);
 
-    Reads by_session_;
-    /// Empty ones stay for the next reader, unless there are many.
-    std::map<std::string, std::vector<SessionId>, std::less<>> queues_;
-    Deadlines deadlines_;
-    // What reads that have ended leave behind: making it anew costs more than all else here.
-    std::vector<Reads::node_type> spare_reads_;
-    std::vector<Deadlines::node_type> spare_deadlines_;
-    std::deque<std::string> signalled_;
+    std::map<SessionId, Reader> readers_;
+    Queues queues_;
+    std::vector<const BlockedRead*> by_deadline_;
+    std::vector<std::string> signalled_;
+    std::size_t size_ = 0;
     std::uint64_t next_number_ = 0;
 };
 

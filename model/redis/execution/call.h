@@ -44,8 +44,9 @@ struct Call {
         return configuration.is_at_least(version);
     }
     /// To the append-only file and the replicas.
-    void propagate(Command command) {
-        if (log) log->push_back(std::move(command));
+    template <typename Which>
+    void propagate(Which&& command) {
+        if (log) log->emplace_back(std::forward<Which>(command));
     }
     /// Breaks the watches on the key.
     void written(std::string_view key) {

@@ -98,7 +98,7 @@ std::vector<Entry> read_new(Call& call, const Xreadgroup& command, const std::st
     std::vector<Entry> entries;
     const auto start = increment(group.last_delivered_id);
     if (!start) return entries;
-    entries.reserve(std::min<std::size_t>(limit, 16));
+    entries.reserve(std::min<std::size_t>(limit, 4));
     auto at = stream.entries.lower_bound(*start, group.hint);
     for (; !at.at_end() && entries.size() < limit; at.next()) {
         deliver(call, stream, group, consumer, *at, command.acknowledgement);
@@ -184,12 +184,12 @@ EntryId resolve(const Xread::Position& position, const Stream& stream) {
 
 std::optional<Reply> unless_empty(ReadReply&& reply) {
     if (reply.streams.empty()) return std::nullopt;
-    return Reply(std::move(reply));
+    return std::move(reply);
 }
 
 ReadReply one_stream(const std::string& key, std::vector<Entry> entries) {
     ReadReply reply;
-    reply.streams.push_back({key, std::move(entries)});
+    reply.streams.emplace_back(sim::Made{[&] { return StreamEntries{key, std::move(entries)}; }});
     return reply;
 }
 

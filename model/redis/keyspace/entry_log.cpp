@@ -34,8 +34,6 @@ std::size_t entry_bytes(EntryId id, EntryId master, const Body& body, bool same_
     return bytes + listpack::bytes_of(elements);
 }
 
-bool entry_is_below(const Entry& entry, EntryId id) { return entry.id < id; }
-
 }  // namespace
 
 std::size_t EntryLog::Node::bytes() const {
@@ -79,6 +77,7 @@ std::vector<EntryId> EntryLog::node_ids() const {
 EntryId EntryLog::first_id() const { return empty() ? min_entry_id : begin()->id; }
 
 EntryId EntryLog::last_id() const {
+    if (!nodes_.empty() && !nodes_.back().live.empty()) return nodes_.back().live.back().id;
     Cursor last(this, nodes_.size(), 0);
     return last.back() ? last->id : min_entry_id;
 }
@@ -105,7 +104,7 @@ bool EntryLog::is_node_for(std::size_t node, EntryId id) const {
 EntryLog::Cursor EntryLog::lower_bound_in(std::size_t node, EntryId id) const {
     if (node >= nodes_.size()) return Cursor(this, node, 0);
     const auto& live = nodes_[node].live;
-    const auto found = std::lower_bound(live.begin(), live.end(), id, entry_is_below);
+    const auto found = std::ranges::lower_bound(live, id, {}, &Entry::id);
     Cursor cursor(this, node, static_cast<std::size_t>(found - live.begin()));
     cursor.skip_empty_nodes();
     return cursor;
@@ -123,8 +122,11 @@ EntryLog::Cursor EntryLog::lower_bound(EntryId id, Hint& hint) const {
 }
 
 const Entry* EntryLog::find(EntryId id) const {
-    const Cursor found = lower_bound(id);
-    return found.at_end() || found->id != id ? nullptr : &*found;
+    if (nodes_.empty()) return nullptr;
+    // Mostly it is one of the newest that is asked for.
+    const auto& live = (nodes_.back().first <= id ? nodes_.back() : nodes_[node_for(id)]).live;
+    const auto found = std::ranges::lower_bound(live, id, {}, &Entry::id);
+    return found == live.end() || found->id != id ? nullptr : &*found;
 }
 
 bool EntryLog::must_open_node(const Body& body, NodeLimits limits) const {
@@ -142,6 +144,7 @@ void EntryLog::append(Entry entry, NodeLimits limits) {
     sim::ensure(empty() || last_id() < entry.id, "entries are appended in ascending order of id");
     sim::ensure(entry.body.size() > 0, "an entry has at least one field");
     const bool opens = must_open_node(entry.body, limits);
+    if (opens && !nodes_.empty()) nodes_.back().live.shrink_to_fit();
     if (opens)
         nodes_.push_back({.first = entry.id,
                           .last_appended = entry.id,
@@ -161,7 +164,7 @@ std::optional<Entry> EntryLog::erase(EntryId id) {
     const std::size_t at = node_for(id);
     if (at >= nodes_.size()) return std::nullopt;
     Node& node = nodes_[at];
-    const auto found = std::lower_bound(node.live.begin(), node.live.end(), id, entry_is_below);
+    const auto found = std::ranges::lower_bound(node.live, id, {}, &Entry::id);
     if (found == node.live.end() || found->id != id) return std::nullopt;
     Entry removed = std::move(*found);
     node.live.erase(found);
@@ -226,7 +229,7 @@ std::vector<Entry> EntryLog::trim_below(EntryId id, Trim::Precision precision,
             continue;
         }
         if (precision == Trim::Precision::exact) {
-            const auto keep = std::lower_bound(live.begin(), live.end(), id, entry_is_below);
+            const auto keep = std::ranges::lower_bound(live, id, {}, &Entry::id);
             drop_head_of_first_node(static_cast<std::size_t>(keep - live.begin()), removed);
         }
         break;

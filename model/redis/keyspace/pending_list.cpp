@@ -14,15 +14,10 @@ bool is_tombstone(const PendingEntry& row) { return row.owner == nobody; }
 }  // namespace
 
 PendingList::Place PendingList::place_of(EntryId id) const {
+    if (first_ == rows_.size() || id <= rows_[first_].id) return first_;
     const auto begin = rows_.begin() + static_cast<std::ptrdiff_t>(first_);
     return static_cast<Place>(std::lower_bound(begin, rows_.end(), id, row_is_below) -
                               rows_.begin());
-}
-
-PendingList::Place PendingList::next_row(Place place) const {
-    place = std::max(place, first_);
-    while (place < rows_.size() && is_tombstone(rows_[place])) ++place;
-    return place;
 }
 
 PendingEntry* PendingList::find(EntryId id) {

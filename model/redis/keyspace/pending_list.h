@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -63,7 +64,11 @@ public:
 
 private:
     Place place_of(EntryId id) const;
-    Place next_row(Place place) const;
+    Place next_row(Place place) const {
+        place = std::max(place, first_);
+        while (place < rows_.size() && rows_[place].owner == nobody) ++place;
+        return place;
+    }
 
     std::vector<PendingEntry> rows_;
     std::size_t size_ = 0;

@@ -343,7 +343,7 @@ template <typename Number>
 void Words::append(Number number) {
     std::array<char, std::numeric_limits<Number>::digits10 + 2> digits;
     const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-    text_.append(digits.data(), end);
+    text_.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
 }
 
 Words& Words::operator<<(std::int64_t number) {

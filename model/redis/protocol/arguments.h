@@ -18,7 +18,7 @@ public:
     std::size_t size() const { return ends_.size(); }
     std::string_view operator[](std::size_t index) const {
         const std::size_t begin = index == 0 ? 0 : ends_[index - 1];
-        return std::string_view(text_).substr(begin, ends_[index] - begin);
+        return {text_.data() + begin, ends_[index] - begin};
     }
     void clear();
 

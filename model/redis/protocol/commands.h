@@ -16,6 +16,7 @@
 #include "model/redis/values/entry_id.h"
 #include "model/redis/values/milliseconds.h"
 #include "sim/alternative.h"
+#include "sim/made.h"
 
 /// One aggregate per command, named as the protocol names it, holding what a parsed request says.
 /// What cannot be parsed (a bad id, a word that is no option) is a Flawed command.
@@ -135,6 +136,7 @@ struct Xreadgroup {
         std::string key{};
         /// `undelivered` is `>`; anything else reads the consumer's own pending rows above it.
         EntryId after = undelivered;
+        bool operator==(const Position&) const = default;
     };
     std::string group{};
     std::string consumer{};
@@ -143,6 +145,7 @@ struct Xreadgroup {
     std::optional<Milliseconds> block = {};
     /// NOACK
     Acknowledgement acknowledgement = Acknowledgement::owed;
+    bool operator==(const Xreadgroup&) const = default;
 };
 
 // ---------------------------------------------------------------------------- groups
@@ -492,6 +495,10 @@ struct Command : AnyCommand {
     requires sim::AlternativeOf<std::remove_cvref_t<Which>, AnyCommand> Command(Which&& command)
         : AnyCommand(std::in_place_type<std::remove_cvref_t<Which>>, std::forward<Which>(command)) {
     }
+
+    template <class Make>
+    Command(std::in_place_t, Make make)
+        : AnyCommand(std::in_place_type<std::invoke_result_t<Make>>, sim::Made{make}) {}
 
     Command(const Command& other);
     Command(Command&& other) noexcept;

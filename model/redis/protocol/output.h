@@ -5,6 +5,7 @@
 #include "model/redis/protocol/events.h"
 #include "model/redis/protocol/replies.h"
 #include "model/redis/values/session.h"
+#include "sim/made.h"
 
 namespace redeliver::model::redis {
 
@@ -19,6 +20,12 @@ struct Output {
     std::vector<Event> events;
     /// Connections that the server itself closed, after the replies above.
     std::vector<SessionId> closed;
+
+    /// Appends what `make` returns as a reply, without moving it.
+    template <class Make>
+    void reply(SessionId to, Make make) {
+        replies.emplace_back(sim::Made{[&] { return Sent{to, make()}; }});
+    }
 
     void clear() {
         replies.clear();

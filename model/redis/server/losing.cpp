@@ -89,7 +89,7 @@ void Server::become_replica(sim::WallTime now, Output& out) {
     for (const SessionId session : sessions) {
         out.replies.push_back({session, Refused{Refusal::role_changed}});
         out.closed.push_back(session);
-        state.blocked.remove(session);
+        state.blocked.forget(session);
         state.watched.unwatch(session);
         state.sessions.erase(session);
     }

@@ -80,7 +80,7 @@ struct Server::State::Perform {
     template <typename Other>
     void operator()(const Other& command) const {
         Call call = state.call_by(session, now, out);
-        out.replies.push_back({session, redis::execute(call, command)});
+        out.reply(session, [&] { return redis::execute(call, command); });
         state.record(now);
     }
 
@@ -89,9 +89,8 @@ struct Server::State::Perform {
         Call call = state.call_by(session, now, out);
         auto reply = redis::execute(call, command);
         state.record(now);
-        if (!reply && command.block)
-            return state.block({.session = session, .command = command, .deadline = {}}, now);
-        out.replies.push_back({session, reply ? std::move(*reply) : Reply(NilArray{})});
+        if (!reply && command.block) return state.block(session, command, now);
+        out.reply(session, [&] { return reply ? std::move(*reply) : Reply(NilArray{}); });
     }
 };
 
@@ -111,11 +110,6 @@ Reply Server::State::answer_as_host(SessionId session, const Hosted& command, si
                                     Output& out) {
     sim::ensure(static_cast<bool>(host), "who submits hosted commands answers them");
     return host(session, command, now, out);
-}
-
-void Server::State::record(sim::WallTime now) {
-    if (logged.empty()) return;
-    journal->append(now, std::exchange(logged, {}), names);
 }
 
 std::optional<Refusal> Server::State::why_not(const Command& command) const {

@@ -25,14 +25,14 @@ void Server::submit(SessionId session, const Command& command, sim::WallTime now
         return;
     }
     state.perform(session, command, now, out);
-    state.settle(now, out);
+    if (!state.is_settled()) state.settle(now, out);
     sim::ensure(state.logged.empty(), "what a command propagates has been recorded");
 }
 
 void Server::disconnect(SessionId session, sim::WallTime now, Output& out) {
     State& state = *state_;
     // A clean close is noticed before the next command is served, so nothing is delivered to it.
-    if (state.blocked.find(session)) state.blocked.remove(session);
+    state.blocked.forget(session);
     state.watched.unwatch(session);
     state.sessions.erase(session);
     if (state.is_due(now)) state.advance(now, out);
@@ -40,7 +40,10 @@ void Server::disconnect(SessionId session, sim::WallTime now, Output& out) {
 
 void Server::advance(sim::WallTime now, Output& out) { state_->advance(now, out); }
 
-std::optional<sim::WallTime> Server::next_deadline() const { return state_->next_deadline(); }
+std::optional<sim::WallTime> Server::next_deadline() const {
+    const sim::WallTime next = state_->next_deadline();
+    return next == State::never ? std::nullopt : std::optional(next);
+}
 
 void Server::become_primary() { state_->role = State::Role::primary; }
 

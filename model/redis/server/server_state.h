@@ -1,8 +1,10 @@
 #pragma once
 
-#include <deque>
+#include <algorithm>
+#include <list>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "model/redis/execution/blocked_reads.h"
@@ -27,7 +29,7 @@ struct Transaction {
 struct Session {
     std::optional<Transaction> transaction;
     /// Sent behind a read that blocks; executed when it ends.
-    std::deque<Command> waiting;
+    std::list<Command> waiting;
 
     bool is_idle() const { return !transaction && waiting.empty(); }
 };
@@ -55,12 +57,13 @@ struct Server::State {
     /// Answers hosted commands; empty where nobody submits any.
     Host host;
     /// Whose blocking read ended while commands wait behind it, in that order.
-    std::deque<SessionId> resumed;
+    std::list<SessionId> resumed;
 
     /// A command that may run now, whatever came before it on its connection.
     void perform(SessionId session, const Command& command, sim::WallTime now, Output& out);
     /// Serves whoever was woken, and what they had sent behind their reads, until all is quiet.
     void settle(sim::WallTime now, Output& out);
+    bool is_settled() const { return !blocked.has_signalled() && resumed.empty(); }
     void forget_if_idle(SessionId session);
 
     // Transactions.
@@ -75,21 +78,31 @@ struct Server::State {
     struct Perform;
     Call call_by(SessionId session, sim::WallTime now, Output& out);
     Reply answer_as_host(SessionId session, const Hosted& command, sim::WallTime now, Output& out);
-    void record(sim::WallTime now);
+    void record(sim::WallTime now) {
+        if (!logged.empty()) journal->append(now, std::exchange(logged, {}), names);
+    }
 
     // Blocking reads.
-    void block(BlockedRead&& waiting, sim::WallTime now);
-    void unblock(SessionId session, Reply reply, Output& out);
-    void answer_unblocked(SessionId session, Reply reply, Output& out);
+    void block(SessionId session, Xread command, sim::WallTime now);
+    void block(SessionId session, const Xreadgroup& command, sim::WallTime now);
+    void unblock(SessionId session, Reply&& reply, Output& out);
+    void answer_unblocked(SessionId session, Reply&& reply, Output& out);
     void serve_key(const std::string& key, sim::WallTime now, Output& out);
     void retry_waiting_for(const std::string& key, sim::WallTime now, Output& out);
 
     // Time.
-    bool is_due(sim::WallTime now) const;
+    static constexpr sim::WallTime never = sim::WallTime::max();
+    bool is_due(sim::WallTime now) const { return next_deadline() <= now; }
     void advance(sim::WallTime now, Output& out);
     void expire(std::string key, sim::WallTime now, Output& out);
-    std::optional<sim::WallTime> next_expiry() const;
-    std::optional<sim::WallTime> next_deadline() const;
+    sim::WallTime next_expiry() const;
+    sim::WallTime next_timeout() const {
+        const BlockedRead* const first = blocked.next_to_time_out();
+        return first != nullptr ? first->deadline.value_or(never) : never;
+    }
+    sim::WallTime next_deadline() const {
+        return keys.expiring() == 0 ? next_timeout() : std::min(next_timeout(), next_expiry());
+    }
 
     // Faults.
     void lose_connections();

@@ -29,28 +29,29 @@ std::optional<sim::WallTime> deadline_of(Milliseconds block, sim::WallTime now,
 
 }  // namespace
 
-void Server::State::block(BlockedRead&& waiting, sim::WallTime now) {
-    if (auto* const read = std::get_if<Xread>(&waiting.command)) {
-        // `$` is resolved once: what the key becomes later does not move it.
-        for (Xread::Position& position : read->streams) {
-            if (position.after || position.from == Xread::Position::From::last_entry) continue;
-            const Value* const value = keys.find(position.key);
-            position.after = value ? value->stream()->last_id : min_entry_id;
-        }
+void Server::State::block(SessionId session, Xread command, sim::WallTime now) {
+    // `$` is resolved once: what the key becomes later does not move it.
+    for (Xread::Position& position : command.streams) {
+        if (position.after || position.from == Xread::Position::From::last_entry) continue;
+        const Value* const value = keys.find(position.key);
+        position.after = value ? value->stream()->last_id : min_entry_id;
     }
-    const Milliseconds block =
-        std::visit([](const auto& read) { return read.block.value(); }, waiting.command);
-    waiting.deadline = deadline_of(block, now, configuration.timer_granularity);
-    blocked.add(std::move(waiting));
+    const auto deadline = deadline_of(command.block.value(), now, configuration.timer_granularity);
+    blocked.add(session, std::move(command), deadline);
 }
 
-void Server::State::unblock(SessionId session, Reply reply, Output& out) {
+void Server::State::block(SessionId session, const Xreadgroup& command, sim::WallTime now) {
+    blocked.add(session, command,
+                deadline_of(command.block.value(), now, configuration.timer_granularity));
+}
+
+void Server::State::unblock(SessionId session, Reply&& reply, Output& out) {
     blocked.remove(session);
     answer_unblocked(session, std::move(reply), out);
 }
 
-void Server::State::answer_unblocked(SessionId session, Reply reply, Output& out) {
-    out.replies.push_back({session, std::move(reply)});
+void Server::State::answer_unblocked(SessionId session, Reply&& reply, Output& out) {
+    out.reply(session, [&] { return std::move(reply); });
     if (sessions.contains(session)) resumed.push_back(session);
 }
 
@@ -58,20 +59,21 @@ void Server::State::answer_unblocked(SessionId session, Reply reply, Output& out
 /// and if it is still in vain goes to the tail of their queues, with the deadline it had.
 /// Source: handleClientsBlockedOnKey, unblockClientOnKey in redis/src/blocked.c (7.2.5, 7.4.1).
 void Server::State::retry_waiting_for(const std::string& key, sim::WallTime now, Output& out) {
-    for (const SessionId session : blocked.waiting_for(key)) {
+    for (const BlockedRead* const read : blocked.waiting_for(key)) {
+        const SessionId session = read->session;
         const Value* const value = keys.find(key);
-        const auto& waiting = blocked.find(session)->command;
+        const auto& waiting = read->command;
         // XREAD goes on waiting for the key to come back as a stream.
         if ((!value || !value->stream()) && std::holds_alternative<Xread>(waiting)) continue;
-        BlockedRead read = blocked.take(session);
+        blocked.remove(session);
         Call call = call_by(session, now, out);
         auto reply = std::visit(
-            [&call](const auto& command) { return redis::execute(call, command); }, read.command);
+            [&call](const auto& command) { return redis::execute(call, command); }, waiting);
         record(now);
         if (reply)
             answer_unblocked(session, std::move(*reply), out);
         else
-            blocked.add(std::move(read));
+            blocked.add_again(session);
     }
 }
 
@@ -79,9 +81,11 @@ void Server::State::retry_waiting_for(const std::string& key, sim::WallTime now,
 void Server::State::serve_key(const std::string& key, sim::WallTime now, Output& out) {
     if (configuration.is_at_least(Configuration::Version::v7_2))
         return retry_waiting_for(key, now, out);
-    for (const SessionId session : blocked.waiting_for(key)) {
-        const auto& command = blocked.find(session)->command;
-        Value* const value = keys.find(key);
+    Value* const value = keys.find(key);
+    Call call = call_by({}, now, out);
+    for (const BlockedRead* const waiting : blocked.waiting_for(key)) {
+        const SessionId session = call.session = waiting->session;
+        const auto& command = waiting->command;
         if (!value || !value->stream()) {
             // Readers of a group are told (7.0); XREAD goes on waiting for the key to come back.
             if (configuration.is_at_least(Configuration::Version::v7_0) &&
@@ -89,7 +93,6 @@ void Server::State::serve_key(const std::string& key, sim::WallTime now, Output&
                 unblock(session, Refused{Refusal::stream_deleted}, out);
             continue;
         }
-        Call call = call_by(session, now, out);
         auto reply = std::visit(
             [&](const auto& read) { return serve(call, read, key, *value->stream()); }, command);
         record(now);
@@ -99,7 +102,7 @@ void Server::State::serve_key(const std::string& key, sim::WallTime now, Output&
 
 void Server::State::settle(sim::WallTime now, Output& out) {
     while (true) {
-        while (const auto key = blocked.take_signalled()) serve_key(*key, now, out);
+        while (blocked.has_signalled()) serve_key(blocked.take_signalled(), now, out);
         if (resumed.empty()) return;
         const SessionId session = resumed.front();
         const auto known = sessions.find(session);
@@ -114,36 +117,21 @@ void Server::State::settle(sim::WallTime now, Output& out) {
     }
 }
 
-std::optional<sim::WallTime> Server::State::next_expiry() const {
+sim::WallTime Server::State::next_expiry() const {
     const auto* const expiry = keys.next_expiry();
-    if (!expiry) return std::nullopt;
+    if (!expiry) return never;
     constexpr WallMillis end_of_time = std::chrono::floor<Milliseconds>(sim::WallTime::max());
-    if (expiry->first >= end_of_time) return std::nullopt;
+    if (expiry->first >= end_of_time) return never;
     // A key lives through the millisecond of its expiry. Source: keyIsExpired() in redis/src/db.c.
     return sim::WallTime{expiry->first + Milliseconds{1}};
-}
-
-std::optional<sim::WallTime> Server::State::next_deadline() const {
-    const auto timeout = blocked.next_deadline();
-    const auto expiry = next_expiry();
-    if (!timeout || !expiry) return timeout ? timeout : expiry;
-    return std::min(*timeout, *expiry);
-}
-
-bool Server::State::is_due(sim::WallTime now) const {
-    if (blocked.empty() && !keys.next_expiry()) return false;  // By far the most frequent case.
-    const auto deadline = next_deadline();
-    return deadline && *deadline <= now;
 }
 
 /// As one turn of the real event loop: all timeouts, then all expiries, then what those set free.
 void Server::State::advance(sim::WallTime now, Output& out) {
     while (is_due(now)) {
-        while (blocked.next_deadline().value_or(sim::WallTime::max()) <= now)
-            unblock(blocked.next_to_time_out(), NilArray{}, out);
-        while (next_expiry().value_or(sim::WallTime::max()) <= now)
-            expire(keys.next_expiry()->second, now, out);
-        settle(now, out);
+        while (next_timeout() <= now) unblock(blocked.next_to_time_out()->session, NilArray{}, out);
+        while (next_expiry() <= now) expire(keys.next_expiry()->second, now, out);
+        if (!is_settled()) settle(now, out);
     }
 }
 

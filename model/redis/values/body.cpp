@@ -15,8 +15,8 @@ struct Body::Content {
     mutable std::uint32_t owners = 0;
     std::uint32_t fields = 0;
     std::uint64_t hash = 0;
-    std::size_t values_in_listpack = 0;
-    std::size_t fields_in_listpack = 0;
+    std::uint32_t values_in_listpack = 0;
+    std::uint32_t fields_in_listpack = 0;
 
     std::uint32_t* ends() { return reinterpret_cast<std::uint32_t*>(this + 1); }
     const std::uint32_t* ends() const { return reinterpret_cast<const std::uint32_t*>(this + 1); }
@@ -57,8 +57,10 @@ Body::Content* Body::make(const FieldView* fields, std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
         content->append(2 * i, fields[i].first);
         content->append(2 * i + 1, fields[i].second);
-        content->fields_in_listpack += listpack::bytes_of(fields[i].first);
-        content->values_in_listpack += listpack::bytes_of(fields[i].second);
+        content->fields_in_listpack +=
+            static_cast<std::uint32_t>(listpack::bytes_of(fields[i].first));
+        content->values_in_listpack +=
+            static_cast<std::uint32_t>(listpack::bytes_of(fields[i].second));
     }
     // `ends` and the bytes lie side by side; the ends tell "ab", "c" from "a", "bc".
     Hasher hasher;

@@ -47,6 +47,14 @@ TEST_F(BlockingTest, WhoComesBackQueuesAtTheTail) {
     EXPECT_THAT(order_of(broker.out), ElementsAre(writer, bob));
 }
 
+TEST_F(BlockingTest, WhoComesBackWithAnotherReadWaitsForThatAlone) {
+    broker.wait(alice, Broker::wait_for_new("alice", 0ms));
+    broker.add(1);
+    broker.wait(alice, Xread{.streams = {{"elsewhere", std::nullopt}}, .block = 0ms});
+    broker.add(2);
+    EXPECT_THAT(order_of(broker.out), ElementsAre(writer));
+}
+
 TEST_F(BlockingTest, XreadWakesEverybodyAndConsumesNothing) {
     const Xread command{.streams = {{"s", std::nullopt}}, .block = 0ms};
     broker.wait(alice, command);
