@@ -174,11 +174,12 @@ private:
         try {
             TrialRunner runner;
             runner.attend(options_.attend);
+            Planner planner(scenario_, book_);
             while (true) {
                 const std::uint64_t first = next_.fetch_add(seeds_per_share);
                 if (first >= options_.seeds) return;
                 const std::uint64_t count = std::min(seeds_per_share, options_.seeds - first);
-                Share share = run_share(runner, options_.first_seed + first, count);
+                Share share = run_share(runner, planner, options_.first_seed + first, count);
                 const std::lock_guard lock(mutex_);
                 add(sum_, std::move(share));
                 if (progress) progress(sum_.seeds);
@@ -190,11 +191,12 @@ private:
         }
     }
 
-    Share run_share(TrialRunner& runner, std::uint64_t first, std::uint64_t seeds) {
+    Share run_share(TrialRunner& runner, Planner& planner, std::uint64_t first,
+                    std::uint64_t seeds) {
         Share share = empty_share(scenario_);
         try {
             for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-                const Plan plan = expand(scenario_, book_, seed);
+                const Plan plan = planner.draw(seed).plan;
                 redeliver::scenarios::count(share, scenario_, plan,
                                             runner.run(scenario_, plan, seed, Level::ledger), seed);
             }

@@ -26,19 +26,18 @@ public:
 
     std::optional<Attempt> next() override {
         const std::uint64_t seed = next_++;
-        if (kinds_ == Kinds::all) return attempt(scenario_, seed);
+        if (kinds_ == Kinds::all) return attempt(planner_.draw(seed), seed);
         Scenario fewer = scenario_;
         std::erase_if(fewer.faults.random,
                       [&](const auto& entry) { return is_off(entry.first, seed); });
-        return attempt(fewer, seed);
+        return attempt(draw_plan(fewer, book_, seed), seed);
     }
     std::set<std::pair<FaultKind, Phase>> drawable() const override {
         return drawable_phases(scenario_, book_);
     }
 
 private:
-    Attempt attempt(const Scenario& scenario, std::uint64_t seed) const {
-        DrawnPlan drawn = draw_plan(scenario, book_, seed);
+    static Attempt attempt(DrawnPlan drawn, std::uint64_t seed) {
         return {.seed = seed, .plan = std::move(drawn.plan), .kinds = std::move(drawn.kinds)};
     }
     static bool is_off(FaultKind kind, std::uint64_t seed) {
@@ -50,6 +49,7 @@ private:
     std::uint64_t next_;
     Kinds kinds_;
     AddressBook book_;
+    Planner planner_{scenario_, book_};
 };
 
 }  // namespace

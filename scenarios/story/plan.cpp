@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string>
 
 #include "model/subjects.h"
@@ -48,22 +49,25 @@ private:
 /// of a draw each, so that adding a message moves at most one choice.
 std::vector<std::uint32_t> choose(const Choices& choices, Label label, std::uint32_t messages,
                                   std::uint32_t count) {
+    if (count == 0) return {};
     std::vector<std::pair<std::uint64_t, std::uint32_t>> ranks;
+    ranks.reserve(messages);
     for (std::uint32_t number = 1; number <= messages; ++number)
         ranks.emplace_back(choices.bits(label, SubjectKey{number}), number);
-    std::ranges::sort(ranks);
+    std::ranges::partial_sort(ranks, ranks.begin() + std::min(count, messages));
     std::vector<std::uint32_t> chosen;
     for (std::size_t index = 0; index < std::min<std::size_t>(count, ranks.size()); ++index)
         chosen.push_back(ranks[index].second);
     return chosen;
 }
 
+}  // namespace
+
 class FaultDraws {
 public:
-    FaultDraws(const Scenario& scenario, const AddressBook& book, std::uint64_t seed)
+    FaultDraws(const Scenario& scenario, const AddressBook& book)
         : scenario_(scenario),
           book_(book),
-          choices_(seed),
           until_(sim::at(faults_until(scenario))),
           thresholds_(system_of(scenario).thresholds(scenario)) {
         for (Member& member : system_of(scenario).members(scenario)) {
@@ -79,16 +83,16 @@ public:
         std::vector<std::optional<FaultKind>> kinds;
     };
 
-    Drawn draw() const {
+    Drawn draw(const Choices& choices) const {
         Drawn drawn{.plan = scenario_.faults.pinned, .kinds = {}};
         drawn.kinds.resize(drawn.plan.size());
         for (const auto& [kind, intensity] : scenario_.faults.random) {
-            const Draws draws(choices_, thing(kind, 0));
+            const Draws draws(choices, thing(kind, 0));
             const std::uint64_t count =
                 intensity.least +
                 draws.below(Label{"fault count"}, intensity.most - intensity.least + 1);
             for (std::uint64_t each = 1; each <= count; ++each)
-                for (sim::Fault& fault : draw_all(kind, Draws(choices_, thing(kind, each))))
+                for (sim::Fault& fault : draw_all(kind, Draws(choices, thing(kind, each))))
                     drawn.plan.push_back(std::move(fault));
             drawn.kinds.resize(drawn.plan.size(), kind);
         }
@@ -169,9 +173,9 @@ private:
             fault.what = effect(kind, draws, struck, server(draws));
             return fault;
         }
-        const AddressEntry* const entry = pick(draws, [&](const AddressEntry& candidate) {
-            return is_drawn_at(kind, *place, candidate);
-        });
+        const AddressEntry* const entry = pick(
+            kind, place, draws,
+            [&](const AddressEntry& candidate) { return is_drawn_at(kind, *place, candidate); });
         if (entry == nullptr) return {};
         const bool is_work = entry->server == sim::NodeId::none;
         const std::string performer(name(entry->node));
@@ -257,11 +261,11 @@ private:
         const sim::What what = effect_of(kind, measures(kind, draws));
         if (!info.phases.front()) return at_instant(draws, target_of(kind, draws), what);
         switch (info.whom) {
-        case Whom::broker: return while_serving(draws, Role::broker, what);
-        case Whom::database: return while_serving(draws, Role::database, what);
-        case Whom::gateway: return at_step(draws, is_gateway, what);
-        case Whom::anybody: return message_loss(draws, *info.phases.front());
-        default: return at_step(draws, is_worker, what);
+        case Whom::broker: return while_serving(kind, draws, Role::broker, what);
+        case Whom::database: return while_serving(kind, draws, Role::database, what);
+        case Whom::gateway: return at_step(kind, draws, is_gateway, what);
+        case Whom::anybody: return message_loss(kind, draws, *info.phases.front());
+        default: return at_step(kind, draws, is_worker, what);
         }
     }
 
@@ -289,10 +293,11 @@ private:
     }
 
     /// At some step of some node of such a role; whoever performs it is the target.
-    std::optional<sim::Fault> at_step(const Draws& draws, bool (*is_wanted)(Role),
+    std::optional<sim::Fault> at_step(FaultKind kind, const Draws& draws, bool (*is_wanted)(Role),
                                       sim::What what) const {
-        const auto* const entry = pick(
-            draws, [&](const AddressEntry& candidate) { return is_wanted(role(candidate.node)); });
+        const auto* const entry = pick(kind, {}, draws, [&](const AddressEntry& candidate) {
+            return is_wanted(role(candidate.node));
+        });
         if (entry == nullptr) return {};
         const bool is_work = entry->server == sim::NodeId::none;
         static constexpr std::array requests = {Point::before_send, Point::before_apply,
@@ -303,17 +308,19 @@ private:
         return sim::Fault{step(*entry, point), what};
     }
 
-    std::optional<sim::Fault> while_serving(const Draws& draws, Role server, sim::What what) const {
-        const auto* const entry = pick(
-            draws, [&](const AddressEntry& candidate) { return role(candidate.server) == server; });
+    std::optional<sim::Fault> while_serving(FaultKind kind, const Draws& draws, Role server,
+                                            sim::What what) const {
+        const auto* const entry = pick(kind, {}, draws, [&](const AddressEntry& candidate) {
+            return role(candidate.server) == server;
+        });
         if (entry == nullptr) return {};
         static constexpr std::array points = {Point::before_apply, Point::after_apply};
         return sim::Fault{step(*entry, draws.one_of(Label{"point"}, points)), what,
                           std::string{name(entry->server)}};
     }
 
-    std::optional<sim::Fault> message_loss(const Draws& draws, Point point) const {
-        const auto* const entry = pick(draws, [](const AddressEntry& candidate) {
+    std::optional<sim::Fault> message_loss(FaultKind kind, const Draws& draws, Point point) const {
+        const auto* const entry = pick(kind, {}, draws, [](const AddressEntry& candidate) {
             return candidate.server != sim::NodeId::none;
         });
         if (entry == nullptr) return {};
@@ -332,17 +339,18 @@ private:
     /// Three of four times among what is about a run: polls are many and alike. Never where the
     /// faults are over: there it would lapse.
     template <class Wanted>
-    const AddressEntry* pick(const Draws& draws, Wanted wanted) const {
-        const bool about_runs = draws.below(Label{"about runs"}, 4) > 0;
-        std::vector<const AddressEntry*> candidates;
-        candidates.reserve(book_.entries.size());
-        for (const bool strict : {about_runs, false}) {
-            for (const AddressEntry& entry : book_.entries)
-                if (entry.at <= until_ && wanted(entry) &&
-                    (!strict || model::is_run(entry.address.subject)))
-                    candidates.push_back(&entry);
-            if (!candidates.empty()) break;
+    const AddressEntry* pick(FaultKind kind, Phase place, const Draws& draws, Wanted wanted) const {
+        const auto [known, is_new] = candidates_.try_emplace({kind, place});
+        auto& [all, about_runs] = known->second;
+        if (is_new) {
+            for (const AddressEntry& entry : book_.entries) {
+                if (entry.at > until_ || !wanted(entry)) continue;
+                all.push_back(&entry);
+                if (model::is_run(entry.address.subject)) about_runs.push_back(&entry);
+            }
         }
+        const bool is_strict = draws.below(Label{"about runs"}, 4) > 0 && !about_runs.empty();
+        const auto& candidates = is_strict ? about_runs : all;
         if (candidates.empty()) return nullptr;
         return candidates[draws.below(Label{"address"}, candidates.size())];
     }
@@ -363,14 +371,20 @@ private:
 
     const Scenario& scenario_;
     const AddressBook& book_;
-    Choices choices_;
     sim::Instant until_;  // Faults strike until then.
     std::vector<std::string> names_;
     std::vector<Role> roles_;           // Of the nodes that are called so.
     std::vector<std::size_t> servers_;  // Positions among the names.
     std::vector<std::size_t> workers_;
     Thresholds thresholds_;
+    struct Candidates {
+        std::vector<const AddressEntry*> all;
+        std::vector<const AddressEntry*> about_runs;
+    };
+    mutable std::map<std::pair<FaultKind, Phase>, Candidates> candidates_;  // As far as asked for.
 };
+
+namespace {
 
 void give_content(std::vector<Message>& messages, const Workload& workload,
                   const Choices& choices) {
@@ -403,6 +417,7 @@ std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed)
         return arriving_messages(workload, scenario.system.users.count, seed);
     const Choices choices(seed);
     std::vector<Message> drawn;
+    drawn.reserve(workload.runs);
     const std::uint32_t users = std::max(scenario.system.users.count, 1u);
     for (std::uint32_t number = 1; number <= workload.runs; ++number) {
         const Draws draws(choices, number);
@@ -417,6 +432,7 @@ std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed)
     for (const std::uint32_t number :
          choose(choices, Label{"duplicate"}, workload.runs, workload.duplicates))
         drawn[number - 1].submissions = 2;
+    if (workload.messages.empty()) return drawn;
     std::vector<Message> messages = workload.messages;
     std::vector<std::uint32_t> taken;
     for (const Message& fixed : workload.messages) taken.push_back(fixed.number);
@@ -427,12 +443,20 @@ std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed)
     return messages;
 }
 
-DrawnPlan draw_plan(const Scenario& scenario, const AddressBook& book, std::uint64_t seed) {
-    FaultDraws::Drawn faults = FaultDraws(scenario, book, seed).draw();
-    return {.plan = {.messages = draw_messages(scenario, seed),
+Planner::Planner(const Scenario& scenario, const AddressBook& book)
+    : scenario_(scenario), faults_(std::make_unique<FaultDraws>(scenario, book)) {}
+Planner::~Planner() = default;
+
+DrawnPlan Planner::draw(std::uint64_t seed) {
+    FaultDraws::Drawn faults = faults_->draw(Choices(seed));
+    return {.plan = {.messages = draw_messages(scenario_, seed),
                      .faults = std::move(faults.plan),
-                     .schedule = scenario.schedule},
+                     .schedule = scenario_.schedule},
             .kinds = std::move(faults.kinds)};
+}
+
+DrawnPlan draw_plan(const Scenario& scenario, const AddressBook& book, std::uint64_t seed) {
+    return Planner(scenario, book).draw(seed);
 }
 
 sim::Duration longest_lag(const Plan& plan, std::string_view server) {
@@ -459,7 +483,7 @@ bool needs_address_book(const Scenario& scenario) {
 
 std::set<std::pair<FaultKind, Phase>> drawable_phases(const Scenario& scenario,
                                                       const AddressBook& book) {
-    const FaultDraws draws(scenario, book, 0);
+    const FaultDraws draws(scenario, book);
     std::set<std::pair<FaultKind, Phase>> all;
     for (const auto& [kind, intensity] : scenario.faults.random)
         if (intensity.most > 0)

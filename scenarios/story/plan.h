@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -47,7 +48,24 @@ struct DrawnPlan {
     std::vector<std::optional<FaultKind>> kinds;
 };
 
-/// Expands a seed: draws the workload, then the faults, each from its own draws.
+class FaultDraws;
+
+/// Expands seeds: draws the workload, then the faults, each from its own draws. Keeps from seed to
+/// seed where each kind of fault can strike.
+class Planner {
+public:
+    /// Both must outlive it.
+    Planner(const Scenario& scenario, const AddressBook& book);
+    ~Planner();
+
+    DrawnPlan draw(std::uint64_t seed);
+
+private:
+    const Scenario& scenario_;
+    std::unique_ptr<FaultDraws> faults_;
+};
+
+/// The same for a single seed.
 DrawnPlan draw_plan(const Scenario& scenario, const AddressBook& book, std::uint64_t seed);
 Plan expand(const Scenario& scenario, const AddressBook& book, std::uint64_t seed);
 
