@@ -212,7 +212,7 @@ private:
 scenarios::Mishap mishap_named(const std::string& name, const Scenario& story,
                                std::string_view said_to) {
     std::vector<std::string_view> names;
-    for (const scenarios::Mishap each : mishaps_of(story)) {
+    for (const scenarios::Mishap each : mishaps_of(system_of(story))) {
         names.push_back(scenarios::info_of(each).name);
         if (names.back() == name) return each;
     }
@@ -337,11 +337,15 @@ CheckResult Check::run_here(const Scenario& story) const try {
     if (!trying.found() && seeds_ > 0) trying.seeds(seeds_);
     std::vector<scenarios::Mishap> mishaps = mishaps_of(story);
     std::vector<scenarios::Mishap> in_pairs;
+    in_pairs.reserve(pairs_.size());
+    for (const std::string& fault : pairs_) {
+        in_pairs.push_back(mishap_named(fault, story, "every_pair_of"));
+        if (std::ranges::count(mishaps, in_pairs.back()) == 0)
+            return fails(
+                fmt::format("{}: {} needs a second duration among the settings", name, fault));
+    }
     for (const std::string& fault : left_out_)
         std::erase(mishaps, mishap_named(fault, story, "without"));
-    in_pairs.reserve(pairs_.size());
-    for (const std::string& fault : pairs_)
-        in_pairs.push_back(mishap_named(fault, story, "every_pair_of"));
     if (tries_singles_) trying.faults(mishaps, 1);
     if (!in_pairs.empty()) trying.faults(in_pairs, 2);
     if (const auto trouble = trying.changed_meanwhile(); trouble && !trying.found())

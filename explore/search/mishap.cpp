@@ -182,18 +182,21 @@ std::span<const MishapInfo> mishaps() { return mishap_infos; }
 
 const MishapInfo& info_of(Mishap mishap) { return mishap_infos[static_cast<std::size_t>(mishap)]; }
 
-std::vector<Mishap> mishaps_of(const Scenario& scenario) {
-    const bool has_leases = system_of(scenario).thresholds(scenario).lease.has_value();
-    const bool is_meddled_with = system_of(scenario).is_meddled_with();
+std::vector<Mishap> mishaps_of(const SystemKind& system) {
+    const bool is_meddled_with = system.is_meddled_with();
     std::vector<Mishap> all;
     for (const MishapInfo& info : mishap_infos) {
-        const bool is_about_leases =
-            info.mishap == Mishap::under_lease || info.mishap == Mishap::over_lease;
         const bool is_an_order = info.victim == Victim::operated ||
                                  info.mishap == Mishap::redeploy || info.mishap == Mishap::resubmit;
-        if ((has_leases || !is_about_leases) && (is_meddled_with || !is_an_order))
-            all.push_back(info.mishap);
+        if (is_meddled_with || !is_an_order) all.push_back(info.mishap);
     }
+    return all;
+}
+
+std::vector<Mishap> mishaps_of(const Scenario& scenario) {
+    std::vector<Mishap> all = mishaps_of(system_of(scenario));
+    if (!system_of(scenario).thresholds(scenario).lease)
+        for (const Mishap each : {Mishap::under_lease, Mishap::over_lease}) std::erase(all, each);
     return all;
 }
 

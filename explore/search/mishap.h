@@ -81,6 +81,8 @@ const MishapInfo& info_of(Mishap mishap);
 
 /// All that mean something to the system of a scenario: without leases, none that is about these.
 std::vector<Mishap> mishaps_of(const Scenario& scenario);
+/// Those that suit it with some settings. To tell them runs none of its code.
+std::vector<Mishap> mishaps_of(const SystemKind& system);
 
 /// The points of an operation at which a fault can strike.
 std::span<const sim::Point> points_of(Site::What what);

@@ -50,18 +50,24 @@ std::string members_text(const std::vector<scenarios::Member>& members) {
                        actors.empty() || servers.empty() ? "" : " with ", fmt::join(servers, ", "));
 }
 
+Duration longest_of(const std::set<Duration>& waits) {
+    return waits.empty() ? Duration{60s} : *waits.rbegin();
+}
+
 TrialListener trial_listener;
 
 /// Ends a trial when nothing is left to do, or when nothing has come about for longer than the
 /// system waits for anything.
-class OwnReferee final : public scenarios::Referee, private sim::StepSink {
+class OwnReferee final : public scenarios::Referee, public sim::Supervisor, private sim::StepSink {
 public:
+    explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
+
     void watch(scenarios::Deployment& deployment, const Scenario& scenario,
                const scenarios::Plan& plan, Judges) override {
         backstage_ = &dynamic_cast<Backstage&>(deployment);
         messages_ = plan.messages.size();
         faults_until_ = sim::at(faults_until(scenario));
-        quiet_ = std::max(scenario.quiet, 2 * system_of(scenario).thresholds(scenario).idle);
+        quiet_ = std::max(scenario.quiet, 2 * longest_of(kind_.durations(scenario)));
         next_look_ = {};
         looked_restful_.reset();
         streams_.clear();
@@ -92,6 +98,7 @@ public:
 private:
     void observe(const sim::Step& step) override { streams_.observe(step); }
 
+    const OwnKind& kind_;
     Backstage* backstage_ = nullptr;
     properties::Streams streams_;
     mutable sim::Instant next_look_{};
@@ -130,7 +137,7 @@ std::vector<std::string> OwnKind::operations(const Scenario& scenario) const {
     return declared(scenario.settings).operations;
 }
 
-scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
+std::set<Duration> OwnKind::durations(const Scenario& scenario) const {
     std::set<Duration> waits;
     for (const DeclaredSetting& each : usual_.settings) {
         if (each.kind != DeclaredSetting::Kind::duration) continue;
@@ -139,10 +146,34 @@ scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
             set == scenario.settings.end() ? each.setting.usual : set->second;
         waits.insert(scenarios::json::parse_duration(value).value_or(0s));
     }
+    return waits;
+}
+
+Duration OwnKind::claimed_after(const Scenario& scenario) const {
+    if (const auto known = claimed_after_.find(scenario.settings); known != claimed_after_.end())
+        return known->second;
+    Scenario calm = story().value();
+    calm.settings = scenario.settings;
+    calm.faults.random.clear();
+    const scenarios::Plan plan{.messages = messages(calm, 1), .faults = {}};
+    sim::StackPool stacks;
+    const auto deployment = deploy(calm, plan, 1, stacks, {});
+    OwnReferee referee(*this);
+    referee.watch(*deployment, calm, plan, scenarios::Referee::Judges::no);
+    deployment->world().run(referee);
+    return claimed_after_[scenario.settings] =
+               dynamic_cast<Backstage&>(*deployment).longest_patience();
+}
+
+scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
+    std::set<Duration> waits = durations(scenario);
+    // Otherwise no pause would last until somebody else takes the message.
+    if (const Duration claimed = claimed_after(scenario); claimed > longest_of(waits))
+        waits.insert(claimed);
     scenarios::Thresholds thresholds{.worker_request = 1s,
                                      .shortest_request = 1s,
                                      .longest_request = 1s,
-                                     .idle = waits.empty() ? Duration{60s} : *waits.rbegin()};
+                                     .idle = longest_of(waits)};
     if (waits.size() > 1) thresholds.lease = *std::next(waits.rbegin());
     return thresholds;
 }
@@ -210,7 +241,7 @@ std::unique_ptr<scenarios::Deployment> OwnKind::deploy(const Scenario& scenario,
 }
 
 std::unique_ptr<scenarios::Referee> OwnKind::make_referee() const {
-    return std::make_unique<OwnReferee>();
+    return std::make_unique<OwnReferee>(*this);
 }
 
 std::optional<Scenario> OwnKind::story() const {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ public:
 
     std::vector<scenarios::Member> members(const scenarios::Scenario& scenario) const override;
     std::vector<std::string> operations(const scenarios::Scenario& scenario) const override;
+    /// Its settings that are durations.
+    std::set<Duration> durations(const scenarios::Scenario& scenario) const;
+    /// Runs the system once without faults, for a threshold may be a constant in its code.
     scenarios::Thresholds thresholds(const scenarios::Scenario& scenario) const override;
     void fields(scenarios::json::Fields& in,
                 std::map<std::string, std::string>& settings) const override;
@@ -63,11 +67,14 @@ public:
 private:
     /// What its constructor says when these values are set.
     const Declared& declared(const std::map<std::string, std::string>& settings) const;
+    /// The longest idle time that its actors claim by in a trial without faults.
+    Duration claimed_after(const scenarios::Scenario& scenario) const;
 
     std::string name_;
     std::string program_ = "redeliver";
     Backstage::Make make_;
     mutable std::map<std::map<std::string, std::string>, Declared> known_;
+    mutable std::map<std::map<std::string, std::string>, Duration> claimed_after_;
     Declared usual_;
     std::vector<scenarios::Setting> settings_;
 };

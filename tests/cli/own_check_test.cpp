@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <future>
 #include <mutex>
+#include <set>
 #include <thread>
 
 namespace redeliver {
@@ -104,6 +105,46 @@ TEST(OwnCheck, SaysWhatBreaksAndWhatWouldKeepIt) {
     unsetenv("REDELIVER_CASE");
     EXPECT_FALSE(again.holds);
     EXPECT_THAT(again.text, HasSubstr("has no Done"));
+}
+
+/// Looks whether an order is done and then does it: wrong only if somebody claims it in between.
+struct LooksFirst : System {
+    Redis redis{*this};
+    Duration work = setting("work", 2s);
+    std::set<std::string> done;
+
+    LooksFirst() {
+        redis.publish("orders", {{"order", "a"}});
+        for (const char* const name : {"one", "other"}) actor(name, [this, name] { serve(name); });
+        at_most_once<Done>();
+    }
+
+    void serve(const std::string& name) {
+        RedisClient client = redis.client();
+        const Group group{"orders"};
+        while (!client.create(group).arrived()) {}
+        while (true) {
+            auto batch = client.claim(group, name, 3min);
+            if (!batch.arrived() || batch->empty()) batch = client.read(group, name);
+            if (!batch.arrived()) continue;
+            for (const Entry& entry : batch.value()) {
+                const std::string order(entry["order"]);
+                if (!done.contains(order)) {
+                    client.create(group);  // Any request, at which it can be paused.
+                    done.insert(order);
+                    record(Done{order});
+                }
+                client.acknowledge(group, entry);
+            }
+        }
+    }
+};
+
+TEST(OwnCheck, PausesPastAThresholdThatIsAConstantInTheWorker) {
+    const Files files;
+    const CheckResult result = check<LooksFirst>().seeds(0).every_pair_of({"long_pause"}).run();
+    EXPECT_FALSE(result.holds);
+    EXPECT_THAT(result.text, HasSubstr("done_at_most_once: a "));
 }
 
 TEST(OwnCheck, NamesAFaultThatThereIsNot) {
