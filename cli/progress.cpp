@@ -50,7 +50,8 @@ std::string Progress::text() const {
     const std::uint64_t done = done_ + done_of_story_;
     const std::string of = trials_ == 0 ? "" : " of " + reports::grouped(trials_);
     std::string line =
-        fmt::format("{}  {}{} trials{}", story_, reports::grouped(done), of, long_trial());
+        fmt::format("{}  {}{} {}{}", story_, reports::grouped(done), of,
+                    (trials_ == 0 ? done : trials_) == 1 ? "trial" : "trials", long_trial());
     if (done == 0) return line;
     const double seconds = std::chrono::duration<double>(Clock::now() - began_).count();
     const double rate = static_cast<double>(done) / std::max(seconds, 0.001);

@@ -64,12 +64,14 @@ std::string surprises_text(const StoryResult& result) {
 
 StoryCells cells_of(const Scenario& story, const StoryResult& result) {
     const properties::Outcomes& outcomes = result.outcomes;
+    // Where no promise says what must come of a message, nobody knows whether it is lost.
+    const bool is_known = outcomes.unawaited == 0;
     return {.seeds = grouped(result.seeds),
-            .lost = grouped(outcomes.lost),
+            .lost = is_known ? grouped(outcomes.lost) : "-",
             .twice = grouped(outcomes.answered_twice),
             .redone = grouped(outcomes.worked_twice),
-            .half = wait_text(outcomes.waits.percentile(50)),
-            .most = wait_text(outcomes.waits.percentile(99)),
+            .half = is_known ? wait_text(outcomes.waits.percentile(50)) : "-",
+            .most = is_known ? wait_text(outcomes.waits.percentile(99)) : "-",
             .behaviours = grouped(result.distinct_behaviours),
             .rate = rate_text(result),
             .paths = paths_text(story, result),

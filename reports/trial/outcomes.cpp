@@ -19,6 +19,10 @@ std::string wait_text(const std::optional<sim::Duration>& waited) {
 }
 
 std::string outcomes_text(const properties::Outcomes& outcomes) {
+    if (outcomes.unawaited > 0)
+        return fmt::format("{}, {} answered twice, {} worked twice; no promise is about losing one",
+                           counted(outcomes.messages, "message"), grouped(outcomes.answered_twice),
+                           grouped(outcomes.worked_twice));
     return fmt::format("{}, {} lost, {} answered twice, {} worked twice; p50 {}, p99 {}",
                        counted(outcomes.messages, "message"), grouped(outcomes.lost),
                        grouped(outcomes.answered_twice), grouped(outcomes.worked_twice),

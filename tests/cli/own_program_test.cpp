@@ -84,6 +84,11 @@ TEST(OwnProgram, TeachesWithItsOwnStory) {
     EXPECT_THAT(tell({"explain", "--help"}).out, Not(HasSubstr("crash-before-xack")));
 }
 
+TEST(OwnProgram, CountsNothingAsLostOrKeptThatNobodyAwaits) {
+    const Told told = tell({"run", "--seeds", "1", "--set", "faults.random={}"});
+    EXPECT_THAT(told.out, testing::ContainsRegex("printing +1 +- +0 +0 +- +- "));
+}
+
 TEST(OwnProgram, NeedsNoNameForItsOnlyStory) {
     const Told told = tell({"explore", "--only", "crash", "--jobs", "1"});
     EXPECT_EQ(told.exit_code, 1);  // Before its XACK a label was printed.
