@@ -123,7 +123,7 @@ public:
                 [this](const processes::TrialPlan& plan) { return laboratory_.run(plan); },
                 {.faults = options_.faults,
                  .known = known(),
-                 .is_first_enough = options_.is_first_enough,
+                 .enough_findings = options_.enough_findings,
                  .has_starts = options_.has_starts,
                  .has_pairs = options_.faults_at_a_time > 1,
                  .random = options_.random,

@@ -16,6 +16,7 @@ namespace redeliver::cli {
 
 inline constexpr std::uint32_t most_faults_at_a_time = 2;
 inline constexpr std::uint32_t most_random = 1'000'000;
+inline constexpr std::uint32_t most_findings = 100;
 
 struct TestOptions {
     /// The program of a worker and its arguments.
@@ -31,7 +32,7 @@ struct TestOptions {
     std::uint64_t seed = 1;
     /// Begin nothing new after so many.
     std::optional<std::uint64_t> seconds;
-    bool is_first_enough = false;
+    std::uint32_t enough_findings = 0;  ///< 0: everything is tried.
     /// The file of what is known to break; otherwise it is `known`.
     std::optional<std::string> accepted;
     processes::KnownBreaches known = {};

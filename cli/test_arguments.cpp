@@ -116,7 +116,8 @@ TestArguments::TestArguments(Syntax command) {
                    "how long a worker may be silent before a trial is given up (default 10)");
     const Option seconds =
         command.option("--seconds", "N", seconds_, "begin nothing new after so long");
-    const Option first = command.flag("--first", first_, "stop at the first finding");
+    const Option first = command.option("--first", "[N]", first_,
+                                        "stop at the first finding, or at N different ones");
     const Option accept = command.option(
         "--accept", "FILE", accept_, "what is known to break; written where it is not there yet");
     const Option out =
@@ -133,9 +134,14 @@ TestArguments::TestArguments(Syntax command) {
 
 void TestArguments::take_command(std::vector<std::string>& words) {
     const auto dashes = std::ranges::find(words, "--");
-    if (dashes == words.end()) return;
-    worker_.assign(dashes + 1, words.end());
+    if (dashes != words.end()) worker_.assign(dashes + 1, words.end());
     words.erase(dashes, words.end());
+    // Its number can be left out, also before the name of a file.
+    const auto first = std::ranges::find(words, "--first");
+    if (first == words.end()) return;
+    const auto next = first + 1;
+    if (next == words.end() || next->starts_with("--") || next->ends_with(".json"))
+        words.insert(next, "1");
 }
 
 TestOptions TestArguments::options() const {
@@ -219,7 +225,9 @@ void TestArguments::add_typed(TestOptions& options) const {
     options.random = small_number("--random", random_, options.random, most_random);
     if (seed_) options.seed = parse_number("--seed", *seed_, any_seed);
     if (seconds_) options.seconds = parse_number("--seconds", *seconds_, second_bounds);
-    options.is_first_enough = options.is_first_enough || first_;
+    if (first_)
+        options.enough_findings = static_cast<std::uint32_t>(
+            parse_number("--first", *first_, {.least = 1, .most = most_findings}));
     put(options.accepted, accept_);
     options.folder = out_.value_or(options.folder);
     if (options.folder.empty()) throw UsageError("--out: found '', allowed is a folder");

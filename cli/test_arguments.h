@@ -52,7 +52,7 @@ private:
     std::optional<std::string> seed_;
     bool at_start_ = false;
     bool restart_ = false;
-    bool first_ = false;
+    std::optional<std::string> first_;
     bool json_ = false;
 };
 

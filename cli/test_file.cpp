@@ -89,7 +89,7 @@ constexpr std::array members_of_a_test = {
     MemberInfo{"random", "Try so many drawn trials as well, with up to three faults each.", "100"},
     MemberInfo{"seed", "What they are drawn by.", "1"},
     MemberInfo{"seconds", "Begin nothing new after so long.", "600"},
-    MemberInfo{"first", "Stop at the first finding.", "true"},
+    MemberInfo{"first", "Stop at so many different findings.", "1"},
     MemberInfo{"out", "The folder for cases and pages.", R"("out")"},
 };
 
@@ -117,8 +117,8 @@ Value document_of(const TestOptions& options) {
     processes::put(document, "random", number_value(options.random));
     processes::put(document, "seed", number_value(options.seed));
     if (options.seconds) processes::put(document, "seconds", number_value(*options.seconds));
-    if (options.is_first_enough)
-        processes::put(document, "first", {.kind = Value::Kind::boolean, .text = "true"});
+    if (options.enough_findings > 0)
+        processes::put(document, "first", number_value(options.enough_findings));
     processes::put(document, "out", text_value(options.folder));
     return document;
 }
@@ -197,7 +197,10 @@ TestOptions read_test_file(const std::string& file) {
     if (members.optional("seconds"))
         options.seconds = members.number("seconds", static_cast<std::uint32_t>(second_bounds.least),
                                          static_cast<std::uint32_t>(second_bounds.most));
-    options.is_first_enough = members.boolean("first");
+    const Value* const first = document.find("first");
+    options.enough_findings = first != nullptr && first->kind == Value::Kind::boolean
+                                  ? std::uint32_t{members.boolean("first")}
+                                  : members.number("first", 1, most_findings, 0);
     options.folder = members.optional_text("out").value_or(options.folder);
     members.finish();
     return options;

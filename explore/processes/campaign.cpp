@@ -38,6 +38,9 @@ private:
     void try_random();
     /// Runs it and writes down what came of it. Returns whether that is enough.
     bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
+    bool has_enough() const {
+        return plan_.enough_findings > 0 && broken_.size() >= plan_.enough_findings;
+    }
 
     Tried outcome_of(const TrialPlan& trial, const Record& record) const;
     /// Takes what could show nothing new from what can be tried.
@@ -51,6 +54,7 @@ private:
     std::set<std::pair<Fault, std::string>> guilty_;
     /// Where more can strike.
     std::vector<Sequel> sequels_;
+    std::set<Promise> broken_;
     std::uint32_t looks_ = 0;
     bool is_found_ = false;
 };
@@ -67,11 +71,12 @@ void Campaign::try_everything(const std::function<void(const Record& calm)>& loo
         const TrialPlan hasty = {.clock = Clock::runs};
         findings = findings_.of(hasty, run_(hasty));
         result_.findings = findings;
-        const bool is_found = std::ranges::any_of(findings, &Finding::hits);
-        if (is_found && plan_.is_first_enough) return;
+        for (const Finding& each : findings)
+            if (each.hits > 0) broken_.insert(each.breach.promise);
+        if (has_enough()) return;
     }
     try_singles();
-    const auto goes_on = [&] { return !is_found_ || !plan_.is_first_enough; };
+    const auto goes_on = [&] { return !is_found_ || !has_enough(); };
     if (goes_on() && plan_.has_starts) try_starts();
     if (goes_on() && plan_.has_pairs) try_pairs();
     if (goes_on() && plan_.random > 0) try_random();
@@ -159,12 +164,15 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
     }
     if (outcome != Outcome::broken) return false;
     if (faults == 1 && !is_start) guilty_.emplace(trial.fault->fault, trial.fault->at.command);
-    if (is_found_ || looks_ == Findings::most_culprits) return false;
+    for (const Breach& breach : tried.back().breaches)
+        if (!plan_.known.has(breach.promise, trial)) broken_.insert(breach.promise);
+    if (is_found_) return has_enough();
+    if (looks_ == Findings::most_culprits) return false;
     ++looks_;
     Finding finding = findings_.first_look(tried.back());
     is_found_ = finding.hits > 0;
     if (is_found_) result_.findings.push_back(std::move(finding));
-    return is_found_ && plan_.is_first_enough;
+    return is_found_ && has_enough();
 }
 
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {

@@ -60,8 +60,9 @@ struct CampaignPlan {
     std::vector<Fault> faults = {};
     /// What may break without being a finding.
     KnownBreaches known = {};
-    /// Stops at the first finding that is seen again.
-    bool is_first_enough = false;
+    /// Stops when so many promises are broken, and one of them was seen to break again; 0 never
+    /// does.
+    std::uint32_t enough_findings = 0;
     /// At most: less often where that takes long.
     std::uint32_t tries_of_a_finding = 5;
     /// Whether workers are struck while they start, too.

@@ -107,6 +107,7 @@ TEST_F(WorkersTest, TriesPairsOfFaultsWhereOneIsNotEnough) {
     drawn.insert(drawn.end(), {"--random", "3", "--seed", "7"});
     EXPECT_THAT(test("none", drawn).out, HasSubstr("\nrandom     3 of 3 tried"));
     EXPECT_THAT(test("none", {"--seed", "7"}).err, HasSubstr("--random"));
+    EXPECT_THAT(test("none", {"--first", "0"}).err, HasSubstr("--first: found '0'"));
     EXPECT_THAT(test("none", {"--faults", "3"}).err, HasSubstr("--faults: found '3'"));
 }
 

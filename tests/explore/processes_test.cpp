@@ -238,9 +238,24 @@ TEST(WorkerCampaign, TellsOfABreachOnceItHasComeAgain) {
     EXPECT_EQ(result.tried.size(), 8u);
     EXPECT_EQ(result.findings.size(), 1u);
     CampaignResult first;
-    tried_until_told(workers, {.is_first_enough = true}, first);
+    tried_until_told(workers, {.enough_findings = 1}, first);
     EXPECT_EQ(first.tried.size(), 2u);
     EXPECT_EQ(first.findings.size(), 1u);
+}
+
+TEST(WorkerCampaign, GoesOnUntilItHasAsManyDifferentFindingsAsAreEnough) {
+    Pretended workers;
+    workers.outcomes[{{"XACK", 1}, Fault::killed_before}] = record_with({{1, 2}, {2, 1}});
+    workers.outcomes[{{"XACK", 1}, Fault::answer_lost}] = record_with({{1, 2}, {2, 1}});
+    CampaignResult alike;
+    tried_until_told(workers, {.enough_findings = 2}, alike);
+    EXPECT_EQ(alike.tried.size(), 8u);
+
+    workers.outcomes[{{"XACK", 1}, Fault::answer_lost}] = record_with({{1, 0}, {2, 1}});
+    CampaignResult different;
+    tried_until_told(workers, {.enough_findings = 2}, different);
+    EXPECT_LT(different.tried.size(), 8u);
+    EXPECT_EQ(different.findings.size(), 2u);
 }
 
 TEST(WorkerCampaign, HasItsFirstFindingWhenSomebodyEndsIt) {
@@ -264,7 +279,7 @@ TEST(WorkerCampaign, TriesNoFaultWhereSlowWorkIsEnoughOfAFinding) {
         return record;
     };
     const CampaignPlan plan{.faults = {Fault::killed_before},
-                            .is_first_enough = true,
+                            .enough_findings = 1,
                             .expected = both_once,
                             .is_hasty = [] { return true; }};
     try_every_fault(
