@@ -1,6 +1,5 @@
 # What `./dev package` gives away: an archive and a Debian package with one program that needs nothing
-# else on a Linux of the same processor. It is linked anew from the layers as they are; nothing is compiled
-# twice. Both are made by cpack, from cmake/package/kinds.cmake.
+# else on a Linux of the same processor. Both are made by cpack, from cmake/package/kinds.cmake.
 
 add_executable(redeliver_static EXCLUDE_FROM_ALL cli/main.cpp cmake/package/fmt.cpp)
 target_include_directories(redeliver_static PRIVATE ${PROJECT_SOURCE_DIR})
@@ -14,7 +13,23 @@ foreach(layer IN LISTS layers)
     list(APPEND archives $<TARGET_FILE:redeliver_${layer}>)
 endforeach()
 target_link_libraries(redeliver_static PRIVATE
-    -Wl,--start-group ${archives} -Wl,--end-group -l:libboost_context.a)
+    -Wl,--start-group ${archives} -Wl,--end-group -l:libboost_context.a redeliver_allocator)
+
+# The layers in which trials spend their time are compiled twice: to count which way their branches go, and
+# then as one whole, laid out by those counts. What no trial of the catalogue runs is optimised as ever.
+if(REDELIVER_PROFILE)
+    set(generate -fprofile-generate)
+    set(use -fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile -flto=auto)
+    foreach(layer IN ITEMS sim model properties scenarios)
+        target_compile_options(redeliver_${layer} PRIVATE ${${REDELIVER_PROFILE}})
+        # A compiler cache respells paths, by which a profile knows its functions.
+        set_target_properties(redeliver_${layer} PROPERTIES CXX_COMPILER_LAUNCHER "")
+    endforeach()
+    # So that the others are compiled once: the header that all layers share changes with these options.
+    set_target_properties(redeliver_explore redeliver_reports redeliver_bridge redeliver_cli
+        PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+    target_link_options(redeliver_static PRIVATE ${${REDELIVER_PROFILE}})
+endif()
 
 # install_packaged(<component> <folder of the program> <folder of what there is to read>)
 function(install_packaged component programs texts)

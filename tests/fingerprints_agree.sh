@@ -50,7 +50,7 @@ for binary in "$@"; do
     first=${first-$label}
     compare "$label" "$binary"
     [[ $label == "$first" ]] || continue
-    compare "$label-perturbed" env MALLOC_PERTURB_=165 "$binary"
+    compare "$label-perturbed" env MALLOC_PERTURB_=165 MALLOC_CONF=junk:true "$binary"
     compare "$label-locale-c" env LC_ALL=C "$binary"
     compare "$label-locale-utf8" env LC_ALL=C.UTF-8 "$binary"
     if setarch --addr-no-randomize true 2>/dev/null; then
