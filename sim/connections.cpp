@@ -7,28 +7,27 @@
 
 namespace redeliver::sim {
 
-void Network::close_by_client(std::uint32_t index) {
-    Connection& connection = connections_[index];
-    connection.is_open = false;
-    const bool is_heard =
-        !connection.loses_requests && wall_met(connection.client, connection.server) == nullptr;
-    tell_client_gone(index, is_heard ? farewell_latency(connection) : configuration_.keepalive);
+void Network::close_by_client(std::uint32_t connection) {
+    Connection& link = connections_[connection];
+    link.is_open = false;
+    const bool is_heard = !link.loses_requests && wall_met(link.client, link.server) == nullptr;
+    tell_client_gone(connection, is_heard ? farewell_latency(link) : configuration_.keepalive);
 }
 
-void Network::on_disconnect(std::uint32_t index, SessionNumber session) {
-    Connection& connection = connections_[index];
-    const Node& server = world_.node(connection.server);
-    connection.ended = std::max(connection.ended, session);
+void Network::on_disconnect(std::uint32_t connection, SessionNumber session) {
+    Connection& link = connections_[connection];
+    const Node& server = world_.node(link.server);
+    link.ended = std::max(link.ended, session);
     if (!server.is_alive) return;
     cut_off(session, server.trouble);
     if (server.spec.service != nullptr) server.spec.service->on_disconnect(session);
 }
 
-void Network::on_server_gone(std::uint32_t index, SessionNumber session) {
-    Connection& connection = connections_[index];
-    if (connection.session != session || !connection.is_open) return;
-    connection.is_open = false;
-    const ExchangeId current = connection.current;
+void Network::on_server_gone(std::uint32_t connection, SessionNumber session) {
+    Connection& link = connections_[connection];
+    if (link.session != session || !link.is_open) return;
+    link.is_open = false;
+    const ExchangeId current = link.current;
     if (current == ExchangeId{}) return;
     Exchange& exchange = exchanges_[current.index];
     Process* const client = exchange.waiting;
@@ -89,7 +88,7 @@ void Network::server_lost(NodeId node, CrashOf of) {
 bool Network::reset_node(NodeId node) {
     bool had_any = false;
     for (std::uint32_t index = 0; index < connections_.size(); ++index) {
-        Connection& connection = connections_[index];
+        const Connection& connection = connections_[index];
         if (connection.client != node && connection.server != node) continue;
         if (!connection.is_open) continue;
         had_any = true;
@@ -149,22 +148,21 @@ void Network::lose_server_end(std::uint32_t index, StepNumber because) {
     on_disconnect(index, connection.session);
 }
 
-void Network::tell_client_gone(std::uint32_t index, Duration after) {
-    Connection& connection = connections_[index];
-    connection.last_request_arrival =
-        std::max(connection.last_request_arrival, world_.now() + after);
-    world_.schedule_disconnect(connection.last_request_arrival, index, connection.session);
+void Network::tell_client_gone(std::uint32_t connection, Duration after) {
+    Connection& link = connections_[connection];
+    link.last_request_arrival = std::max(link.last_request_arrival, world_.now() + after);
+    world_.schedule_disconnect(link.last_request_arrival, connection, link.session);
 }
 
-void Network::tell_server_gone(std::uint32_t index, SessionNumber session) {
-    Connection& connection = connections_[index];
-    if (wall_met(connection.server, connection.client) != nullptr) return;
-    Instant arrival = world_.now() + farewell_latency(connection);
-    if (connection.session == session) {  // Answers that are on the wire already come first.
-        arrival = std::max(arrival, connection.last_reply_arrival);
-        connection.last_reply_arrival = arrival;
+void Network::tell_server_gone(std::uint32_t connection, SessionNumber session) {
+    Connection& link = connections_[connection];
+    if (wall_met(link.server, link.client) != nullptr) return;
+    Instant arrival = world_.now() + farewell_latency(link);
+    if (link.session == session) {  // Answers that are on the wire already come first.
+        arrival = std::max(arrival, link.last_reply_arrival);
+        link.last_reply_arrival = arrival;
     }
-    world_.schedule_server_gone(arrival, index, session);
+    world_.schedule_server_gone(arrival, connection, session);
 }
 
 Duration Network::farewell_latency(const Connection& connection) {
@@ -226,6 +224,7 @@ bool Network::heal_partition(NodeId from, NodeId to, Instant now) {
 
 std::vector<std::pair<NodeId, NodeId>> Network::partitions() const {
     std::vector<std::pair<NodeId, NodeId>> all;
+    all.reserve(walls_.size());
     for (const Wall& wall : walls_) all.emplace_back(wall.from, wall.to);
     return all;
 }
