@@ -382,12 +382,15 @@ TEST(Run, ShowsItsProgressOnATerminalAndTakesItAway) {
 TEST(Run, ShowsWhereALongTrialIs) {
     const TemporaryFolder folder;
     const std::string story = folder.write(
-        "long.json", R"({"name": "long", "story": "Many messages.", "workload": {"runs": 100000,
-                         "span": "1000s"}})");
+        "long.json", R"({"name": "long", "story": "Many messages.", "workload": {"runs": 1000000,
+                         "span": "20h"}})");
+    // Long enough on any machine, and ended once it has shown.
     const Finished finished = run_program({.arguments = {"run", story, "--seeds", "1"},
                                            .environment = {"LC_ALL=C.UTF-8", "TERM=xterm"},
-                                           .output = StandardOutput::terminal});
-    EXPECT_THAT(finished.out, HasSubstr("0 of 1 trials, one at "));
+                                           .output = StandardOutput::terminal,
+                                           .signal = SIGINT,
+                                           .signal_after = "one at "});
+    EXPECT_THAT(finished.out, HasSubstr("0 of 1 trial, one at "));
 }
 
 TEST(Run, ShowsThatItLooksForTheReason) {
