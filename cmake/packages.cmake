@@ -25,9 +25,6 @@ if(REDELIVER_PROFILE)
         # A compiler cache respells paths, by which a profile knows its functions.
         set_target_properties(redeliver_${layer} PROPERTIES CXX_COMPILER_LAUNCHER "")
     endforeach()
-    # So that the others are compiled once: the header that all layers share changes with these options.
-    set_target_properties(redeliver_explore redeliver_reports redeliver_bridge redeliver_cli
-        PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
     target_link_options(redeliver_static PRIVATE ${${REDELIVER_PROFILE}})
 endif()
 
