@@ -27,6 +27,7 @@ BUSY = (
     "long --set workload.runs=300 --set workload.span=1500ms --set gateway.publish=outbox"
     " --set worker.deduplicate=lease --set faults.until=1500ms --set faults.random.crash_worker=[3,3]"
     " --set faults.random.lose_reply=[3,3] --set faults.random.lose_request=[3,3]"
+    " --explain-seconds 0"
 )
 
 
