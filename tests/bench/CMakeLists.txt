@@ -8,7 +8,7 @@ set(sources
     trial_bench.cpp)
 
 add_executable(redeliver_bench EXCLUDE_FROM_ALL ${sources})
-target_link_libraries(redeliver_bench PRIVATE redeliver::scenarios benchmark::benchmark_main)
+target_link_libraries(redeliver_bench PRIVATE redeliver::explore benchmark::benchmark_main)
 
 # What counts.py counts. Beside it the same for SimGrid, where Debian's libsimgrid-dev is installed.
 add_executable(exchange EXCLUDE_FROM_ALL exchange.cpp)
