@@ -7,13 +7,8 @@ find_package(fmt 9 CONFIG REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(CLI11 2 CONFIG REQUIRED)
 
-# For the program alone, which does without where there is none: a trial allocates some 700 times, at a
-# third of the C library's cost. Sanitizers bring an allocator of their own, and users' programs keep theirs.
-add_library(redeliver_allocator INTERFACE)
+# For the program alone, which does without where there is none.
 find_library(REDELIVER_JEMALLOC libjemalloc_pic.a)
-if(REDELIVER_JEMALLOC AND PROJECT_IS_TOP_LEVEL AND NOT REDELIVER_SANITIZE AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-    target_link_libraries(redeliver_allocator INTERFACE $<LINK_LIBRARY:WHOLE_ARCHIVE,${REDELIVER_JEMALLOC}>)
-endif()
 
 if(REDELIVER_TESTS)
     find_package(GTest 1.12 CONFIG REQUIRED)

@@ -43,6 +43,8 @@ void Agenda::clear() {
 // In pairs from the newest to the oldest, and the pairs in the other direction: that keeps the cost
 // of taking an event logarithmic in the long run.
 void Agenda::put_back_children(Item& item) {
+    if (item.children->next == nullptr)
+        return put_among_later(*std::exchange(item.children, nullptr));
     const auto join = [](Item* one, Item* other) {
         if (other->before(*one)) std::swap(one, other);
         other->insert_at(one->children);

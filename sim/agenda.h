@@ -24,7 +24,7 @@ public:
     struct Event {
         Instant at{};
         std::uint32_t kind = 0;
-        std::uint32_t index = 0;
+        alignas(8) std::uint32_t index = 0;  // Mostly read with the next as one word.
         std::uint32_t extra = 0;
     };
 
@@ -69,6 +69,17 @@ public:
         last_taken_ = item.event.at;
         take_out(item);
         return item.event;
+    }
+
+    /// The same unless it is later than the limit, or there is none: then null. It stays there
+    /// until the next one is scheduled.
+    [[gnu::always_inline]] const Event* take_due_by(Instant limit) {
+        if (empty()) return nullptr;
+        Item& item = first();
+        if (item.event.at > limit) return nullptr;
+        last_taken_ = item.event.at;
+        take_out(item);
+        return &item.event;
     }
 
     /// An event with its name.

@@ -24,6 +24,13 @@ void FaultTable::add(const Armed& fault) {
     }
 }
 
+void FaultTable::replace_last(const Armed& fault) {
+    ensure(!fault.at && !armed_.back().at && !armed_.back().is_spent,
+           "only a fault that waits for its step is replaced, and by another such");
+    armed_.pop_back();
+    add(fault);
+}
+
 bool FaultTable::has_fault_at(const Address& address) const {
     return std::ranges::any_of(
         armed_, [&](const Armed& fault) { return fault.address == address && !fault.is_spent; });

@@ -46,6 +46,8 @@ public:
     };
 
     void add(const Armed& fault);
+    /// In the place of the last one. Both are at a step.
+    void replace_last(const Armed& fault);
 
     /// Whether a fault waits for some point of this operation. For nearly all none does.
     bool aims_at(const Address& address) const {

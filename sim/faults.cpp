@@ -12,19 +12,26 @@ namespace redeliver::sim {
 
 void World::arm(const FaultPlan& plan, Instant faults_until) {
     for (std::uint32_t number = 0; number < plan.size(); ++number) {
-        const bool is_about_nobody = std::ranges::any_of(
-            configuration_.absent,
-            [&](const std::string& node) { return names_node(plan[number], node); });
-        const FaultTable::Armed fault = is_about_nobody
-                                            ? FaultTable::Armed{.number = number, .what = {}}
-                                            : resolve(plan[number], number);
+        const FaultTable::Armed fault = resolve(plan[number], number);
         faults_.add(fault);
         if (fault.at) schedule(*fault.at, EventKind::timed_fault, number);
     }
     schedule(faults_until, EventKind::heal, 0);
 }
 
+bool World::is_before_last_fault() {
+    const FaultTable::Armed& last = faults_[faults_.size() - 1];
+    return !last.is_spent &&
+           performed(last.address.subject, last.address.operation) < last.address.occurrence;
+}
+
+void World::replace_last_fault(const Fault& fault) {
+    faults_.replace_last(resolve(fault, static_cast<std::uint32_t>(faults_.size() - 1)));
+}
+
 FaultTable::Armed World::resolve(const Fault& fault, std::uint32_t number) const {
+    for (const std::string& node : configuration_.absent)
+        if (names_node(fault, node)) return {.number = number};
     FaultTable::Armed armed{.number = number, .what = fault.what};
     if (const auto* const step = std::get_if<AtStep>(&fault.when)) {
         resolve_step(*step, armed);

@@ -3,10 +3,10 @@
 #include <cxxabi.h>
 #include <sys/mman.h>
 
-#include <memory>
 #include <new>
 #include <utility>
 
+#include "sim/arena.h"
 #include "sim/ensure.h"
 
 // They are there in a program that is built with AddressSanitizer, and only there: a user's program
@@ -41,10 +41,7 @@ void arrive_on(void* saved, const void** bottom, std::size_t* size) {
 /// the processor's caches.
 constexpr std::size_t guard_bytes = (1024 + 4) * 1024;
 
-/// A stack that is never handed back to the library: the pool owns it.
-struct Borrowed {
-    void deallocate(boost::context::stack_context&) const {}
-};
+using boost::context::detail::jump_fcontext;
 
 }  // namespace
 
@@ -55,7 +52,7 @@ std::size_t StackPool::usable_bytes() {
 }
 
 StackPool::~StackPool() {
-    for (const auto& stack : free_) munmap(static_cast<char*>(stack.sp) - stack.size, stack.size);
+    for (const auto& stack : all_) munmap(static_cast<char*>(stack.sp) - stack.size, stack.size);
 }
 
 boost::context::stack_context StackPool::take() {
@@ -74,7 +71,15 @@ boost::context::stack_context StackPool::take() {
         throw std::bad_alloc{};
     }
     stack.sp = static_cast<char*>(memory) + stack.size;
+    const Arena::Scope outside(nullptr);
+    all_.push_back(stack);
+    free_.reserve(all_.capacity());  // So that nothing else here allocates.
     return stack;
+}
+
+void StackPool::restore(const Stock& stock) {
+    free_.assign(all_.rbegin(), all_.rend() - static_cast<std::ptrdiff_t>(stock.made));
+    free_.insert(free_.end(), stock.free.begin(), stock.free.end());
 }
 
 void StackPool::give_back(const boost::context::stack_context& stack) {
@@ -93,20 +98,24 @@ void Fiber::start(StackPool& stacks, Body body, void* argument) {
     stack_ = stacks.take();
     exceptions_ = reinterpret_cast<ThreadExceptions*>(abi::__cxa_get_globals());
     own_exceptions_ = {};
-    namespace context = boost::context;
-    self_ =
-        context::fiber{std::allocator_arg, context::preallocated{stack_.sp, stack_.size, stack_},
-                       Borrowed{}, [this, body, argument](context::fiber&& caller) {
-                           return run(std::move(caller), body, argument);
-                       }};
+    body_ = body;
+    argument_ = argument;
+    self_ = boost::context::detail::make_fcontext(stack_.sp, stack_.size, &Fiber::run);
 }
 
-boost::context::fiber Fiber::run(boost::context::fiber&& caller, Body body, void* argument) {
-    arrive_on(nullptr, &caller_bottom_, &caller_size_);
-    caller_ = std::move(caller);
-    body(argument);
-    leave_for(nullptr, caller_bottom_, caller_size_);
-    return std::move(caller_);
+// A switch hands over the fiber, and the last one null.
+void Fiber::run(boost::context::detail::transfer_t from) noexcept {
+    Fiber& self = *static_cast<Fiber*>(from.data);
+    arrive_on(nullptr, &self.caller_bottom_, &self.caller_size_);
+    self.caller_ = from.fctx;
+    self.body_(self.argument_);
+    leave_for(nullptr, self.caller_bottom_, self.caller_size_);
+    jump_fcontext(self.caller_, nullptr);
+}
+
+void Fiber::abandon() {
+    self_ = nullptr;
+    release_stack();
 }
 
 void Fiber::resume() {
@@ -115,16 +124,16 @@ void Fiber::resume() {
     // `catch` would rethrow each other's.
     const ThreadExceptions outer = std::exchange(*exceptions_, own_exceptions_);
     leave_for(&caller_fake_stack_, static_cast<const char*>(stack_.sp) - stack_.size, stack_.size);
-    // Resuming leaves it empty, so that there is nothing to destroy first.
-    std::construct_at(&self_, std::move(self_).resume());
+    const auto back = jump_fcontext(std::exchange(self_, nullptr), this);
     arrive_on(caller_fake_stack_, nullptr, nullptr);
     own_exceptions_ = std::exchange(*exceptions_, outer);
-    if (!self_) release_stack();
+    if (back.data == nullptr) return release_stack();
+    self_ = back.fctx;
 }
 
 void Fiber::suspend() {
     leave_for(&own_fake_stack_, caller_bottom_, caller_size_);
-    std::construct_at(&caller_, std::move(caller_).resume());
+    caller_ = jump_fcontext(caller_, this).fctx;
     arrive_on(own_fake_stack_, &caller_bottom_, &caller_size_);
 }
 

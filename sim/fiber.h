@@ -1,9 +1,9 @@
 #pragma once
 
-#include <boost/context/fiber.hpp>
-#include <boost/context/preallocated.hpp>
+#include <boost/context/detail/fcontext.hpp>
 #include <boost/context/stack_context.hpp>
 #include <cstddef>
+#include <span>
 #include <vector>
 
 namespace redeliver::sim {
@@ -27,7 +27,17 @@ public:
     /// Bytes that one stack may grow to, without what guards it.
     static std::size_t usable_bytes();
 
+    /// Which stacks nobody has, of how many.
+    struct Stock {
+        std::vector<boost::context::stack_context> free;
+        std::size_t made = 0;
+    };
+    Stock stock() const { return {free_, all_.size()}; }
+    /// Those are free that were then, and all that were made since.
+    void restore(const Stock& stock);
+
 private:
+    std::vector<boost::context::stack_context> all_;
     std::vector<boost::context::stack_context> free_;
 };
 
@@ -60,17 +70,28 @@ public:
     /// From within the body: goes back to whoever resumed it.
     void suspend();
 
-    bool is_started() const { return static_cast<bool>(self_); }
+    /// Ends it where it is suspended: nothing on its stack is destroyed.
+    void abandon();
+
+    bool is_started() const { return self_ != nullptr; }
+
+    /// Of one that is suspended: its frames and its registers.
+    std::span<std::byte> stack_in_use() const {
+        return {static_cast<std::byte*>(self_), static_cast<std::byte*>(stack_.sp)};
+    }
 
     /// Whether this address is in what guards its stack: then somebody needed more of it.
     bool is_past_stack(const void* address) const;
 
 private:
-    boost::context::fiber run(boost::context::fiber&& caller, Body body, void* argument);
+    static void run(boost::context::detail::transfer_t from) noexcept;
     [[gnu::noinline]] void release_stack();
 
-    boost::context::fiber self_;
-    boost::context::fiber caller_;
+    // Boost's bare contexts, which are stack pointers: its `fiber` hides them, and always unwinds.
+    boost::context::detail::fcontext_t self_ = nullptr;
+    boost::context::detail::fcontext_t caller_ = nullptr;
+    Body body_ = nullptr;
+    void* argument_ = nullptr;
     StackPool* stacks_ = nullptr;
     boost::context::stack_context stack_;
     ThreadExceptions* exceptions_ = nullptr;

@@ -7,10 +7,14 @@
 
 #include "sim/choices.h"
 #include "sim/ensure.h"
+#include "sim/same_text.h"
 
 namespace redeliver::sim {
 
 Name Names::intern(std::string_view text) {
+    if (texts_.size() <= 16)  // So few are found sooner without the tree.
+        for (std::uint32_t index = 0; index < texts_.size(); ++index)
+            if (same_text(*texts_[index], text)) return Name{index + 1};
     if (const auto known = by_text_.find(text); known != by_text_.end()) return known->second;
     const Name name{static_cast<std::uint32_t>(texts_.size() + 1)};
     const auto [added, is_new] = by_text_.emplace(text, name);

@@ -24,7 +24,7 @@ ConnectionId Network::connect(NodeId client, NodeId server) {
     if (self.is_refused()) return {};
     if (subject == Subject::none) subject = subject_of(self.node_);
     const Address address{operation, subject, world_.count(subject, operation)};
-    self.doing_ = address;
+    self.doing_ = {operation, subject, address.occurrence};
     self.is_doing_ = true;
     self.doing_phase_ = CutAt::unsent;
     const bool is_aimed_at = world_.faults().aims_at(address);
@@ -38,7 +38,8 @@ ConnectionId Network::connect(NodeId client, NodeId server) {
     return exchange;
 }
 
-bool Network::reconnect(Process& self, ConnectionId id, Address address, Continuity continuity) {
+bool Network::reconnect(Process& self, ConnectionId id, const Address& address,
+                        Continuity continuity) {
     if (continuity == Continuity::any_session) {
         if (is_reachable(at(id))) {
             open(at(id));
@@ -118,13 +119,14 @@ inline ExchangeId Network::allocate(ConnectionId id, const Address& address) {
     Connection& connection = at(id);
     ensure(connection.current == ExchangeId{}, "a connection carries one request at a time");
     Exchange& exchange = exchanges_[index];
-    static_cast<Progress&>(exchange) = {};
+    static constexpr Progress none;
+    static_cast<Progress&>(exchange) = none;
     exchange.connection = static_cast<std::uint32_t>(id);
     exchange.session = connection.session;
     exchange.server_incarnation = connection.server_incarnation;
     exchange.client = connection.client;
     exchange.server = connection.server;
-    exchange.address = address;
+    exchange.address = {address.operation, address.subject, address.occurrence};
     exchange.key = world_.key_of(address.subject);
     connection.current = {index, exchange.generation};
     if (series_of(address.subject) != node_series) ++about_subjects_;

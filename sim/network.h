@@ -192,7 +192,7 @@ private:
         return exchanges_[id.index].generation == id.generation;
     }
     /// False when the request is refused.
-    [[gnu::noinline]] bool reconnect(Process& self, ConnectionId id, Address address,
+    [[gnu::noinline]] bool reconnect(Process& self, ConnectionId id, const Address& address,
                                      Continuity continuity);
     bool is_reachable(const Connection& connection);
     void open(Connection& connection);

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "sim/arena.h"
 #include "sim/process.h"
 
 namespace redeliver::sim {
@@ -60,6 +61,7 @@ private:
 void name_stack_overflows() {
     static const bool is_ours = handle_signal();
     if (is_ours) {
+        const Arena::Scope outside(nullptr);
         [[maybe_unused]] static thread_local const SignalStack stack;
     }
 }

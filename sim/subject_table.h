@@ -1,15 +1,16 @@
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
+#include <cstring>
 #include <map>
 #include <utility>
-#include <vector>
 
 #include "sim/ensure.h"
 #include "sim/operation.h"
+#include "sim/packed_rows.h"
 #include "sim/step.h"
+#include "sim/subject_places.h"
 
 namespace redeliver::sim {
 
@@ -25,18 +26,18 @@ struct LastStep {
 /// nearly every count, and there may be millions of subjects: only what outgrows it is looked up.
 class SubjectTable {
 public:
-    explicit SubjectTable(std::size_t operation_kinds) : kinds_(operation_kinds) {}
+    explicit SubjectTable(std::size_t operation_kinds)
+        : kinds_(operation_kinds), rows_(row_bytes()) {}
 
     /// Before anything is counted: there are so many kinds after all.
     void widen(std::size_t operation_kinds) {
-        ensure(std::ranges::all_of(series_, [](const Rows& rows) { return rows.counts.empty(); }),
-               "operations are added before anything happens");
+        ensure(rows_.size() == 0, "operations are added before anything happens");
         kinds_ = operation_kinds;
+        rows_ = PackedRows(row_bytes());
     }
 
-    LastStep& last_step(Subject subject) {
-        return series_with(subject).last_steps[number_of(subject)];
-    }
+    /// It stays there until another subject is asked for.
+    LastStep& last_step(Subject subject) { return *static_cast<LastStep*>(row_of(subject)); }
 
     /// Counts one more operation and says which occurrence it is, from 1.
     std::uint32_t count(Subject subject, OperationKind operation) {
@@ -53,23 +54,27 @@ public:
 private:
     static constexpr std::uint8_t outgrown = 0xff;
 
-    struct Rows {
-        std::size_t size = 0;
-        std::vector<LastStep> last_steps;
-        std::vector<std::uint8_t> counts;
+    /// The way to the row of a subject that was asked for lately.
+    struct Recent {
+        std::uint64_t subject = ~std::uint64_t{0};
+        void* row = nullptr;
     };
+
+    /// The last step, and then the counts.
+    std::size_t row_bytes() const { return sizeof(LastStep) + (kinds_ + 7) / 8 * 8; }
 
     std::uint8_t& count_of(Subject subject, OperationKind operation) {
         ensure(operation < kinds_, "an operation is one of those the world was given");
-        return series_with(subject).counts[number_of(subject) * kinds_ + operation];
+        return static_cast<std::uint8_t*>(row_of(subject))[sizeof(LastStep) + operation];
     }
 
-    /// The rows of a subject's series, its own among them.
-    Rows& series_with(Subject subject) {
-        Rows& rows = series_[series_of(subject)];
-        if (number_of(subject) >= rows.size) [[unlikely]]
-            make_row(rows, number_of(subject));
-        return rows;
+    Recent& recent_of(Subject subject) {
+        return recent_[static_cast<std::uint32_t>(subject) * 0x9e37'79b1 >> 25];
+    }
+    void* row_of(Subject subject) {
+        const Recent& recent = recent_of(subject);
+        return recent.subject == static_cast<std::uint64_t>(subject) ? recent.row
+                                                                     : look_up(subject);
     }
 
     [[gnu::noinline]] std::uint32_t count_many(Subject subject, OperationKind operation) {
@@ -79,15 +84,17 @@ private:
         return ++many;
     }
 
-    [[gnu::noinline]] void make_row(Rows& rows, std::uint32_t number) const {
-        constexpr std::size_t at_a_time = 16;
-        rows.size = (number / at_a_time + 1) * at_a_time;
-        rows.last_steps.resize(rows.size);
-        rows.counts.resize(rows.size * kinds_);
+    [[gnu::noinline]] void* look_up(Subject subject) {
+        const std::uint32_t place = places_[subject];
+        if (rows_.pack_old()) recent_ = {};
+        if (place == rows_.size()) std::memset(rows_.grow(), 0, row_bytes());
+        return (recent_of(subject) = {static_cast<std::uint64_t>(subject), rows_[place]}).row;
     }
 
     std::size_t kinds_;
-    std::array<Rows, max_series + 1> series_;
+    SubjectPlaces places_;
+    PackedRows rows_;
+    std::array<Recent, 128> recent_{};
     std::map<std::pair<Subject, OperationKind>, std::uint32_t> many_;
 };
 

@@ -1,9 +1,11 @@
 #include "sim/world.h"
 
 #include <algorithm>
+#include <limits>
 #include <ranges>
 #include <utility>
 
+#include "sim/arena.h"
 #include "sim/stack_overflow.h"
 
 namespace redeliver::sim {
@@ -83,17 +85,37 @@ void World::follow(const Schedule& schedule) {
 }
 
 Ending World::run(const Supervisor& supervisor) {
+    return run_for(std::numeric_limits<std::uint64_t>::max(), supervisor).value();
+}
+
+std::optional<Ending> World::run_for(std::uint64_t events, const Supervisor& supervisor) {
     const Instant limit{configuration_.budget.time};
-    while (agenda_.has_event_due_by(limit)) {
-        const Agenda::Event event =
-            scheduler_ ? scheduler_->take_next(agenda_) : agenda_.take_next();
-        ensure(event.at >= now_ || scheduler_, "virtual time never runs backwards");
+    while (true) {
+        Agenda::Event event;
+        if (scheduler_) [[unlikely]] {
+            if (!agenda_.has_event_due_by(limit)) break;
+            event = scheduler_->take_next(agenda_);
+        } else {
+            const Agenda::Event* const next = agenda_.take_due_by(limit);
+            if (next == nullptr) break;
+            event = {next->at, next->kind, next->index, next->extra};
+            ensure(event.at >= now_, "virtual time never runs backwards");
+        }
         if (++events_ > configuration_.budget.events) return conclude(Ending::out_of_steps);
         now_ = std::max(now_, event.at);  // What was overtaken happens late.
         dispatch(event);
         if (const auto ending = supervisor.ending(now_)) return conclude(*ending);
+        if (--events == 0) return {};
     }
     return conclude(agenda_.empty() ? Ending::drained : Ending::out_of_time);
+}
+
+std::vector<std::span<std::byte>> World::stacks_in_use() const {
+    std::vector<std::span<std::byte>> stacks;
+    stacks.reserve(processes_.size());
+    for (const auto& process : processes_)
+        if (process->fiber_.is_started()) stacks.push_back(process->fiber_.stack_in_use());
+    return stacks;
 }
 
 Ending World::conclude(Ending ending) {
@@ -161,13 +183,12 @@ bool World::is_at_rest(Instant until) const {
     return !is_anybody_asleep;
 }
 
-void World::move_timer(NodeId id, std::optional<Instant> instant) {
+void World::move_timer(NodeId id, Instant wanted) {
     Node& node = at(id);
-    const Instant wanted = instant ? std::max(*instant, now_) : Instant::max();
     if (node.timer_at != Instant::max()) agenda_.cancel(node.timer);
     node.timer_at = wanted;
     ++node.timer_generation;
-    if (instant)
+    if (wanted != Instant::max())
         node.timer = schedule(wanted, EventKind::timer, static_cast<std::uint32_t>(id),
                               node.timer_generation);
 }
@@ -254,7 +275,13 @@ inline void World::dispatch(const Agenda::Event& event) {
             return;
         }
     }
-    handle(event);
+    // Most events are these two, which a processor foresees better here than in a table of jumps.
+    cause_ = no_step;
+    switch (static_cast<EventKind>(event.kind)) {
+    case EventKind::arrival: network_.on_arrival({event.index, event.extra}); break;
+    case EventKind::reply_arrival: network_.on_reply_arrival({event.index, event.extra}); break;
+    default: handle(event);
+    }
     if (owes_strikes()) carry_out_strikes();
 }
 
@@ -361,7 +388,13 @@ void World::retire(Process& process) {
 std::exception_ptr World::kill(Process& process) {
     process.dying_ = true;
     const StepNumber cause = cause_;
-    process.go_on();
+    if (Arena::current() == nullptr) {
+        process.go_on();
+    } else {  // Unwinding costs as much as ten requests, and what it would free goes with the
+              // arena.
+        process.fiber_.abandon();
+        process.is_over_ = true;
+    }
     cause_ = cause;
     ensure(process.is_over_, "a process that was killed does not block again");
     ++process.wait_generation_;

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -78,6 +79,15 @@ public:
     /// then. Throws PlanError for a fault that names an unknown operation, subject or node.
     void arm(const FaultPlan& plan, Instant faults_until);
 
+    /// Whether the last fault of the plan waits for an operation that has not begun. As long as it
+    /// does, all is as it would be with any other such fault in its place.
+    bool is_before_last_fault();
+    /// Throws PlanError as `arm` does.
+    void replace_last_fault(const Fault& fault);
+
+    /// Before it runs: everything is drawn from this seed.
+    void reseed(std::uint64_t seed) { choices_ = Choices(seed); }
+
     /// Exchanges what comes first as the schedule says. Call before `run`; without it, or with a
     /// schedule without slack, everything comes in the order of the agenda.
     void follow(const Schedule& schedule);
@@ -86,6 +96,10 @@ public:
 
     /// Runs until the supervisor, the budget or the end of all events stops it. Call once.
     Ending run(const Supervisor& supervisor);
+    /// The same for so many events at most; nothing when it is not over then, and can go on.
+    std::optional<Ending> run_for(std::uint64_t events, const Supervisor& supervisor);
+    /// Between two events: what its processes have on their stacks.
+    std::vector<std::span<std::byte>> stacks_in_use() const;
 
     /// Leaves what has happened and takes another future: what has not fired of the plan lapses,
     /// and everything is drawn from this seed from now on. What is broken is repaired when it is
@@ -155,8 +169,8 @@ public:
 
     /// (Re)arms the one timer of a node; none cancels it.
     void set_timer(NodeId id, std::optional<Instant> instant) {
-        if (std::max(instant.value_or(Instant::max()), now_) != node(id).timer_at)
-            move_timer(id, instant);
+        const Instant wanted = std::max(instant.value_or(Instant::max()), now_);
+        if (wanted != node(id).timer_at) move_timer(id, wanted);
     }
 
     // For processes and the network.
@@ -239,7 +253,7 @@ private:
     Agenda::Handle schedule(Instant instant, EventKind kind, std::uint32_t index,
                             std::uint32_t extra = 0);
     [[gnu::noinline]] SubjectKey key_of_text(Subject subject) const;
-    void move_timer(NodeId id, std::optional<Instant> instant);
+    void move_timer(NodeId id, Instant wanted);
     NodeId owner_of(const Agenda::Event& event) const;
     Turn turn_of(const Agenda::Event& event) const;
     std::uint64_t outline_of(const Agenda::Event& event) const;

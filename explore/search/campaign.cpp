@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "explore/trial/knobs.h"
+#include "explore/trial/trial_series.h"
 #include "properties/chat/rare_paths.h"
 #include "properties/checking/property.h"
 #include "scenarios/catalog/catalog.h"
@@ -172,14 +173,13 @@ public:
 private:
     void work(const std::function<void(std::uint64_t)>& progress = {}) {
         try {
-            TrialRunner runner;
-            runner.attend(options_.attend);
+            TrialSeries trials(scenario_, options_.attend);
             Planner planner(scenario_, book_);
             while (true) {
                 const std::uint64_t first = next_.fetch_add(seeds_per_share);
                 if (first >= options_.seeds) return;
                 const std::uint64_t count = std::min(seeds_per_share, options_.seeds - first);
-                Share share = run_share(runner, planner, options_.first_seed + first, count);
+                Share share = run_share(trials, planner, options_.first_seed + first, count);
                 const std::lock_guard lock(mutex_);
                 add(sum_, std::move(share));
                 if (progress) progress(sum_.seeds);
@@ -191,14 +191,14 @@ private:
         }
     }
 
-    Share run_share(TrialRunner& runner, Planner& planner, std::uint64_t first,
+    Share run_share(TrialSeries& trials, Planner& planner, std::uint64_t first,
                     std::uint64_t seeds) {
         Share share = empty_share(scenario_);
         try {
             for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
                 const Plan plan = planner.draw(seed).plan;
                 redeliver::scenarios::count(share, scenario_, plan,
-                                            runner.run(scenario_, plan, seed, Level::ledger), seed);
+                                            trials.run(plan, seed, Level::ledger), seed);
             }
         } catch (const Interrupted&) {
             next_ = options_.seeds;

@@ -1,14 +1,11 @@
 #include "explore/search/exploration.h"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <exception>
-#include <mutex>
-#include <set>
-#include <thread>
+#include <unordered_set>
 #include <utility>
 
+#include "explore/search/worker_pool.h"
 #include "properties/chat/rare_paths.h"
 #include "properties/checking/property.h"
 #include "sim/choices.h"
@@ -20,50 +17,14 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-/// Runs batches of attempts on so many threads.
-class Crew {
-public:
-    Crew(std::uint32_t jobs, const Attendant& attend) : runners_(jobs) {
-        for (TrialRunner& runner : runners_) runner.attend(attend);
-    }
-
-    std::vector<TrialResult> run(const Scenario& scenario, const std::vector<Attempt>& batch,
-                                 Level level) {
-        std::vector<TrialResult> results(batch.size());
-        std::atomic<std::size_t> next = 0;
-        std::mutex mutex;
-        std::exception_ptr failure;
-        const auto work = [&](TrialRunner& runner) {
-            try {
-                for (std::size_t at = next++; at < batch.size(); at = next++)
-                    results[at] = runner.run(scenario, batch[at].plan, batch[at].seed, level);
-            } catch (...) {
-                const std::lock_guard lock(mutex);
-                failure = std::current_exception();
-                next = batch.size();
-            }
-        };
-        {
-            std::vector<std::jthread> helpers;
-            for (std::size_t job = 1; job < runners_.size(); ++job)
-                helpers.emplace_back([&work, &runner = runners_[job]] { work(runner); });
-            work(runners_.front());
-        }
-        if (failure) std::rethrow_exception(failure);
-        return results;
-    }
-
-private:
-    std::vector<TrialRunner> runners_;
-};
-
 /// One exploration, from the first attempt to the last.
 class Explorer {
 public:
     Explorer(const Scenario& story, Strategy& strategy, const ExplorationOptions& options)
         : strategy_(strategy),
           options_(options),
-          crew_(system_of(story).runs_in_threads() ? options.jobs : 1, options.attend) {
+          pool_(strategy.scenario(), system_of(story).runs_in_threads() ? options.jobs : 1,
+                options.attend) {
         for (const properties::PromiseInfo& promise : system_of(story).promises())
             sum_.promises.push_back(
                 {.name = promise.name, .expected = expected_of(story, promise.name), .first = {}});
@@ -77,6 +38,7 @@ public:
         try {
             while (!is_spent() && run_batch()) {}
         } catch (const Interrupted&) {}  // The batches before that one count.
+        count_last_batch();
         sum_.scope = strategy_.scope();
         sum_.seconds = elapsed();
         return std::move(sum_);
@@ -85,29 +47,36 @@ public:
 private:
     /// False when the strategy has no more.
     bool run_batch() {
-        const std::vector<Attempt> batch = next_batch();
+        std::vector<Attempt> batch = next_batch();
         if (batch.empty()) return false;
-        const std::vector<TrialResult> results =
-            crew_.run(strategy_.scenario(), batch, strategy_.level());
-        for (std::size_t index = 0; index < batch.size(); ++index) {
-            count(batch[index], results[index]);
-            strategy_.learn(batch[index], results[index]);
-        }
-        if (options_.progress) options_.progress(sum_.tried);
+        results_ = pool_.run(batch, strategy_.level(), [this] { count_last_batch(); });
+        for (std::size_t index = 0; index < batch.size(); ++index)
+            strategy_.learn(batch[index], results_[index]);
+        uncounted_ = std::move(batch);
+        if (options_.progress) options_.progress(tried());
         return true;
     }
+
+    void count_last_batch() {
+        for (std::size_t index = 0; index < uncounted_.size(); ++index)
+            count(uncounted_[index], results_[index]);
+        uncounted_.clear();
+        results_.clear();
+    }
+
+    std::uint64_t tried() const { return sum_.tried + uncounted_.size(); }
 
     double elapsed() const { return std::chrono::duration<double>(Clock::now() - began_).count(); }
 
     bool is_spent() const {
-        if (options_.trials && sum_.tried >= *options_.trials) return true;
+        if (options_.trials && tried() >= *options_.trials) return true;
         return options_.seconds && elapsed() >= static_cast<double>(*options_.seconds);
     }
 
     std::vector<Attempt> next_batch() {
         std::vector<Attempt> batch;
         std::uint64_t room = attempts_per_batch;
-        if (options_.trials) room = std::min(room, *options_.trials - sum_.tried);
+        if (options_.trials) room = std::min(room, *options_.trials - tried());
         while (batch.size() < room) {
             auto attempt = strategy_.next();
             if (!attempt) break;
@@ -168,9 +137,11 @@ private:
 
     Strategy& strategy_;
     const ExplorationOptions& options_;
-    Crew crew_;
+    WorkerPool pool_;
     Exploration sum_;
-    std::set<std::uint64_t> behaviours_;
+    std::unordered_set<std::uint64_t> behaviours_;
+    std::vector<Attempt> uncounted_;  // The last batch: it is counted while the next one runs.
+    std::vector<TrialResult> results_;
     Clock::time_point began_ = Clock::now();
 };
 

@@ -104,7 +104,7 @@ std::vector<Message> plainer(const Message& message) {
     all[1].submissions = 1;
     all[2].user = 1;
     all[3].work_time.reset();
-    all[4].failures = std::min(message.failures, 1u);
+    all[4].failures = std::min<std::uint8_t>(message.failures, 1);
     if (message.submissions > 2) all[5].submissions = message.submissions - 1;
     return all;
 }

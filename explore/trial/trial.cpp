@@ -16,33 +16,6 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Ends a trial when its referee does, and says now and then how far it is.
-class Supervisor final : public sim::Supervisor {
-public:
-    Supervisor(const Plan& plan, sim::World& world, const Referee& referee,
-               const Attendant& attendant)
-        : messages_(plan.messages.size()), world_(world), referee_(referee), attendant_(attendant) {
-        tell(sim::Instant{});
-    }
-
-    std::optional<sim::Ending> ending(sim::Instant now) const override {
-        if (world_.events() % events_between_news == 0) tell(now);
-        return referee_.ending(now);
-    }
-
-private:
-    static constexpr std::uint64_t events_between_news = 1u << 16;
-
-    void tell(sim::Instant now) const {
-        if (attendant_) attendant_({referee_.submitted(), messages_, now});
-    }
-
-    std::size_t messages_;
-    sim::World& world_;
-    const Referee& referee_;
-    const Attendant& attendant_;
-};
-
 /// Keeps the steps, and the hashes by which a replay is compared.
 class Recorder final : public sim::StepSink {
 public:
@@ -183,6 +156,30 @@ Recording texts_of(const Scenario& scenario, const sim::World& world) {
 
 }  // namespace
 
+sim::Ending run_to_end(sim::World& world, const Referee& referee, const Plan& plan,
+                       const Attendant& attendant) {
+    constexpr std::uint64_t events_between_news = 1u << 16;
+    while (true) {
+        if (attendant) attendant({referee.submitted(), plan.messages.size(), world.now()});
+        if (const auto ending = world.run_for(events_between_news, referee)) return *ending;
+    }
+}
+
+void note_end(TrialResult& result, sim::World& world, sim::Ending ending) {
+    result.ending = ending;
+    result.fingerprint = world.recorder().fingerprint();
+    result.behaviour = world.recorder().behaviour();
+    result.end = world.now();
+    result.events = world.events();
+    result.steps = world.recorder().last();
+    result.inert_faults = world.faults().inert();
+    result.effective_faults = world.faults().effective();
+    if (const sim::Scheduler* const scheduler = world.scheduler()) {
+        result.picks = scheduler->picks();
+        result.scheduled_steps = scheduler->steps();
+    }
+}
+
 struct TrialRunner::Kept {
     sim::StackPool stacks;
     std::optional<std::uint64_t> cap;
@@ -270,20 +267,10 @@ TrialResult TrialRunner::run(Deployment& deployment, const Scenario& scenario, c
             return sim::Scheduler::Sight{world.recorder().last(), key.now()};
         });
     }
-    result.ending = world.run(Supervisor(plan, world, referee, kept_->attendant));
-    result.fingerprint = world.recorder().fingerprint();
-    result.behaviour = world.recorder().behaviour();
-    result.end = world.now();
-    result.events = world.events();
+    note_end(result, world, run_to_end(world, referee, plan, kept_->attendant));
     kept_->events += result.events;
-    result.steps = world.recorder().last();
-    result.inert_faults = world.faults().inert();
-    result.effective_faults = world.faults().effective();
-    if (const sim::Scheduler* const scheduler = world.scheduler()) {
-        result.picks = scheduler->picks();
-        result.scheduled_steps = scheduler->steps();
-        if (level == Level::branchings) result.branchings = scheduler->branchings();
-    }
+    if (level == Level::branchings && world.scheduler() != nullptr)
+        result.branchings = world.scheduler()->branchings();
     if (level != Level::fingerprint)
         static_cast<Judged&>(result) = referee.judge(scenario, result.ending);
     if (level >= Level::everything) {
@@ -325,7 +312,7 @@ void TrialRunner::watch(Deployment& deployment, const Scenario& scenario, const 
     Referee& referee = kept_->referee_of(scenario);
     referee.watch(deployment, scenario, plan, Referee::Judges::no);
     deployment.world().recorder().add_sink(sink);
-    deployment.world().run(Supervisor(plan, deployment.world(), referee, kept_->attendant));
+    run_to_end(deployment.world(), referee, plan, kept_->attendant);
 }
 
 void TrialRunner::visit_states(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
@@ -354,13 +341,15 @@ States TrialRunner::states_of(const Scenario& scenario, const Plan& plan, std::u
 
 FinalState TrialRunner::final_state(const Scenario& scenario, const Plan& plan,
                                     std::uint64_t seed) {
+    std::vector<sim::Subject> told;
     ChatWorld chat(scenario, plan, seed, kept_->stacks);
+    chat.note_told(told);
     Referee& referee = kept_->referee_of(scenario);
     referee.watch(chat, scenario, plan, Referee::Judges::no);
-    chat.world().run(Supervisor(plan, chat.world(), referee, kept_->attendant));
+    run_to_end(chat.world(), referee, plan, kept_->attendant);
     return {.broker = chat.broker().snapshot(),
             .database = chat.database().server().snapshot(),
-            .told = chat.told()};
+            .told = told};
 }
 
 AddressBook TrialRunner::address_book(const Scenario& scenario, std::uint64_t seed) {
@@ -376,7 +365,7 @@ AddressBook TrialRunner::address_book(const Scenario& scenario, std::uint64_t se
     referee.watch(*deployment, calm, plan, Referee::Judges::no);
     world.recorder().add_sink(surveyor,
                               sim::kinds_of<sim::Sent, model::WorkStarted, model::StatusChanged>);
-    world.run(Supervisor(plan, world, referee, kept_->attendant));
+    run_to_end(world, referee, plan, kept_->attendant);
     book.operations = world.operations();
     book.series = world.series();
     return book;

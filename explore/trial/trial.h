@@ -57,6 +57,12 @@ struct Interrupted : std::exception {
 /// Called as a trial begins, and then about every tenth of a second of this machine.
 using Attendant = std::function<void(const Whereabouts&)>;
 
+/// Lets a world run until its referee or its budget ends the trial.
+sim::Ending run_to_end(sim::World& world, const Referee& referee, const Plan& plan,
+                       const Attendant& attendant);
+/// What the world itself knows of a trial that has ended.
+void note_end(TrialResult& result, sim::World& world, sim::Ending ending);
+
 class Counterpart;
 class Deployment;
 class Witness;

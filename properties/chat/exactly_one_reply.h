@@ -30,7 +30,7 @@ private:
     void judge_count(const sim::Step& step);
     void database_forgot(const sim::Step& step);
 
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
 };
 
 }  // namespace redeliver::properties

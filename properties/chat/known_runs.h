@@ -22,7 +22,7 @@ private:
     void answered(const sim::Step& step, const model::Answered& answered);
     void database_forgot(const sim::Step& step, const model::DatabaseForgot& forgot);
 
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
 };
 
 /// `published_runs_exist`: what publishing before the insert breaks.

@@ -168,6 +168,7 @@ void Ledger::database_forgot(const Step& step, const model::DatabaseForgot& forg
 // ------------------------------------------------------------------ broker and workers
 
 void Ledger::observe_broker(const Step& step) {
+    if (places_ != nullptr) places_->pack_old();
     const std::uint64_t pending_before = streams_.pending_rows();
     const std::uint64_t dead_letters_before = streams_.dead_letters();
     streams_.observe(step);
@@ -273,9 +274,7 @@ Outcomes Ledger::outcomes() const {
         if (intention.attempts == 0) return;
         Handled message;
         for (std::uint32_t handling = 1; handling <= runs_.handlings(); ++handling)
-            if (const Biography* const run =
-                    runs_.find(model::run_of(sim::number_of(subject), handling)))
-                message.add(*run);
+            message.add(runs_.copy_of(model::run_of(sim::number_of(subject), handling)));
         ++all.messages;
         all.lost += one_if(message.is_owed && message.replies == 0 && !message.has_failed);
         all.answered_twice += one_if(message.replies > 1);

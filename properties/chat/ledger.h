@@ -120,6 +120,10 @@ public:
                       model::ReplyStored, model::ReplyAbsorbed, model::DatabaseForgot,
                       model::WorkStarted, model::WorkFinished>;
 
+    /// It packs all tables that share these places.
+    explicit Ledger(RunPlaces* places = nullptr)
+        : places_(places), runs_(places), intentions_(places), streams_(places) {}
+
     void observe(const sim::Step& step) override;
     /// Makes it as new, for the next trial, and keeps the memory.
     void clear();
@@ -156,7 +160,7 @@ public:
     /// What became of each message, in time proportional to their number.
     Outcomes outcomes() const;
 
-    /// Nullptr when no step was about this run or a later one.
+    /// Nullptr or a blank one when no step was about this run.
     const Biography* find(sim::Subject run) const { return runs_.find(run); }
     const Intention* find_intention(sim::Subject run) const {
         return model::is_run(run) ? intentions_.find(model::intention_of(run)) : nullptr;
@@ -197,6 +201,7 @@ private:
         return std::min(messages.last, std::max(runs_.last_number(), intentions_.last_number()));
     }
 
+    RunPlaces* places_;
     RunTable<Biography> runs_;
     RunTable<Intention> intentions_;
     std::vector<NodeTally> nodes_;

@@ -11,6 +11,8 @@ namespace redeliver::properties {
 /// What working on each message does, as its Submitted steps said.
 class Messages {
 public:
+    explicit Messages(RunPlaces* places) : known_(places) {}
+
     void observe(const sim::Step& step) {
         const auto* const submitted = step.as<model::Submitted>();
         if (submitted == nullptr || !model::is_run(step.subject)) return;

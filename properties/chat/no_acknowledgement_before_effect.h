@@ -30,7 +30,7 @@ private:
     void database_forgot(const sim::Step& step);
     void broker_forgot(const sim::Step& step);
 
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
 };
 
 }  // namespace redeliver::properties

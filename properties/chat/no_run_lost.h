@@ -22,7 +22,7 @@ private:
     void settle() override;
     void clear() override { runs_.clear(); }
 
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
 };
 
 }  // namespace redeliver::properties

@@ -29,8 +29,8 @@ private:
         bool is_dead_lettered = false;
     };
 
-    Messages messages_;
-    RunTable<Row> rows_;
+    Messages messages_{terms().places};
+    RunTable<Row> rows_{terms().places};
 };
 
 }  // namespace redeliver::properties

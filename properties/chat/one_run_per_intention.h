@@ -23,7 +23,7 @@ private:
     void clear() override { intentions_.clear(); }
     void accepted(const sim::Step& step);
 
-    RunTable<Intention> intentions_;
+    RunTable<Intention> intentions_{terms().places};
 };
 
 }  // namespace redeliver::properties

@@ -26,6 +26,7 @@ void PendingListDrains::observe(const sim::Step& step) {
 
 void PendingListDrains::settle() {
     if (streams_->pending_rows() == 0) return;
+    if (streams_->pending_rows() == 0) return;
     streams_->for_each_run([this](sim::Subject run) {
         if (!streams_->is_pending(run)) return;
         owed(run, fmt::format("is on the pending list after {} deliveries",

@@ -66,9 +66,9 @@ private:
     void orders_end(sim::NodeId node);
     void settle(sim::Subject subject, const Run& run);
 
-    Messages messages_;
+    Messages messages_{terms().places};
     StreamsInSight streams_;
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
     std::vector<sim::Subject> watched_;  // Hopeless, ripe, and not dead-lettered yet.
     std::vector<sim::NodeId> ordered_;   // A node for each order that lasts.
 };

@@ -134,6 +134,9 @@ public:
                       model::WorkStarted, model::WorkFinished, model::Judged, model::ShortCircuited,
                       model::RunUnknown, model::KeptOut, model::LeaseTaken, model::StatementFailed>;
 
+    explicit RarePaths(RunPlaces* places = nullptr)
+        : runs_(places), intentions_(places), messages_(places), order_(places) {}
+
     /// Forgets every step, for the next trial, in which these are the servers.
     /// `streams` are those of somebody who is shown each step after this; without, it follows them
     /// itself.

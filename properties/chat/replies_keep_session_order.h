@@ -16,7 +16,7 @@ public:
 private:
     void clear() override { order_.clear(); }
 
-    SessionOrder order_;
+    SessionOrder order_{terms().places};
 };
 
 }  // namespace redeliver::properties

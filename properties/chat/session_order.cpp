@@ -49,9 +49,11 @@ void SessionOrder::forget(Subject run, model::DatabaseForgot::What what) {
     // Its reply may be gone: then the one before it is the last again.
     last = {};
     const std::uint32_t session = place.session;
-    places_.for_each([&](Subject other, const Place& answered) {
-        if (answered.session != session || answered.replies == 0) return;
-        if (answered.position > last.position) last = {other, answered.position};
+    // A loss forgets many replies, so what is packed is opened and not read for each of them.
+    places_.for_each_run([&](Subject other) {
+        const Place* const answered = places_.find(other);
+        if (answered == nullptr || answered->session != session || answered->replies == 0) return;
+        if (answered->position > last.position) last = {other, answered->position};
     });
 }
 

@@ -15,6 +15,8 @@ namespace redeliver::properties {
 /// reply to a run that has not been accepted has none either.
 class SessionOrder {
 public:
+    explicit SessionOrder(RunPlaces* places) : places_(places) {}
+
     /// Follows Accepted, ReplyStored and DatabaseForgot. Returns the run of the same session that
     /// was accepted later than this step's run but answered before it; none if all is in order.
     sim::Subject observe(const sim::Step& step);

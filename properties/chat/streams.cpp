@@ -100,14 +100,16 @@ Streams::Entry* Streams::find(Subject run, const EntryKey& key) {
 }
 
 Streams::Entry* Streams::find_anywhere(const EntryKey& key) {
-    for (Entry& entry : entries_)
-        if (entry.key == key) return &entry;
+    for (std::size_t index = 0; index < entries_.size(); ++index)
+        if (entries_[index].key == key) return &entries_[index];
     return nullptr;
 }
 
 Streams::Entry& Streams::make(Subject run, const EntryKey& key) {
     Head& list = head(run);
-    Entry& entry = entries_.emplace_back(Entry{.key = key, .next = list.first});
+    Entry& entry = entries_.grow();
+    entry.key = key;
+    entry.next = list.first;
     list.first = static_cast<std::uint32_t>(entries_.size() - 1);
     return entry;
 }
@@ -142,7 +144,9 @@ Streams::Row* Streams::row_of_owner(const Entry& entry, Name owner) {
 }
 
 Streams::Row& Streams::make_row(Entry& entry, Name group) {
-    Row& row = rows_.emplace_back(Row{.group = group, .next = entry.rows});
+    Row& row = rows_.grow();
+    row.group = group;
+    row.next = entry.rows;
     entry.rows = static_cast<std::uint32_t>(rows_.size() - 1);
     return row;
 }

@@ -45,6 +45,9 @@ public:
                       model::Acknowledged, model::EntryRemoved, model::PendingDropped,
                       model::DeadLettered, model::BrokerForgot>;
 
+    explicit Streams(RunPlaces* places = nullptr)
+        : heads_(places), entries_(RunPlaces::aged_of(places)), rows_(RunPlaces::aged_of(places)) {}
+
     /// Follows one step; other kinds than those above leave everything as it is.
     void observe(const sim::Step& step);
     void clear();
@@ -76,7 +79,7 @@ public:
     /// Visits every run that may have entries, and `Subject::none` for entries without one.
     template <class Visit>
     void for_each_run(Visit visit) const {
-        heads_.for_each([&](sim::Subject run, const Head&) { visit(run); });
+        heads_.for_each_run(visit);
         visit(sim::Subject::none);
     }
     template <class Visit>
@@ -144,8 +147,8 @@ private:
 
     RunTable<Head> heads_;
     Head without_run_;  // Entries that carry no run's id.
-    std::vector<Entry> entries_;
-    std::vector<Row> rows_;
+    sim::PackedVector<Entry> entries_;
+    sim::PackedVector<Row> rows_;
     std::vector<Stream> streams_;
     std::vector<Group> groups_;
     std::vector<sim::NodeId> nodes_;  // Of consumers, by name: who used it last.
@@ -158,7 +161,7 @@ private:
 /// The streams as a promise sees them: those of its terms, or else its own.
 class StreamsInSight {
 public:
-    explicit StreamsInSight(const Terms& terms) : given_(terms.streams) {}
+    explicit StreamsInSight(const Terms& terms) : given_(terms.streams), own_(terms.places) {}
 
     void observe(const sim::Step& step) {
         if (given_ == nullptr) own_.observe(step);

@@ -22,7 +22,7 @@ private:
     void settle() override;
     void clear() override;
 
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
     std::uint64_t too_many_ = 0;
 };
 

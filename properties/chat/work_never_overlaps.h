@@ -27,7 +27,7 @@ private:
     void clear() override;
     std::uint32_t& life_of(sim::NodeId node);
 
-    RunTable<Run> runs_;
+    RunTable<Run> runs_{terms().places};
     std::vector<std::uint32_t> lives_;  ///< How often each node has crashed.
 };
 

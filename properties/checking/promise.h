@@ -87,7 +87,7 @@ private:
 
     PromiseCard card_;
     Terms terms_;
-    RunTable<Forgotten> forgotten_;
+    RunTable<Forgotten> forgotten_{terms_.places};
     Verdict violation_;
     std::uint32_t excused_ = 0;
     std::uint32_t owed_ = 0;

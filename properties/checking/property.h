@@ -12,6 +12,7 @@
 
 namespace redeliver::properties {
 
+class RunPlaces;
 class Streams;
 
 /// What a promise needs to know of the system besides the steps.
@@ -26,6 +27,8 @@ struct Terms {
     /// The broker's streams up to the step that is shown, by whoever follows them in any case; a
     /// promise that needs them follows them itself where there are none.
     const Streams* streams = nullptr;
+    /// For its tables, where others watch the same trial.
+    RunPlaces* places = nullptr;
 };
 
 /// A promise about every message: a fold over the steps of a trial that ends in a verdict.

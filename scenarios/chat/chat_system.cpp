@@ -37,11 +37,9 @@ public:
     void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                Judges judges) override {
         world_ = &deployment.world();
-        messages_ = plan.messages.size();
         quiet_ = quiet_of(scenario);
-        last_strike_ = sim::at(faults_until(scenario));
-        for (const Message& message : plan.messages)
-            last_strike_ = std::max(last_strike_, message.at);
+        expect(scenario, plan);
+        places_.clear();
         ledger_.clear();
         // Rare paths ask how the streams were before a step, and promises how they are after it.
         if (judges == Judges::yes) {
@@ -54,8 +52,16 @@ public:
         seat_jury({.poison_threshold = scenario.system.worker.poison_threshold,
                    .stream_bound = scenario.stream_bound,
                    .excuse = scenario.expect.excuse,
-                   .streams = &ledger_.streams()});
+                   .streams = &ledger_.streams(),
+                   .places = &places_});
         jury_.watch(world_->recorder());
+    }
+
+    void expect(const Scenario& scenario, const Plan& plan) {
+        messages_ = plan.messages.size();
+        last_strike_ = sim::at(faults_until(scenario));
+        for (const Message& message : plan.messages)
+            last_strike_ = std::max(last_strike_, message.at);
     }
 
     std::optional<sim::Ending> ending(sim::Instant now) const override {
@@ -93,9 +99,9 @@ private:
         judged.reached.reserve(properties::rare_path_count);
         for (std::size_t index = 0; index < verdicts.size(); ++index)
             judged.verdicts.push_back({jury_[index].name(), verdicts[index]});
-        for (std::size_t index = 0; index < properties::rare_path_count; ++index)
-            judged.reached.push_back(
-                {properties::rare_paths()[index].name, paths_.counts()[index]});
+        const auto paths = properties::rare_paths();
+        for (std::size_t index = 0; index < paths.size(); ++index)
+            judged.reached.push_back({paths[index].name, paths_.counts()[index]});
     }
 
     void seat_jury(const properties::Terms& wanted) {
@@ -106,8 +112,9 @@ private:
             jury_.add(properties::make_property(promise.name, terms_));
     }
 
-    properties::Ledger ledger_;
-    properties::RarePaths paths_;
+    properties::RunPlaces places_;
+    properties::Ledger ledger_{&places_};
+    properties::RarePaths paths_{&places_};
     properties::Jury jury_;
     properties::Terms terms_;
     Judges judges_ = Judges::no;
@@ -116,6 +123,26 @@ private:
     Duration quiet_{};
     /// When the last message was submitted and the last fault was over.
     sim::Instant last_strike_{};
+};
+
+class PreparedChat final : public PreparedTrial {
+public:
+    PreparedChat(const Scenario& scenario, sim::StackPool& stacks)
+        : scenario_(scenario), chat_(scenario, stacks) {
+        referee_.watch(chat_, scenario, {}, Referee::Judges::yes);
+    }
+
+    void load(const Plan& plan, std::uint64_t seed) override {
+        chat_.load(plan, seed);
+        referee_.expect(scenario_, plan);
+    }
+    sim::World& world() override { return chat_.world(); }
+    Referee& referee() override { return referee_; }
+
+private:
+    const Scenario& scenario_;
+    ChatReferee referee_;
+    ChatWorld chat_;
 };
 
 class ChatSystem final : public SystemKind {
@@ -178,6 +205,13 @@ public:
     }
     std::unique_ptr<Referee> make_referee() const override {
         return std::make_unique<ChatReferee>();
+    }
+    std::unique_ptr<PreparedTrial> prepare(const Scenario& scenario,
+                                           sim::StackPool& stacks) const override {
+        return std::make_unique<PreparedChat>(scenario, stacks);
+    }
+    bool prepares_alike(const Plan& one, const Plan& other) const override {
+        return ChatWorld::losses_in(one) == ChatWorld::losses_in(other);
     }
 };
 

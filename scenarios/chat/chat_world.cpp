@@ -16,25 +16,24 @@ namespace redis = model::redis;
 
 namespace {
 
-/// Whether some fault may make this server lose something, so that it must keep what that takes.
-bool may_lose(const Plan& plan, std::string_view server) {
-    return std::ranges::any_of(plan.faults, [&](const sim::Fault& fault) {
+std::optional<Duration> loss_of(const Plan& plan, std::string_view server) {
+    const bool may_lose = std::ranges::any_of(plan.faults, [&](const sim::Fault& fault) {
         return fault.target == server && (std::holds_alternative<sim::Crash>(fault.what) ||
                                           std::holds_alternative<sim::Failover>(fault.what));
     });
+    if (!may_lose) return {};
+    return longest_lag(plan, server);
 }
 
-sim::World::Configuration world_of(const Scenario& scenario, std::uint64_t seed,
-                                   sim::World::Budget budget) {
-    return {.seed = seed,
-            .operations = model::operation_texts(),
+sim::World::Configuration world_of(const Scenario& scenario, sim::World::Budget budget) {
+    return {.operations = model::operation_texts(),
             .series = model::run_series(),
             .network = {.latency = scenario.system.network.latency},
             .budget = budget,
             .absent = scenario.faults.absent};
 }
 
-redis::Configuration broker_of(const Scenario& scenario, const Plan& plan) {
+redis::Configuration broker_of(const Scenario& scenario) {
     using Fsync = redis::Configuration::Appendfsync;
     redis::Configuration configuration;
     switch (scenario.system.broker.appendfsync) {
@@ -42,10 +41,6 @@ redis::Configuration broker_of(const Scenario& scenario, const Plan& plan) {
     case Appendfsync::everysec: configuration.appendfsync = Fsync::everysec; break;
     case Appendfsync::no: configuration.appendfsync = Fsync::no; break;
     }
-    if (may_lose(plan, broker_name))
-        configuration.record = redis::Configuration::Record::propagated;
-    configuration.retained_time =
-        std::max(configuration.retained_time, longest_lag(plan, broker_name));
     return configuration;
 }
 
@@ -65,7 +60,7 @@ database::Schema schema_of(const System& system) {
          .leases = only_if(uses_leases(system.worker.deduplicate))});
 }
 
-database::Configuration database_of(const Database& policy, const Plan& plan) {
+database::Configuration database_of(const Database& policy) {
     database::Configuration configuration;
     configuration.connection_limit = policy.connection_limit;
     configuration.lock_timeout = policy.lock_timeout;
@@ -73,8 +68,6 @@ database::Configuration database_of(const Database& policy, const Plan& plan) {
     configuration.deadlock_timeout = policy.deadlock_timeout;
     if (policy.synchronous_commit == SynchronousCommit::off)
         configuration.synchronous_commit = database::SynchronousCommit::off;
-    if (may_lose(plan, database_name))
-        configuration.retain = configuration.wal_flush_interval + longest_lag(plan, database_name);
     return configuration;
 }
 
@@ -100,26 +93,52 @@ std::uint64_t hash(const SubmissionAnswer& answer) {
 
 ChatWorld::ChatWorld(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                      sim::StackPool& stacks, sim::World::Budget budget)
-    : world_(world_of(scenario, seed, budget), stacks),
-      broker_(world_, broker_of(scenario, plan)),
-      database_(world_, schema_of(scenario.system), database_of(scenario.system.database, plan),
+    : ChatWorld(scenario, stacks, budget) {
+    load(plan, seed);
+}
+
+ChatWorld::ChatWorld(const Scenario& scenario, sim::StackPool& stacks, sim::World::Budget budget)
+    : world_(world_of(scenario, budget), stacks),
+      broker_(world_, broker_of(scenario)),
+      database_(world_, schema_of(scenario.system), database_of(scenario.system.database),
                 replica_of(scenario.system.database)),
-      stage_{.scenario = scenario, .plan = plan, .broker = broker_, .database = database_},
+      stage_{.scenario = scenario, .broker = broker_, .database = database_},
       messages_of_user_(scenario.system.users.count) {
-    for (const Message& message : plan.messages) {
-        if (message.number >= stage_.by_number.size())
-            stage_.by_number.resize(message.number + 1, nullptr);
-        stage_.by_number[message.number] = &message;
-        messages_of_user_[(message.user - 1) % messages_of_user_.size()].push_back(&message);
-    }
     add_servers();
     add_gateways();
     add_workers();
     add_users();
     add_housekeeping();
     if (uses_outbox(scenario.system.gateway.publish)) add_relays();
-    world_.arm(plan.faults, sim::at(faults_until(scenario)));
+}
+
+ChatWorld::Losses ChatWorld::losses_in(const Plan& plan) {
+    return {loss_of(plan, broker_name), loss_of(plan, database_name)};
+}
+
+void ChatWorld::load(const Plan& plan, std::uint64_t seed) {
+    world_.reseed(seed);
+    const Losses losses = losses_in(plan);
+    if (losses.broker) broker_.prepare_to_lose(*losses.broker);
+    if (losses.database) database_.prepare_to_lose(*losses.database);
+    hand_out(plan.messages);
+    world_.arm(plan.faults, sim::at(faults_until(stage_.scenario)));
     world_.follow(plan.schedule);
+}
+
+void ChatWorld::hand_out(const std::vector<Message>& messages) {
+    stage_.messages = messages;
+    for (std::uint32_t place = 0; place < messages.size(); ++place) {
+        const Message& message = messages[place];
+        messages_of_user_[(message.user - 1) % messages_of_user_.size()].push_back(place);
+        if (place + 1 == message.number) continue;
+        if (message.number >= stage_.out_of_place.size())
+            stage_.out_of_place.resize(message.number + 1, nullptr);
+        stage_.out_of_place[message.number] = &message;
+    }
+    for (auto& own : messages_of_user_)
+        std::ranges::sort(
+            own, {}, [&](std::uint32_t place) { return std::pair(messages[place].at, place); });
 }
 
 void ChatWorld::add_servers() {
@@ -180,7 +199,6 @@ void ChatWorld::add_users() {
     const Users& policy = stage_.system().users;
     for (std::uint32_t number = 1; number <= policy.count; ++number) {
         auto& messages = messages_of_user_[number - 1];
-        std::ranges::stable_sort(messages, {}, &Message::at);
         const auto boot = [this, &messages](sim::World& world, sim::NodeId node) {
             world.spawn(
                 node, [this, &messages](sim::Process& self) { run_user(self, stage_, messages); });

@@ -2,6 +2,7 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,9 @@ public:
     /// The scenario and the plan must outlive it. Throws sim::PlanError.
     ChatWorld(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
               sim::StackPool& stacks, sim::World::Budget budget = {});
+    /// The same in two steps.
+    ChatWorld(const Scenario& scenario, sim::StackPool& stacks, sim::World::Budget budget = {});
+    void load(const Plan& plan, std::uint64_t seed);
     /// Actors go on for a little when the trial is over, and use what is here.
     ~ChatWorld() override { world_.stop(); }
     ChatWorld(const ChatWorld&) = delete;
@@ -40,10 +44,20 @@ public:
     std::vector<sim::NodeId> waiting() const override { return broker_.waiting(); }
     RedisService& broker() { return broker_; }
     ChatDatabase& database() { return database_; }
-    /// The ids that users were told so far.
-    const std::vector<sim::Subject>& told() const { return stage_.told; }
+    /// The ids that users are told are appended there.
+    void note_told(std::vector<sim::Subject>& told) { stage_.told = &told; }
+
+    /// All that the servers are told of a plan: how far back a fault may make each of them lose
+    /// something, so that it must keep what that takes. Nothing where none does.
+    struct Losses {
+        std::optional<Duration> broker;
+        std::optional<Duration> database;
+        bool operator==(const Losses&) const = default;
+    };
+    static Losses losses_in(const Plan& plan);
 
 private:
+    void hand_out(const std::vector<Message>& messages);
     void add_servers();
     void add_gateways();
     void add_workers();
@@ -55,7 +69,7 @@ private:
     RedisService broker_;
     ChatDatabase database_;
     Stage stage_;
-    std::vector<std::vector<const Message*>> messages_of_user_;
+    std::vector<std::vector<std::uint32_t>> messages_of_user_;
     std::deque<ToldUser> told_users_;
     std::deque<ToldWorker> told_workers_;
 };

@@ -71,9 +71,11 @@ void run_pruner(sim::Process& self, Stage& stage) {
 
 const Message& Stage::message_of(sim::Subject run) const {
     const std::uint32_t number = sim::number_of(run);
-    sim::ensure(number < by_number.size() && by_number[number] != nullptr,
+    if (number - 1 < messages.size() && messages[number - 1].number == number)
+        return messages[number - 1];
+    sim::ensure(number < out_of_place.size() && out_of_place[number] != nullptr,
                 "every run comes from a message of the plan");
-    return *by_number[number];
+    return *out_of_place[number];
 }
 
 }  // namespace redeliver::scenarios

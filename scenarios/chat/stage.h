@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -37,14 +38,14 @@ using GatewayInbox = sim::Inbox<Submission, SubmissionAnswer>;
 /// What the actors of one trial share: the system they are part of, and the servers they know.
 struct Stage {
     const Scenario& scenario;
-    const Plan& plan;
     RedisService& broker;
     ChatDatabase& database;
     std::vector<std::unique_ptr<GatewayInbox>> inboxes = {};
     std::vector<sim::NodeId> gateways = {};
-    std::vector<const Message*> by_number = {};   ///< Of the plan.
-    std::vector<sim::Subject> told = {};          ///< Ids that users read in answers.
-    std::vector<std::uint32_t> deployments = {};  ///< How often each node was, by number.
+    std::span<const Message> messages = {};         ///< Of the plan.
+    std::vector<const Message*> out_of_place = {};  ///< By number, where that is not their place.
+    std::vector<sim::Subject>* told = nullptr;      ///< Ids that users read, if anybody asks.
+    std::vector<std::uint32_t> deployments = {};    ///< How often each node was, by number.
 
     const System& system() const { return scenario.system; }
     /// The message that a run came from.
@@ -58,8 +59,9 @@ void decide(sim::Process& self, sim::Subject about, Policy policy, Value value) 
                                       .value = static_cast<std::uint16_t>(value)});
 }
 
-/// Sends the messages of one user, one after the other, and tries again when no answer comes.
-void run_user(sim::Process& self, Stage& stage, const std::vector<const Message*>& messages);
+/// Sends the messages at these places of the plan, one after the other, and tries again when no
+/// answer comes.
+void run_user(sim::Process& self, Stage& stage, std::span<const std::uint32_t> places);
 
 /// One handler of a gateway: persists, publishes, answers. Without a pool it has a connection to
 /// the database of its own.

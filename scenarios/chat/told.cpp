@@ -11,12 +11,12 @@ bool ToldUser::understands(std::string_view words) const {
 bool ToldUser::obey(std::string_view words, sim::Duration) {
     const std::uint32_t times = orders::resubmissions_in(words).value_or(0);
     bool has_any = false;
-    for (const Message* const message : messages_) {
-        if (message->at > world_.now()) continue;
+    for (const std::uint32_t place : messages_) {
+        if (stage_.messages[place].at > world_.now()) continue;
         has_any = true;
         for (std::uint32_t each = 0; each < times; ++each)
-            world_.spawn(node_, [&stage = stage_, message](sim::Process& self) {
-                run_user(self, stage, {message});
+            world_.spawn(node_, [&stage = stage_, place](sim::Process& self) {
+                run_user(self, stage, {&place, 1});
             });
     }
     return has_any;

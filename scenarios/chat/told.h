@@ -11,8 +11,8 @@ namespace redeliver::scenarios {
 /// The people behind a user's messages, who lose patience all at once.
 class ToldUser final : public sim::Obedient {
 public:
-    /// `messages` are those of this user.
-    ToldUser(sim::World& world, Stage& stage, const std::vector<const Message*>& messages)
+    /// `messages` are the places of this user's in the plan.
+    ToldUser(sim::World& world, Stage& stage, const std::vector<std::uint32_t>& messages)
         : world_(world), stage_(stage), messages_(messages) {}
     void attach(sim::NodeId node) { node_ = node; }
 
@@ -22,7 +22,7 @@ public:
 private:
     sim::World& world_;
     Stage& stage_;
-    const std::vector<const Message*>& messages_;
+    const std::vector<std::uint32_t>& messages_;
     sim::NodeId node_ = sim::NodeId::none;
 };
 

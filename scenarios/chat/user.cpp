@@ -35,11 +35,10 @@ private:
     /// True when the user knows that the message was taken.
     bool try_once(const Message& message, std::uint32_t attempt) {
         const sim::Subject intention = model::run_of(message.number);
-        self_.record(intention,
-                     model::Submitted{.attempt = attempt,
-                                      .session = message.session,
-                                      .content = message.content,
-                                      .failures = static_cast<std::uint8_t>(message.failures)});
+        self_.record(intention, model::Submitted{.attempt = attempt,
+                                                 .session = message.session,
+                                                 .content = message.content,
+                                                 .failures = message.failures});
         const std::size_t gateway = (message.number + attempt) % connections_.size();
         const auto outcome =
             sim::request(self_, stage_.inboxes[gateway]->exchanges(),
@@ -53,7 +52,7 @@ private:
                                                 .attempt = attempt,
                                                 .answer = outcome.value().answer});
         if (outcome.value().answer == model::Answer::rejected) return false;
-        stage_.told.push_back(outcome.value().run);
+        if (stage_.told != nullptr) stage_.told->push_back(outcome.value().run);
         return true;
     }
 
@@ -75,11 +74,12 @@ private:
 
 }  // namespace
 
-void run_user(sim::Process& self, Stage& stage, const std::vector<const Message*>& messages) {
+void run_user(sim::Process& self, Stage& stage, std::span<const std::uint32_t> places) {
     User user(self, stage);
-    for (const Message* const message : messages) {
-        if (self.now() < message->at) self.sleep_until(message->at);
-        user.submit(*message);
+    for (const std::uint32_t place : places) {
+        const Message& message = stage.messages[place];
+        if (self.now() < message.at) self.sleep_until(message.at);
+        user.submit(message);
     }
 }
 

@@ -46,9 +46,8 @@ WorkerLoop::WorkerLoop(sim::Process& self, Stage& stage, const std::string& cons
       broker_(broker),
       taker_(taker) {}
 
-void WorkerLoop::run() {
-    while (!broker_.create_group().arrived()) self_.sleep_for(100ms);
-    take_up();
+// In one piece: after a switch of stacks a processor foresees none of the returns.
+[[gnu::flatten]] void WorkerLoop::poll() {
     while (self_.goes_on()) {
         if (!taker_.wait_for_room(self_)) return;
         decide(self_, sim::Subject::none, Policy::claim, policy_.claim);
@@ -62,6 +61,12 @@ void WorkerLoop::run() {
         case ClaimPolicy::never: read_and_handle(policy_.block); break;
         }
     }
+}
+
+void WorkerLoop::run() {
+    while (!broker_.create_group().arrived()) self_.sleep_for(100ms);
+    take_up();
+    poll();
 }
 
 /// What there is to take up before the loop begins.

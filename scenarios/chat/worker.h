@@ -23,6 +23,7 @@ public:
 
 private:
     void take_up();
+    void poll();
     void read_own_history();
     void claim_abandoned();
     BrokerClient::Outcome<BrokerClient::Claim> claim_from(BrokerClient::EntryId cursor);

@@ -54,6 +54,11 @@ public:
 
     virtual void number(std::string_view key, std::uint64_t& value, NumberRange range) = 0;
     void number(std::string_view key, std::uint32_t& value, NumberRange range);
+    void number(std::string_view key, std::uint8_t& value, NumberRange range) {
+        std::uint64_t wide = value;
+        number(key, wide, range);
+        value = static_cast<std::uint8_t>(wide);
+    }
     /// `[least, most]`, the first not above the second.
     virtual void span(std::string_view key, std::uint32_t& least, std::uint32_t& most,
                       NumberRange range) = 0;

@@ -58,7 +58,7 @@ TrialListener trial_listener;
 
 /// Ends a trial when nothing is left to do, or when nothing has come about for longer than the
 /// system waits for anything.
-class OwnReferee final : public scenarios::Referee, public sim::Supervisor, private sim::StepSink {
+class OwnReferee final : public scenarios::Referee, private sim::StepSink {
 public:
     explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
 

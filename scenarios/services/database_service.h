@@ -38,6 +38,10 @@ public:
 
     /// Once the node exists.
     void attach(sim::NodeId node) { node_ = node; }
+    /// Before the first statement: it keeps what it takes to crash, or to fail over with this lag.
+    void prepare_to_lose(sim::Duration lag) {
+        server_.retain(server_.configuration().wal_flush_interval + lag);
+    }
     /// From now on; it must outlive the service.
     void tell(Witness& witness) {
         witness_ = &witness;

@@ -30,6 +30,13 @@ RedisService::RedisService(sim::World& world, const redis::Configuration& config
 
 RedisService::~RedisService() = default;
 
+void RedisService::prepare_to_lose(sim::Duration lag) {
+    redis::Configuration configuration = server_.configuration();
+    configuration.record = redis::Configuration::Record::propagated;
+    configuration.retained_time = std::max(configuration.retained_time, lag);
+    server_ = redis::Server(configuration);
+}
+
 inline RedisService::Session& RedisService::session(std::uint64_t number) {
     if (number >= sessions_.size()) [[unlikely]]
         sessions_.resize(number + 32);
@@ -163,9 +170,10 @@ inline void RedisService::answer(std::uint64_t number, redis::Reply& reply) {
 }
 
 void RedisService::arm_timer() {
-    const auto deadline = server_.next_deadline();
-    if (!world_.node(node_).is_alive || !deadline) return world_.set_timer(node_, {});
-    world_.set_timer(node_, world_.instant_of(node_, *deadline));
+    const sim::WallTime deadline = server_.deadline_or_never();
+    if (!world_.node(node_).is_alive || deadline == sim::WallTime::max())
+        return world_.set_timer(node_, {});
+    world_.set_timer(node_, world_.instant_of(node_, deadline));
 }
 
 sim::Name RedisService::name(redis::Name name) {

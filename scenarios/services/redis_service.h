@@ -50,6 +50,8 @@ public:
 
     /// Once the node exists.
     void attach(sim::NodeId node) { node_ = node; }
+    /// Before the first command: it keeps what it takes to crash, or to fail over with this lag.
+    void prepare_to_lose(sim::Duration lag);
     /// From now on clients hear this server, which must outlive the service. It neither crashes nor
     /// fails over: those faults are the model's alone.
     void speak_for(Counterpart& counterpart) { counterpart_ = &counterpart; }

@@ -96,9 +96,9 @@ void give_contents(std::vector<Message>& messages, const Workload& workload,
             message.content = model::Content::killer;
         } else {
             message.content = model::Content::flaky;
-            message.failures = 1 + static_cast<std::uint32_t>(
-                                       sim::below(std::max(workload.failures, 1u),
-                                                  choices.bits(Label{"failures"}, SubjectKey{at})));
+            message.failures = static_cast<std::uint8_t>(
+                1 + sim::below(std::max(workload.failures, 1u),
+                               choices.bits(Label{"failures"}, SubjectKey{at})));
         }
         ++given;
     }

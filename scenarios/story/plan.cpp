@@ -400,10 +400,9 @@ void give_content(std::vector<Message>& messages, const Workload& workload,
             message.content = model::Content::killer;
         } else {
             message.content = model::Content::flaky;
-            message.failures =
-                1 + static_cast<std::uint32_t>(
-                        Draws(choices, message.number)
-                            .below(Label{"failures"}, std::max(workload.failures, 1u)));
+            message.failures = static_cast<std::uint8_t>(
+                1 + Draws(choices, message.number)
+                        .below(Label{"failures"}, std::max(workload.failures, 1u)));
         }
     }
 }

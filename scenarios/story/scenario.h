@@ -168,12 +168,12 @@ struct Message {
     std::uint32_t number = 1;  ///< Becomes `run-number`.
     std::uint32_t user = 1;
     std::uint32_t session = 1;
-    sim::Instant at{};
     model::Content content = model::Content::healthy;
     /// Of flaky content: how often the work fails before it succeeds.
-    std::uint32_t failures = 0;
+    std::uint8_t failures = 0;
     /// How often the user submits it although the first answer came; 1 is once.
-    std::uint32_t submissions = 1;
+    std::uint8_t submissions = 1;
+    sim::Instant at{};
     /// Of the work; none draws it from the worker's distribution.
     std::optional<Duration> work_time = {};
     bool operator==(const Message&) const = default;

@@ -86,21 +86,28 @@ struct Judged {
 
 /// Watches a trial, says when it is over, and judges it. Made once, for one trial after the other,
 /// so that it keeps what is costly to make.
-class Referee {
+class Referee : public sim::Supervisor {
 public:
-    virtual ~Referee() = default;
-
     /// What somebody will ask for: nothing, what became of the messages, or the verdicts as well,
     /// for which every step is looked at.
     enum class Judges : std::uint8_t { no, outcomes, yes };
     /// The next trial, which has not begun. Its deployment and its story stay until it is judged.
     virtual void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                        Judges judges) = 0;
-    /// Asked after every event.
-    virtual std::optional<sim::Ending> ending(sim::Instant now) const = 0;
     /// Of the messages of the plan, so far.
     virtual std::uint64_t submitted() const = 0;
     virtual Judged judge(const Scenario& scenario, sim::Ending ending) = 0;
+};
+
+/// A world and its referee as far as they are the same in all trials of a story.
+class PreparedTrial {
+public:
+    virtual ~PreparedTrial() = default;
+
+    /// Once, before it runs. The plan must outlive it. Throws sim::PlanError.
+    virtual void load(const Plan& plan, std::uint64_t seed) = 0;
+    virtual sim::World& world() = 0;
+    virtual Referee& referee() = 0;
 };
 
 /// One value that `--set` can change.
@@ -172,6 +179,13 @@ public:
                                                std::uint64_t seed, sim::StackPool& stacks,
                                                sim::World::Budget budget) const = 0;
     virtual std::unique_ptr<Referee> make_referee() const = 0;
+    /// Null unless its trials can run in a sim::Arena: they change nothing outside themselves, and
+    /// what lies on their stacks needs no destructor but to free memory.
+    virtual std::unique_ptr<PreparedTrial> prepare(const Scenario&, sim::StackPool&) const {
+        return nullptr;
+    }
+    /// Whether its servers are set up alike for the faults of two plans.
+    virtual bool prepares_alike(const Plan&, const Plan&) const { return false; }
     /// Whether several of its trials may run side by side. Code that is not ours may have statics.
     virtual bool runs_in_threads() const { return true; }
     /// The story that goes by its name, if there is one.

@@ -32,15 +32,15 @@ struct Eventful {
             {.number = 3,
              .user = 1,
              .session = 1,
-             .at = sim::at(300ms),
-             .content = Content::poison},
+             .content = Content::poison,
+             .at = sim::at(300ms)},
             {.number = 4,
              .user = 2,
              .session = 2,
-             .at = sim::at(400ms),
              .content = Content::flaky,
-             .failures = 1},
-            {.number = 5, .user = 1, .session = 3, .at = sim::at(500ms), .submissions = 2}};
+             .failures = 1,
+             .at = sim::at(400ms)},
+            {.number = 5, .user = 1, .session = 3, .submissions = 2, .at = sim::at(500ms)}};
         plan.faults = {
             worlds::crash_at(Operation::xack, "run-1", Point::before_send, 1s),
             {sim::AtStep{.operation = "work", .subject = "run-2", .point = Point::middle},

@@ -24,21 +24,23 @@ TEST(LongTrial, StrikesAWorkersSevenHundredthIdlePoll) {
     EXPECT_EQ(trial.count<sim::Cut>([](const sim::Cut& cut) { return cut.occurrence == 700; }), 1u);
 }
 
-/// The first message is answered and not acknowledged, and is claimed when all others have passed.
+/// A message, late enough for its rows to be packed, is answered and not acknowledged, and is
+/// claimed when all others have passed.
 Scenario comes_back_after_an_hour() {
-    Scenario story = calm(2, 50'001);
+    Scenario story = calm(2, 51'000);
+    story.faults.until = 10min;
     story.system.worker.idle_threshold = 85min;
     story.system.worker.on_start = OnStart::nothing;
     story.quiet = 2h;
-    story.faults.pinned = {crash_at(Operation::xack, "run-1", Point::before_send)};
+    story.faults.pinned = {crash_at(Operation::xack, "run-1000", Point::before_send)};
     return story;
 }
 
 TEST(LongTrial, KnowsAMessageAsAnsweredFiftyThousandMessagesLater) {
     const Trial trial(comes_back_after_an_hour());
 
-    EXPECT_GT(trial.step<model::ShortCircuited>(model::run_of(1)).at,
-              trial.step<model::ReplyStored>(model::run_of(50'001)).at);
+    EXPECT_GT(trial.step<model::ShortCircuited>(model::run_of(1'000)).at,
+              trial.step<model::ReplyStored>(model::run_of(51'000)).at);
     EXPECT_TRUE(trial.keeps("exactly_one_reply"));
 }
 

@@ -4,6 +4,7 @@ add_layer_tests(model
         database/conflict_test.cpp
         database/connection_test.cpp
         database/deadline_test.cpp
+        database/hash_index_test.cpp
         database/index_test.cpp
         database/interleaving_test.cpp
         database/loss_test.cpp

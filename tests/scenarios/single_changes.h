@@ -113,10 +113,11 @@ private:
             plain.content = model::Content::healthy;
             plain.failures = 0;
             with(name + " healthy", message, plain);
-            if (message.failures > 1) with(name + " fails once", message.failures, 1u);
-            with(name + " submitted once", message.submissions, 1u);
+            if (message.failures > 1) with(name + " fails once", message.failures, {1});
+            with(name + " submitted once", message.submissions, {1});
             if (message.submissions > 2)
-                with(name + " submitted less", message.submissions, message.submissions - 1);
+                with(name + " submitted less", message.submissions,
+                     static_cast<std::uint8_t>(message.submissions - 1));
             with(name + " of user 1", message.user, 1u);
             with(name + " of any work", message.work_time, {});
         }

@@ -10,6 +10,7 @@ add_layer_tests(sim
         fiber_test.cpp
         names_test.cpp
         network_test.cpp
+        packed_rows_test.cpp
         process_test.cpp
         recorder_test.cpp
         scheduler_test.cpp)

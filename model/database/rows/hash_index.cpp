@@ -1,5 +1,6 @@
 #include "model/database/rows/hash_index.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/ensure.h"
@@ -7,13 +8,14 @@
 namespace redeliver::model::database {
 
 void HashIndex::add(std::uint32_t hash, RowId row) {
-    sim::ensure(row != no_row, "an entry leads to a row");
-    if (used_ * 2 >= entries_.size()) grow();
+    sim::ensure(row < most_rows, "an entry leads to a row, of fewer than 2^29");
+    if (!is_large() && used_ * 2 > mask_) grow();
     put({.hash = hash, .row = row});
     ++used_;
 }
 
 void HashIndex::remove(std::uint32_t hash, RowId row) {
+    if (is_large()) return remove_from_bucket({hash, row});
     for (std::uint32_t place = hash & mask();; place = (place + 1) & mask()) {
         const Entry& entry = entries_[place];
         if (entry.row == no_row) return;
@@ -31,14 +33,21 @@ bool HashIndex::contains(std::uint32_t hash, RowId row) const {
 }
 
 void HashIndex::put(Entry entry) {
+    if (is_large()) return put_in_bucket(entry);
     std::uint32_t place = entry.hash & mask();
     while (entries_[place].row != no_row) place = (place + 1) & mask();
     entries_[place] = entry;
 }
 
 void HashIndex::grow() {
-    sim::ensure(entries_.size() < (std::size_t{1} << 31), "an index has fewer than 2^30 entries");
-    const std::vector<Entry> old = std::exchange(entries_, std::vector<Entry>(entries_.size() * 2));
+    const std::vector<Entry> old = std::move(entries_);
+    if (used_ < 2 * bucket_count) {
+        entries_.assign(old.size() * 2, {});
+        mask_ = mask_ * 2 + 1;
+    } else {
+        buckets_.resize(bucket_count);
+        mask_ = 0;
+    }
     for (const Entry& entry : old)
         if (entry.row != no_row) put(entry);
 }
@@ -54,6 +63,37 @@ void HashIndex::close_gap(std::uint32_t gap) {
         gap = place;
     }
     entries_[gap] = {};
+}
+
+std::uint32_t HashIndex::first_in_bucket(std::uint32_t hash) const {
+    const std::vector<Short>& bucket = buckets_[hash % bucket_count];
+    const auto first = std::ranges::partition_point(
+        bucket, [&](const Short& entry) { return entry.upper < hash / bucket_count; });
+    return static_cast<std::uint32_t>(first - bucket.begin());
+}
+
+RowId HashIndex::row_in_bucket(std::uint32_t hash, std::uint32_t place) const {
+    const std::vector<Short>& bucket = buckets_[hash % bucket_count];
+    if (place >= bucket.size() || bucket[place].upper != hash / bucket_count) return no_row;
+    return bucket[place].row;
+}
+
+void HashIndex::put_in_bucket(Entry entry) {
+    std::vector<Short>& bucket = buckets_[entry.hash % bucket_count];
+    if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 8 + 2);
+    bucket.insert(bucket.begin() + first_in_bucket(entry.hash),
+                  {(entry.hash / bucket_count) & 0x7'ffff, entry.row & (most_rows - 1)});
+}
+
+void HashIndex::remove_from_bucket(Entry entry) {
+    std::vector<Short>& bucket = buckets_[entry.hash % bucket_count];
+    for (auto place = first_in_bucket(entry.hash); row_in_bucket(entry.hash, place) != no_row;
+         ++place) {
+        if (bucket[place].row != entry.row) continue;
+        bucket.erase(bucket.begin() + place);
+        --used_;
+        return;
+    }
 }
 
 }  // namespace redeliver::model::database

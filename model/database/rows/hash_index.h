@@ -12,7 +12,15 @@ inline constexpr RowId no_row = ~RowId{0};
 /// From the hash of a key to the rows that may have it: open addressing with linear probing, 8
 /// bytes an entry. Keys are not kept, so whoever looks up compares them; one hash may have many
 /// rows.
+///
+/// Such a table is more than half empty. So a large index is spread over buckets instead, by the
+/// lower bits of the hash, where an entry takes 6 bytes and few are unused.
 class HashIndex {
+    struct [[gnu::packed]] Short {
+        std::uint64_t upper : 19;  // Of the hash; a bucket is in this order.
+        std::uint64_t row : 29;
+    };
+
 public:
     HashIndex() : entries_(32) {}
 
@@ -28,6 +36,7 @@ public:
     public:
         /// The next row, or `no_row` at the end.
         RowId next() {
+            if (index_.is_large()) return index_.row_in_bucket(hash_, place_++);
             while (true) {
                 const Entry& entry = index_.entries_[place_];
                 if (entry.row == no_row) return no_row;
@@ -39,7 +48,10 @@ public:
     private:
         friend HashIndex;
         Probe(const HashIndex& searched, std::uint32_t hash)
-            : index_(searched), hash_(hash), place_(hash & searched.mask()) {}
+            : index_(searched),
+              hash_(hash),
+              place_(searched.is_large() ? searched.first_in_bucket(hash)
+                                         : hash & searched.mask()) {}
 
         const HashIndex& index_;
         std::uint32_t hash_;
@@ -54,12 +66,24 @@ private:
         RowId row = no_row;
     };
 
-    std::uint32_t mask() const { return static_cast<std::uint32_t>(entries_.size() - 1); }
+    static constexpr std::uint32_t bucket_count = 1u << 13;
+    static constexpr RowId most_rows = 1u << 29;
+
+    std::uint32_t mask() const { return mask_; }
     void put(Entry entry);
     void grow();
     void close_gap(std::uint32_t gap);
 
+    bool is_large() const { return mask_ == 0; }
+    std::uint32_t first_in_bucket(std::uint32_t hash) const;
+    /// `no_row` unless the entry at this place has the hash.
+    RowId row_in_bucket(std::uint32_t hash, std::uint32_t place) const;
+    void put_in_bucket(Entry entry);
+    void remove_from_bucket(Entry entry);
+
     std::vector<Entry> entries_;
+    std::vector<std::vector<Short>> buckets_;
+    std::uint32_t mask_ = 31;
     std::uint32_t used_ = 0;
 };
 

@@ -21,23 +21,42 @@ Wanted pick(const Value* values, const std::vector<ColumnId>& columns) {
 
 }  // namespace
 
+inline std::vector<SortedEntry>& SortedEntries::entries_of(std::size_t chunk) const {
+    auto& [open, packed] = chunks_[chunk];
+    if (!packed.empty()) [[unlikely]] {
+        open.resize(packed.rows());
+        packed.read_all(open.data());
+        packed = {};
+    }
+    return open;
+}
+
+// The first one is left alone: a queue is taken from there.
+void SortedEntries::pack_old() {
+    if (chunks_.size() <= open_chunks) return;
+    Chunk& old = chunks_[chunks_.size() - open_chunks];
+    if (old.packed.empty()) old = {{}, {std::as_bytes(std::span(old.open)), sizeof(SortedEntry)}};
+}
+
 void SortedEntries::add(const SortedEntry& entry) {
     const bool at_the_end = chunks_.empty() || last_.back() < entry;
-    if (at_the_end && (chunks_.empty() || chunks_.back().size() == chunk_capacity)) {
-        chunks_.emplace_back().reserve(chunk_capacity / 8);
+    if (at_the_end &&
+        (chunks_.empty() || entries_of(chunks_.size() - 1).size() == chunk_capacity)) {
+        chunks_.emplace_back().open.reserve(8);
         last_.emplace_back();
+        pack_old();
     }
     if (at_the_end) {
-        chunks_.back().push_back(entry);
+        entries_of(chunks_.size() - 1).push_back(entry);
         last_.back() = entry;
         return;
     }
     std::size_t chunk = chunk_for(entry);
-    if (chunks_[chunk].size() == chunk_capacity) {
+    if (entries_of(chunk).size() == chunk_capacity) {
         split(chunk);
         chunk = chunk_for(entry);
     }
-    auto& entries = chunks_[chunk];
+    auto& entries = entries_of(chunk);
     const auto place = std::lower_bound(entries.begin(), entries.end(), entry);
     if (place != entries.end() && !(entry < *place)) return;
     entries.insert(place, entry);
@@ -47,7 +66,7 @@ void SortedEntries::add(const SortedEntry& entry) {
 void SortedEntries::remove(const SortedEntry& entry) {
     const std::size_t chunk = chunk_for(entry);
     if (chunk == chunks_.size()) return;
-    auto& entries = chunks_[chunk];
+    auto& entries = entries_of(chunk);
     const auto found = std::lower_bound(entries.begin(), entries.end(), entry);
     if (found == entries.end() || entry < *found) return;
     sim::ensure(found->row == entry.row, "a row's age names it");
@@ -63,15 +82,15 @@ void SortedEntries::remove(const SortedEntry& entry) {
 SortedEntries::Place SortedEntries::seek(const SortedEntry& bound) const {
     const std::size_t chunk = chunk_for(bound);
     if (chunk == chunks_.size()) return {.chunk = chunk, .offset = 0};
-    const auto& entries = chunks_[chunk];
+    const auto& entries = entries_of(chunk);
     const auto found = std::lower_bound(entries.begin(), entries.end(), bound);
     return {.chunk = chunk, .offset = static_cast<std::size_t>(found - entries.begin())};
 }
 
 const SortedEntry* SortedEntries::next(Place& place) const {
     if (place.chunk == chunks_.size()) return nullptr;
-    const SortedEntry* const entry = &chunks_[place.chunk][place.offset];
-    if (++place.offset == chunks_[place.chunk].size()) place = {place.chunk + 1, 0};
+    const SortedEntry* const entry = &entries_of(place.chunk)[place.offset];
+    if (++place.offset == entries_of(place.chunk).size()) place = {place.chunk + 1, 0};
     return entry;
 }
 
@@ -83,12 +102,13 @@ std::size_t SortedEntries::chunk_for(const SortedEntry& entry) const {
 
 void SortedEntries::split(std::size_t chunk) {
     const auto place = static_cast<std::ptrdiff_t>(chunk);
-    auto& full = chunks_[chunk];
+    auto& full = entries_of(chunk);
     const auto middle = full.begin() + chunk_capacity / 2;
     std::vector<SortedEntry> upper(middle, full.end());
     full.erase(middle, full.end());
     last_.insert(last_.begin() + place, full.back());
-    chunks_.insert(chunks_.begin() + place + 1, std::move(upper));
+    chunks_.insert(chunks_.begin() + place + 1, Chunk{std::move(upper)});
+    pack_old();
 }
 
 OrderedIndex::OrderedIndex(const Index& declared, const Table& table) : matched_(declared.columns) {
@@ -133,7 +153,7 @@ SortedEntry OrderedIndex::entry_of(const Value* values, std::uint64_t birth, Row
     if (!sorted_) return entry;
     const Value& value = values[index(*sorted_)];
     if (value.is_null())
-        entry.null = true;
+        entry.null = 1;
     else
         entry.number = value.integer();
     return entry;

@@ -8,6 +8,7 @@
 #include "model/database/rows/hash_index.h"
 #include "model/database/rows/schema.h"
 #include "model/database/rows/value.h"
+#include "sim/packed_page.h"
 
 namespace redeliver::model::database {
 
@@ -16,7 +17,7 @@ struct SortedEntry {
     std::int64_t number = 0;
     std::uint64_t birth = 0;
     RowId row = no_row;
-    bool null = false;
+    std::uint32_t null = 0;  ///< As wide as leaves no padding, which could not be packed.
 
     friend bool operator<(const SortedEntry& left, const SortedEntry& right) {
         if (left.null != right.null) return right.null;
@@ -26,7 +27,7 @@ struct SortedEntry {
 };
 
 /// A sorted sequence in short sorted chunks: adding at the end, what growing time stamps do, moves
-/// nothing, and anywhere else little.
+/// nothing, and anywhere else little. Chunks far from the end are packed until somebody comes back.
 class SortedEntries {
 public:
     struct Place {
@@ -46,13 +47,21 @@ public:
     const SortedEntry* next(Place& place) const;
 
 private:
-    static constexpr std::size_t chunk_capacity = 64;
+    static constexpr std::size_t chunk_capacity = 256;
+    static constexpr std::size_t open_chunks = 16;
 
+    struct Chunk {
+        std::vector<SortedEntry> open;  // One of these two.
+        sim::PackedPage packed = {};
+    };
+
+    std::vector<SortedEntry>& entries_of(std::size_t chunk) const;
+    void pack_old();
     std::size_t chunk_for(const SortedEntry& entry) const;
     void split(std::size_t chunk);
 
-    std::vector<std::vector<SortedEntry>> chunks_;  // None is empty.
-    std::vector<SortedEntry> last_;  // Of each chunk, so that a search touches little.
+    mutable std::vector<Chunk> chunks_;  // None is empty.
+    std::vector<SortedEntry> last_;      // Of each chunk, so that a search touches little.
 };
 
 /// A plain index: rows by the values of all columns but the last, and within them in the order of

@@ -122,9 +122,20 @@ public:
 
     /// A copy of the values that stays until `reclaim`.
     const Value* keep_copy(const Value* values);
-    /// Uses again what was removed or replaced before this call.
+    /// Uses again what was removed or replaced before this call, and packs old rows.
     void reclaim() {
         if (!retired_places_.empty() || !retired_images_.empty()) reclaim_retired();
+        rows_.pack_old();
+        values_.pack_old();
+    }
+
+    /// Shows the values of each committed row, for the time of the call.
+    template <typename Visit>
+    void for_each_committed(Visit visit) const {
+        StableArray<Row>::Reader rows(rows_);
+        StableArray<Value>::Reader values(values_);
+        for (RowId place = 0; place < places(); ++place)
+            if (rows[place]->committed) visit(view(values[place]));
     }
 
     /// The values' hash in a key; nothing if one is null, for then no key has them.

@@ -1,80 +1,71 @@
 #pragma once
 
-#include <algorithm>
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "sim/ensure.h"
+#include "sim/packed_rows.h"
 
 namespace redeliver::model::database {
 
-/// An array that grows at its end and never moves what it holds, so that views stay valid. Each
-/// place holds `width` elements side by side.
-///
-/// Chunks double in size: the first holds 16 places, because most trials are tiny, and a million
-/// places take 17 chunks. Elements are made place by place, so that a chunk costs what is used of
-/// it.
+/// An array that grows at its end and moves nothing until `pack_old`, so that views stay valid.
+/// Each place holds `width` elements side by side. They are moved as bytes, so none points at
+/// itself.
 template <typename Element>
 class StableArray {
 public:
-    explicit StableArray(std::size_t width) : width_(width) {}
+    explicit StableArray(std::size_t width) : width_(width), places_(width * sizeof(Element)) {}
     StableArray(StableArray&& other) noexcept
-        : width_(other.width_),
-          size_(std::exchange(other.size_, 0)),
-          chunks_(std::exchange(other.chunks_, {})) {}
+        : width_(other.width_), places_(std::exchange(other.places_, sim::PackedRows(0))) {}
     StableArray& operator=(StableArray&&) = delete;
     ~StableArray() {
-        for (std::uint32_t chunk = 0; chunk < chunks_.size(); ++chunk) {
-            const std::size_t used = std::min(size_ - first_of(chunk), places_of(chunk));
-            std::destroy_n(chunks_[chunk], used * width_);
-            std::allocator<Element>().deallocate(chunks_[chunk], places_of(chunk) * width_);
+        if constexpr (!std::is_trivially_destructible_v<Element>) {
+            Reader reader(*this);
+            for (std::uint32_t place = 0; place < size(); ++place)
+                std::destroy_n(reader[place], width_);
         }
     }
 
-    Element* operator[](std::uint32_t place) {
-        const std::uint32_t chunk = chunk_of(place);
-        return chunks_[chunk] + (place - first_of(chunk)) * width_;
-    }
+    Element* operator[](std::uint32_t place) { return static_cast<Element*>(places_[place]); }
     const Element* operator[](std::uint32_t place) const {
-        const std::uint32_t chunk = chunk_of(place);
-        return chunks_[chunk] + (place - first_of(chunk)) * width_;
+        return static_cast<const Element*>(places_[place]);
     }
 
-    std::uint32_t size() const { return size_; }
+    /// For whoever goes through all places once: it leaves packed what is packed.
+    class Reader {
+    public:
+        explicit Reader(const StableArray& array)
+            : array_(array), room_(array.width_ * sizeof(Element)) {}
+        /// Valid until the next one is read.
+        const Element* operator[](std::uint32_t place) {
+            return static_cast<const Element*>(array_.places_.peek(place, room_.data()));
+        }
+
+    private:
+        const StableArray& array_;
+        std::vector<std::byte> room_;
+    };
+
+    std::uint32_t size() const { return static_cast<std::uint32_t>(places_.size()); }
 
     /// Adds one place of default elements and names it.
     std::uint32_t grow() {
-        sim::ensure(size_ < max_size, "an array has fewer than 2^31 places");
-        const std::uint32_t chunk = chunk_of(size_);
-        if (chunk == chunks_.size()) {
-            chunks_.reserve(chunks_.size() + 1);
-            chunks_.push_back(std::allocator<Element>().allocate(places_of(chunk) * width_));
-        }
-        std::uninitialized_value_construct_n((*this)[size_], width_);
-        return size_++;
+        sim::ensure(size() < max_size, "an array has fewer than 2^31 places");
+        std::uninitialized_value_construct_n(static_cast<Element*>(places_.grow()), width_);
+        return size() - 1;
     }
+
+    void pack_old() { places_.pack_old(); }
 
 private:
-    static constexpr std::uint32_t first_places = 16;
     static constexpr std::uint32_t max_size = 1u << 31;
 
-    static std::uint32_t chunk_of(std::uint32_t place) {
-        return static_cast<std::uint32_t>(std::bit_width(place / first_places));
-    }
-    static std::uint32_t first_of(std::uint32_t chunk) {
-        return chunk == 0 ? 0 : (first_places / 2) << chunk;
-    }
-    static std::uint32_t places_of(std::uint32_t chunk) {
-        return chunk == 0 ? first_places : first_of(chunk);
-    }
-
     std::size_t width_;
-    std::uint32_t size_ = 0;
-    std::vector<Element*> chunks_;
+    sim::PackedRows places_;
 };
 
 }  // namespace redeliver::model::database

@@ -33,6 +33,7 @@ public:
 
     const Schema& schema() const { return schema_; }
     const Configuration& configuration() const { return configuration_; }
+    void retain(sim::Duration time) { configuration_.retain = time; }
     std::size_t connections() const { return sessions_.size(); }
     std::size_t take_connections();
     void close_taken_connections() { taken_ = 0; }
@@ -142,7 +143,7 @@ private:
     const Relation& relation(TableId table) const { return relations_[index(table)]; }
 
     const Schema schema_;
-    const Configuration configuration_;
+    Configuration configuration_;
     std::vector<Relation> relations_;
     Sessions sessions_;
     std::size_t taken_ = 0;  // Connections of somebody who only holds them.

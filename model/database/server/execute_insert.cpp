@@ -37,7 +37,11 @@ bool Engine::fill_draft(Session& session, const Insert& insert, Result& result) 
     const RowId row = into.draft(session.holder());
     Value* const values = into.values(row);
     for (std::size_t place = 0; place < insert.row.size(); ++place) {
-        values[place] = present_value(insert.row[place], session.transaction.began);
+        const Term& term = insert.row[place];
+        if (term.source == Term::Source::constant)
+            values[place] = term.constant;
+        else
+            values[place] = present_value(term, session.transaction.began);
         if (values[place].is_null() && into.table().columns[place].nullable == Nullable::no) {
             into.discard(row);
             result.state = SqlState::not_null_violation;

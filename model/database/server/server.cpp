@@ -17,6 +17,8 @@ const Schema& Server::schema() const { return engine_->schema(); }
 
 const Configuration& Server::configuration() const { return engine_->configuration(); }
 
+void Server::retain(sim::Duration time) { engine_->retain(time); }
+
 SqlState Server::connect(SessionId session) { return engine_->connect(session); }
 
 void Server::submit(SessionId session, const Statement& statement, sim::WallTime now, Output& out) {

@@ -42,6 +42,8 @@ public:
 
     const Schema& schema() const;
     const Configuration& configuration() const;
+    /// Before the first statement: see Configuration::retain.
+    void retain(sim::Duration time);
 
     /// Opens a connection; `too_many_connections` if the limit is reached, else `ok`. Connecting a
     /// connected session is a harness error.

@@ -133,11 +133,8 @@ void Engine::for_each_row(TableId table, const std::function<void(RowView)>& vis
 // A sum, so that neither places nor ages of rows play a part.
 std::uint64_t Engine::digest() const {
     std::uint64_t sum = 0;
-    for (std::size_t table = 0; table < relations_.size(); ++table) {
-        const Relation& of = relations_[table];
-        for (RowId row = 0; row < of.places(); ++row)
-            if (of.row(row).committed) sum += mix(hash(of.view(of.values(row))) + table);
-    }
+    for (std::size_t table = 0; table < relations_.size(); ++table)
+        relations_[table].for_each_committed([&](RowView row) { sum += mix(hash(row) + table); });
     return sum;
 }
 

@@ -43,7 +43,8 @@ FoundStream find_stream(Call& call, std::string_view key) {
     return {.stream = stream, .is_other_type = stream == nullptr};
 }
 
-FoundGroup find_group(Call& call, std::string_view key, std::string_view group_name) {
+[[gnu::flatten]] FoundGroup find_group(Call& call, std::string_view key,
+                                       std::string_view group_name) {
     const FoundStream found = find_stream(call, key);
     if (!found.stream) return {.is_other_type = found.is_other_type};
     ConsumerGroup* const group = found.stream->find_group(group_name);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "model/redis/values/hasher.h"
 #include "model/redis/values/listpack.h"
 #include "sim/ensure.h"
 
@@ -10,6 +11,9 @@ namespace redeliver::model::redis {
 namespace {
 
 constexpr std::size_t listpack_max_bytes = 1u << 30;
+
+/// At the end of a stream, and behind a reader.
+constexpr std::size_t open_nodes = 40;
 
 std::int64_t number(std::uint64_t value) { return static_cast<std::int64_t>(value); }
 
@@ -32,6 +36,16 @@ std::size_t entry_bytes(EntryId id, EntryId master, const Body& body, bool same_
         bytes += listpack::bytes_of(number(body.size())) + body.listpack_bytes_of_fields();
     }
     return bytes + listpack::bytes_of(elements);
+}
+
+/// Mostly it is one of the newest that is asked for.
+[[gnu::always_inline]] inline auto first_from(const std::vector<Entry>& live, EntryId id) {
+    auto end = live.end();
+    for (int looks = 0; looks < 3 && end != live.begin(); ++looks, --end) {
+        if (end[-1].id == id) return end - 1;
+        if (end[-1].id < id) return end;
+    }
+    return std::ranges::lower_bound(live.begin(), end, id, {}, &Entry::id);
 }
 
 }  // namespace
@@ -77,7 +91,7 @@ std::vector<EntryId> EntryLog::node_ids() const {
 EntryId EntryLog::first_id() const { return empty() ? min_entry_id : begin()->id; }
 
 EntryId EntryLog::last_id() const {
-    if (!nodes_.empty() && !nodes_.back().live.empty()) return nodes_.back().live.back().id;
+    if (!nodes_.empty() && !nodes_.back().live.empty()) return nodes_.back().live.open().back().id;
     Cursor last(this, nodes_.size(), 0);
     return last.back() ? last->id : min_entry_id;
 }
@@ -103,8 +117,8 @@ bool EntryLog::is_node_for(std::size_t node, EntryId id) const {
 
 EntryLog::Cursor EntryLog::lower_bound_in(std::size_t node, EntryId id) const {
     if (node >= nodes_.size()) return Cursor(this, node, 0);
-    const auto& live = nodes_[node].live;
-    const auto found = std::ranges::lower_bound(live, id, {}, &Entry::id);
+    const auto& live = nodes_[node].live.open();
+    const auto found = first_from(live, id);
     Cursor cursor(this, node, static_cast<std::size_t>(found - live.begin()));
     cursor.skip_empty_nodes();
     return cursor;
@@ -117,15 +131,20 @@ EntryLog::Cursor EntryLog::lower_bound(EntryId id) const {
 EntryLog::Cursor EntryLog::lower_bound(EntryId id, Hint& hint) const {
     std::size_t node = hint - departed_nodes_;  // Wraps to something huge when the node departed.
     if (!is_node_for(node, id) && !is_node_for(++node, id)) node = node_for(id);
+    if (departed_nodes_ + node > hint) {  // What a reader with a backlog has left behind.
+        const std::size_t from = std::max(hint, departed_nodes_ + open_nodes) - departed_nodes_;
+        for (std::size_t passed = from; passed < node; ++passed)
+            nodes_[passed - open_nodes].live.pack();
+    }
     hint = departed_nodes_ + node;
     return lower_bound_in(node, id);
 }
 
 const Entry* EntryLog::find(EntryId id) const {
     if (nodes_.empty()) return nullptr;
-    // Mostly it is one of the newest that is asked for.
-    const auto& live = (nodes_.back().first <= id ? nodes_.back() : nodes_[node_for(id)]).live;
-    const auto found = std::ranges::lower_bound(live, id, {}, &Entry::id);
+    const auto& live =
+        (nodes_.back().first <= id ? nodes_.back() : nodes_[node_for(id)]).live.open();
+    const auto found = first_from(live, id);
     return found == live.end() || found->id != id ? nullptr : &*found;
 }
 
@@ -144,7 +163,7 @@ void EntryLog::append(Entry entry, NodeLimits limits) {
     sim::ensure(empty() || last_id() < entry.id, "entries are appended in ascending order of id");
     sim::ensure(entry.body.size() > 0, "an entry has at least one field");
     const bool opens = must_open_node(entry.body, limits);
-    if (opens && !nodes_.empty()) nodes_.back().live.shrink_to_fit();
+    if (opens && nodes_.size() > open_nodes) nodes_[nodes_.size() - open_nodes].live.pack();
     if (opens)
         nodes_.push_back({.first = entry.id,
                           .last_appended = entry.id,
@@ -157,17 +176,17 @@ void EntryLog::append(Entry entry, NodeLimits limits) {
     tail.last_appended = entry.id;
     payload_bytes_ += entry.body.raw_bytes();
     ++size_;
-    tail.live.push_back(std::move(entry));
+    tail.live.open().push_back(std::move(entry));
 }
 
 std::optional<Entry> EntryLog::erase(EntryId id) {
     const std::size_t at = node_for(id);
     if (at >= nodes_.size()) return std::nullopt;
     Node& node = nodes_[at];
-    const auto found = std::ranges::lower_bound(node.live, id, {}, &Entry::id);
-    if (found == node.live.end() || found->id != id) return std::nullopt;
+    const auto found = std::ranges::lower_bound(node.live.open(), id, {}, &Entry::id);
+    if (found == node.live.open().end() || found->id != id) return std::nullopt;
     Entry removed = std::move(*found);
-    node.live.erase(found);
+    node.live.open().erase(found);
     ++node.deleted;
     --size_;
     payload_bytes_ -= removed.body.raw_bytes();
@@ -181,7 +200,7 @@ std::optional<Entry> EntryLog::erase(EntryId id) {
 void EntryLog::drop_first_node(std::vector<Entry>& removed) {
     Node& node = nodes_.front();
     size_ -= node.live.size();
-    for (Entry& entry : node.live) {
+    for (Entry& entry : node.live.open()) {
         payload_bytes_ -= entry.body.raw_bytes();
         removed.push_back(std::move(entry));
     }
@@ -192,12 +211,12 @@ void EntryLog::drop_first_node(std::vector<Entry>& removed) {
 void EntryLog::drop_head_of_first_node(std::size_t count, std::vector<Entry>& removed) {
     Node& node = nodes_.front();
     sim::ensure(count <= node.live.size(), "no more is trimmed from a node than it holds");
-    const auto end = node.live.begin() + static_cast<std::ptrdiff_t>(count);
-    for (auto entry = node.live.begin(); entry != end; ++entry) {
+    const auto end = node.live.open().begin() + static_cast<std::ptrdiff_t>(count);
+    for (auto entry = node.live.open().begin(); entry != end; ++entry) {
         payload_bytes_ -= entry->body.raw_bytes();
         removed.push_back(std::move(*entry));
     }
-    node.live.erase(node.live.begin(), end);
+    node.live.open().erase(node.live.open().begin(), end);
     node.deleted += count;
     size_ -= count;
 }
@@ -222,7 +241,7 @@ std::vector<Entry> EntryLog::trim_below(EntryId id, Trim::Precision precision,
                                         std::uint64_t limit) {
     std::vector<Entry> removed;
     while (!nodes_.empty()) {
-        const auto& live = nodes_.front().live;
+        const auto& live = nodes_.front().live.open();
         if (limit != 0 && removed.size() + live.size() > limit) break;
         if (nodes_.front().last_appended < id) {
             drop_first_node(removed);
@@ -237,7 +256,7 @@ std::vector<Entry> EntryLog::trim_below(EntryId id, Trim::Precision precision,
     return removed;
 }
 
-void EntryLog::digest(Hasher& hasher) const {
+[[gnu::flatten]] void EntryLog::digest(Hasher& hasher) const {
     hasher.add(std::uint64_t{nodes_.size()});
     for (const Node& node : nodes_) {
         for (const EntryId id : {node.first, node.last_appended}) {
@@ -248,7 +267,7 @@ void EntryLog::digest(Hasher& hasher) const {
         hasher.add(node.deleted);
         hasher.add(std::uint64_t{node.listpack_bytes});
         hasher.add(std::uint64_t{node.live.size()});
-        for (const Entry& entry : node.live) {
+        for (const Entry& entry : node.live.copy()) {
             hasher.add(entry.id.ms);
             hasher.add(entry.id.seq);
             hasher.add(entry.body.content_hash());

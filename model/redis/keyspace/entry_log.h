@@ -5,11 +5,13 @@
 #include <optional>
 #include <vector>
 
+#include "model/redis/keyspace/node_entries.h"
 #include "model/redis/protocol/commands.h"
 #include "model/redis/protocol/replies.h"
-#include "model/redis/values/hasher.h"
 
 namespace redeliver::model::redis {
+
+class Hasher;
 
 /// When a stream starts a new node: Configuration::stream_node_max_entries and _max_bytes.
 struct NodeLimits {
@@ -33,7 +35,7 @@ class EntryLog {
         Body master;            ///< entries with the same fields need not repeat them
         std::uint64_t deleted = 0;
         std::size_t listpack_bytes = 0;  ///< without the counts of live and deleted entries
-        std::vector<Entry> live;
+        NodeEntries live;
 
         std::size_t bytes() const;
     };
@@ -43,7 +45,7 @@ public:
     class Cursor {
     public:
         bool at_end() const { return node_ >= log_->nodes_.size(); }
-        const Entry& operator*() const { return log_->nodes_[node_].live[index_]; }
+        const Entry& operator*() const { return log_->nodes_[node_].live.open()[index_]; }
         const Entry* operator->() const { return &**this; }
         void next();
         /// False, without moving, at the first entry.
@@ -84,6 +86,7 @@ public:
     Cursor begin() const;
     /// The first live entry at or above `id`.
     Cursor lower_bound(EntryId id) const;
+    /// For a reader that moves on: entries far behind it are packed, and pointers to them end.
     Cursor lower_bound(EntryId id, Hint& hint) const;
 
     /// `entry.id` must be above every id the log ever held.

@@ -50,13 +50,7 @@ bool Value::is_same_as(const Value& other) const {
     return expires_at == other.expires_at && std::visit(IsSame{other}, held);
 }
 
-Value* Keyspace::find(std::string_view key) {
-    return const_cast<Value*>(std::as_const(*this).find(key));
-}
-
-const Value* Keyspace::find(std::string_view key) const {
-    // Of most servers one key is asked for, again and again, and few others come before it.
-    if (!keys_.empty() && keys_.begin()->first == key) return &keys_.begin()->second;
+const Value* Keyspace::search(std::string_view key) const {
     const auto found = keys_.find(key);
     return found == keys_.end() ? nullptr : &found->second;
 }

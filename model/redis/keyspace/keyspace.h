@@ -15,6 +15,7 @@
 #include "model/redis/values/milliseconds.h"
 #include "model/redis/values/sorted_set.h"
 #include "model/redis/values/string_hash.h"
+#include "sim/same_text.h"
 
 namespace redeliver::model::redis {
 
@@ -44,8 +45,13 @@ public:
     using Keys = std::map<std::string, Value, std::less<>>;
 
     const Keys& keys() const { return keys_; }
-    Value* find(std::string_view key);
-    const Value* find(std::string_view key) const;
+    Value* find(std::string_view key) { return const_cast<Value*>(std::as_const(*this).find(key)); }
+    const Value* find(std::string_view key) const {
+        // Of most servers one key is asked for, again and again, and few others come before it.
+        if (!keys_.empty() && sim::same_text(keys_.begin()->first, key))
+            return &keys_.begin()->second;
+        return search(key);
+    }
 
     /// The key must be absent.
     Value& add(const std::string& key, Value value);
@@ -70,6 +76,8 @@ public:
     std::uint64_t payload_bytes() const;
 
 private:
+    const Value* search(std::string_view key) const;
+
     Keys keys_;
     std::set<std::pair<WallMillis, std::string>> expiries_;
 };

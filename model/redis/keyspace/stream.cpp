@@ -1,7 +1,5 @@
 #include "model/redis/keyspace/stream.h"
 
-#include <utility>
-
 #include "sim/ensure.h"
 
 namespace redeliver::model::redis {
@@ -22,12 +20,7 @@ void ConsumerGroup::give(PendingEntry& row, ConsumerSlot owner) {
     row.owner = owner;
 }
 
-ConsumerGroup* Stream::find_group(std::string_view name) {
-    return const_cast<ConsumerGroup*>(std::as_const(*this).find_group(name));
-}
-
-const ConsumerGroup* Stream::find_group(std::string_view name) const {
-    if (!groups.empty() && groups.begin()->first == name) return &groups.begin()->second;
+const ConsumerGroup* Stream::search_group(std::string_view name) const {
     const auto found = groups.find(name);
     return found == groups.end() ? nullptr : &found->second;
 }

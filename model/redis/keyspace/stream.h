@@ -5,11 +5,13 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "model/redis/keyspace/consumers.h"
 #include "model/redis/keyspace/entry_log.h"
 #include "model/redis/keyspace/pending_list.h"
 #include "model/redis/values/names.h"
+#include "sim/same_text.h"
 
 namespace redeliver::model::redis {
 
@@ -43,8 +45,14 @@ struct Stream {
     /// By name, in byte order.
     std::map<std::string, ConsumerGroup, std::less<>> groups;
 
-    ConsumerGroup* find_group(std::string_view name);
-    const ConsumerGroup* find_group(std::string_view name) const;
+    ConsumerGroup* find_group(std::string_view name) {
+        return const_cast<ConsumerGroup*>(std::as_const(*this).find_group(name));
+    }
+    const ConsumerGroup* find_group(std::string_view name) const {
+        if (!groups.empty() && sim::same_text(groups.begin()->first, name))
+            return &groups.begin()->second;
+        return search_group(name);
+    }
 
     // The server's own heuristics, which are wrong after trimming unread entries, and give up after
     // XDEL ahead of the group. Source: streamRangeHasTombstones,
@@ -56,6 +64,9 @@ struct Stream {
     std::optional<std::int64_t> lag_of(const ConsumerGroup& group) const;
     /// What entries_read becomes when the group is delivered `id`.
     std::optional<std::int64_t> entries_read_after(const ConsumerGroup& group, EntryId id) const;
+
+private:
+    const ConsumerGroup* search_group(std::string_view name) const;
 };
 
 }  // namespace redeliver::model::redis

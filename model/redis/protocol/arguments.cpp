@@ -1,8 +1,7 @@
 #include "model/redis/protocol/arguments.h"
 
-#include <array>
-#include <charconv>
-#include <limits>
+#include <fmt/compile.h>
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -329,35 +328,32 @@ struct Spell {
 }  // namespace
 
 void Words::clear() {
-    text_.clear();
+    written_ = 0;
     ends_.clear();
 }
 
-Words& Words::operator<<(std::string_view word) {
-    text_ += word;
-    ends_.push_back(text_.size());
+inline char* Words::room_for(std::size_t bytes) {
+    if (written_ + bytes > text_.size()) [[unlikely]]
+        text_.resize(2 * written_ + bytes + 128);
+    return text_.data() + written_;
+}
+
+inline Words& Words::end_word(const char* end) {
+    written_ = static_cast<std::size_t>(end - text_.data());
+    ends_.push_back(written_);
     return *this;
 }
 
-template <typename Number>
-void Words::append(Number number) {
-    std::array<char, std::numeric_limits<Number>::digits10 + 2> digits;
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-    text_.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
+Words& Words::operator<<(std::string_view word) {
+    return end_word(std::copy_n(word.data(), word.size(), room_for(word.size())));
 }
 
 Words& Words::operator<<(std::int64_t number) {
-    append(number);
-    ends_.push_back(text_.size());
-    return *this;
+    return end_word(fmt::format_to(room_for(20), FMT_COMPILE("{}"), number));
 }
 
 Words& Words::operator<<(EntryId id) {
-    append(id.ms);
-    text_ += '-';
-    append(id.seq);
-    ends_.push_back(text_.size());
-    return *this;
+    return end_word(fmt::format_to(room_for(41), FMT_COMPILE("{}-{}"), id.ms, id.seq));
 }
 
 void spell(const Command& command, Words& words) { std::visit(Spell{words}, command); }

@@ -27,10 +27,11 @@ public:
     Words& operator<<(EntryId id);
 
 private:
-    template <typename Number>
-    void append(Number number);
+    char* room_for(std::size_t bytes);
+    Words& end_word(const char* end);
 
-    std::string text_;
+    std::string text_;  // Longer than what is written.
+    std::size_t written_ = 0;
     std::vector<std::size_t> ends_;
 };
 

@@ -30,7 +30,7 @@ private:
     }
     void add(std::int64_t number) { hasher_.add(number); }
     void add(std::uint64_t number) { hasher_.add(number); }
-    void add(EntryId id) {
+    [[gnu::flatten]] void add(EntryId id) {
         hasher_.add(id.ms);
         hasher_.add(id.seq);
     }
@@ -38,7 +38,7 @@ private:
     void add(Milliseconds time) { hasher_.add(time.count()); }
     void add(WallMillis time) { hasher_.add(time.time_since_epoch().count()); }
     void add(const Text& text) { add(text.value); }
-    void add(const Entry& entry) {
+    [[gnu::flatten]] void add(const Entry& entry) {
         add(entry.id);
         hasher_.add(entry.body.is_absent());
         hasher_.add(entry.body.content_hash());
@@ -166,9 +166,16 @@ private:
 bool operator==(const Array& one, const Array& other) { return one.elements == other.elements; }
 
 std::uint64_t hash(const Reply& reply) {
-    ReplyHasher hasher;
-    hasher.add(reply);
-    return hasher.value();
+    const auto hashed = [](const Reply& whole) {
+        ReplyHasher hasher;
+        hasher.add(whole);
+        return hasher.value();
+    };
+    // What polls that find nothing are told is more than half of all replies.
+    static const std::pair nothing{hashed(NilArray{}), hashed(Autoclaimed{})};
+    if (std::holds_alternative<NilArray>(reply)) return nothing.first;
+    const auto* const claim = std::get_if<Autoclaimed>(&reply);
+    return claim != nullptr && *claim == Autoclaimed{} ? nothing.second : hashed(reply);
 }
 
 }  // namespace redeliver::model::redis

@@ -40,10 +40,7 @@ void Server::disconnect(SessionId session, sim::WallTime now, Output& out) {
 
 void Server::advance(sim::WallTime now, Output& out) { state_->advance(now, out); }
 
-std::optional<sim::WallTime> Server::next_deadline() const {
-    const sim::WallTime next = state_->next_deadline();
-    return next == State::never ? std::nullopt : std::optional(next);
-}
+sim::WallTime Server::deadline_or_never() const { return state_->next_deadline(); }
 
 void Server::become_primary() { state_->role = State::Role::primary; }
 

@@ -45,7 +45,12 @@ public:
     void advance(sim::WallTime now, Output& out);
 
     /// When `advance` has something to do next.
-    std::optional<sim::WallTime> next_deadline() const;
+    std::optional<sim::WallTime> next_deadline() const {
+        const sim::WallTime next = deadline_or_never();
+        return next == sim::WallTime::max() ? std::nullopt : std::optional(next);
+    }
+    /// The same with the end of time for none, which is quicker for who asks after every request.
+    sim::WallTime deadline_or_never() const;
 
     /// Answers the Hosted commands of a session. It may call whatever stands under "The process"
     /// below; nothing else of the server while it works.

@@ -30,6 +30,19 @@ struct Body::Content {
         return {bytes() + begin, ends()[index] - begin};
     }
 
+    std::size_t size() const {
+        return sizeof(Content) + std::size_t{2} * fields * sizeof(std::uint32_t) +
+               (fields == 0 ? 0 : ends()[2 * fields - 1]);
+    }
+
+    // `ends` and the bytes lie side by side; the ends tell "ab", "c" from "a", "bc".
+    void take_hash() {
+        Hasher hasher;
+        hasher.add(
+            std::string_view(reinterpret_cast<const char*>(ends()), size() - sizeof(Content)));
+        hash = hasher.value();
+    }
+
     void append(std::size_t index, std::string_view text) {
         const std::uint32_t begin = index == 0 ? 0 : ends()[index - 1];
         std::copy(text.begin(), text.end(), bytes() + begin);
@@ -62,11 +75,7 @@ Body::Content* Body::make(const FieldView* fields, std::size_t count) {
         content->values_in_listpack +=
             static_cast<std::uint32_t>(listpack::bytes_of(fields[i].second));
     }
-    // `ends` and the bytes lie side by side; the ends tell "ab", "c" from "a", "bc".
-    Hasher hasher;
-    hasher.add(
-        std::string_view(reinterpret_cast<const char*>(content->ends()), size - sizeof(Content)));
-    content->hash = hasher.value();
+    content->take_hash();
     return content;
 }
 
@@ -111,6 +120,25 @@ bool Body::has_same_fields_as(const Body& other) const {
     for (std::size_t i = 0; i < size(); ++i)
         if (content_->part(2 * i) != other.content_->part(2 * i)) return false;
     return true;
+}
+
+std::size_t Body::image_bytes() const { return content_->size(); }
+
+// The hash is left out, for it alone cannot be packed.
+void Body::write_image(std::byte* into) const {
+    std::memcpy(into, content_.get(), content_->size());
+    auto* const image = reinterpret_cast<Content*>(into);
+    image->owners = 0;
+    image->hash = 0;
+}
+
+Body Body::of_image(const std::byte* image) {
+    const std::size_t size = reinterpret_cast<const Content*>(image)->size();
+    auto* const content = static_cast<Content*>(std::memcpy(::operator new(size), image, size));
+    content->take_hash();
+    Body body;
+    body.content_ = content;
+    return body;
 }
 
 bool operator==(const Body& one, const Body& other) {

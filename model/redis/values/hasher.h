@@ -1,5 +1,8 @@
 #pragma once
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include <cstdint>
 #include <string_view>
 #include <type_traits>
@@ -10,7 +13,9 @@ namespace redeliver::model::redis {
 /// never addresses or padding, so that every little-endian machine computes the same.
 class Hasher {
 public:
-    void add(std::uint64_t value);
+    [[gnu::flatten]] void add(std::uint64_t value) {
+        value_ = XXH3_64bits_withSeed(&value, sizeof value, value_);
+    }
     /// The length counts: "ab" then "c" differs from "a" then "bc".
     void add(std::string_view text);
 

@@ -1,0 +1,54 @@
+#include "sim/packed_rows.h"
+
+#include <utility>
+
+namespace redeliver::sim {
+
+void PackedRows::clear() {
+    size_ = 0;
+    recent_ = {};
+    has_aged_ = false;
+    pages_.clear();
+    due_.clear();
+}
+
+void* PackedRows::look_up(std::size_t row) const {
+    if (row < page_rows) {
+        if (row / small_rows == small_.size())
+            small_.push_back(std::make_unique_for_overwrite<std::byte[]>(small_rows * row_bytes_));
+        recent_ = {row - row % small_rows, small_rows, small_[row / small_rows].get()};
+    } else {
+        const std::size_t number = row / page_rows - 1;
+        if (number == pages_.size() || !pages_[number].open) open(number);
+        recent_ = {row - row % page_rows, page_rows, pages_[number].open.get()};
+    }
+    return recent_.bytes + (row - recent_.first) * row_bytes_;
+}
+
+void PackedRows::open(std::size_t number) const {
+    Page& page = number == pages_.size() ? pages_.emplace_back() : pages_[number];
+    page.open = std::make_unique_for_overwrite<std::byte[]>(page_rows * row_bytes_);
+    page.packed.read_all(page.open.get());
+    page.packed = {};
+    due_.emplace(++time_ + page.stays_open, number);
+    page.stays_open *= 2;
+    if (!std::exchange(has_aged_, true) && aged_ != nullptr)
+        aged_->push_back(const_cast<PackedRows*>(this));
+}
+
+void PackedRows::pack_due() {
+    has_aged_ = false;
+    recent_ = {};
+    for (auto due = due_.begin(); due != due_.end() && due->first <= time_;) {
+        Page& page = pages_[due->second];
+        if (&page == &pages_.back()) {  // It is still being filled.
+            ++due;
+            continue;
+        }
+        page.packed = PackedPage({page.open.get(), page_rows * row_bytes_}, row_bytes_);
+        page.open.reset();
+        due = due_.erase(due);
+    }
+}
+
+}  // namespace redeliver::sim

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "sim/names.h"
+
+namespace redeliver::sim {
+
+/// Gives subjects places from 0 on, in the order of their first use. Their numbers say nothing
+/// about time, and tables by place have what is over at the front, where it can be packed.
+class SubjectPlaces {
+public:
+    static constexpr std::uint32_t nowhere = 0xffff'ffff;
+
+    /// A new place at its first use.
+    std::uint32_t operator[](Subject subject) {
+        const std::uint32_t place = find(subject);
+        return place != nowhere ? place : add(subject);
+    }
+    std::uint32_t find(Subject subject) const {
+        const auto places = by_number(series_of(subject));
+        return number_of(subject) < places.size() ? places[number_of(subject)] : nowhere;
+    }
+    /// Up to the last subject of the series that has a place.
+    std::span<const std::uint32_t> by_number(std::uint32_t series) const { return places_[series]; }
+    /// No subject of this series or a later one has a place.
+    std::uint32_t end_of_series() const { return end_of_series_; }
+
+    void clear() {
+        for (std::uint32_t series = 0; series < end_of_series_; ++series) places_[series].clear();
+        size_ = end_of_series_ = 0;
+    }
+
+private:
+    [[gnu::noinline]] std::uint32_t add(Subject subject) {
+        std::vector<std::uint32_t>& places = places_[series_of(subject)];
+        places.reserve(16);
+        while (places.size() <= number_of(subject)) places.push_back(nowhere);
+        end_of_series_ = std::max(end_of_series_, series_of(subject) + 1);
+        return places[number_of(subject)] = size_++;
+    }
+
+    std::array<std::vector<std::uint32_t>, max_series + 1> places_;
+    std::uint32_t size_ = 0;
+    std::uint32_t end_of_series_ = 0;
+};
+
+}  // namespace redeliver::sim

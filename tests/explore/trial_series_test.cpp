@@ -1,0 +1,63 @@
+#include "explore/trial/trial_series.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+
+#include "explore/search/enumeration.h"
+#include "tests/explore/trial_worlds.h"
+
+namespace redeliver::scenarios::trial_series_test {
+
+class Checkpoints : public testing::Test {
+protected:
+    void SetUp() override {
+        if (!sim::Arena().serves()) GTEST_SKIP() << "sanitizers have their own allocator";
+    }
+};
+
+TEST_F(Checkpoints, GiveWhatTrialsFromScratchDoInEitherOrder) {
+    const auto strategy = enumerate(worlds::calm(2, 3), {});
+    std::vector<Attempt> attempts;
+    while (auto attempt = strategy->next()) attempts.push_back(*std::move(attempt));
+    TrialSeries series(strategy->scenario(), {});
+    TrialRunner runner;
+
+    for (int round = 0; round < 2; ++round) {
+        for (const Attempt& each : attempts) {
+            const auto found = series.run(each.plan, each.seed, Level::ledger);
+            const auto wanted =
+                runner.run(strategy->scenario(), each.plan, each.seed, Level::ledger);
+            ASSERT_EQ(found.fingerprint, wanted.fingerprint);
+            ASSERT_EQ(found.effective_faults, wanted.effective_faults);
+            for (std::size_t at = 0; at < wanted.verdicts.size(); ++at)
+                ASSERT_EQ(found.verdicts[at].verdict.holds, wanted.verdicts[at].verdict.holds);
+        }
+        std::ranges::reverse(attempts);
+    }
+
+    EXPECT_GT(series.events_saved(), attempts.size());
+}
+
+TEST_F(Checkpoints, RefuseAWrongPlanAsEver) {
+    const Scenario story = worlds::calm(1, 1);
+    const Plan plan{.messages = {}, .faults = {{sim::AtInstant{}, sim::Crash{}, "nobody"}}};
+    TrialSeries series(story, {});
+
+    EXPECT_THROW(series.run(plan, 1, Level::ledger), sim::PlanError);
+}
+
+TEST_F(Checkpoints, LeaveStaticsOnTheHeap) {
+    sim::Arena arena;
+    const std::size_t before = arena.used().size();
+    {
+        const sim::Arena::Scope inside(&arena);
+        static const std::string lasting(1'000, 'x');
+        const std::string passing(95, lasting.front());
+    }
+
+    EXPECT_EQ(arena.used().size(), before + 96);
+}
+
+}  // namespace redeliver::scenarios::trial_series_test
