@@ -58,6 +58,7 @@ public:
         });
         const std::optional<Case> broken = read();
         if (!broken) return say_that_nothing_broke();
+        progress_.end(0);
         check_file();
         began = std::chrono::steady_clock::now();
         auto explained = explained_so_far(*broken);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "cli/errors.h"
 #include "reports/text/text_width.h"
@@ -109,13 +110,15 @@ void Progress::attend(const scenarios::Whereabouts& trial) {
 
 void Progress::explain(std::string_view story, std::chrono::duration<double> left) {
     const std::lock_guard lock(mutex_);
-    if (is_due())
+    const bool begins = watched_ == Watched::yes && !std::exchange(is_explaining_, true);
+    if (is_due() || begins)
         show(fmt::format("{}  looking for the reason, about {} more at most",
                          scenarios::printable(story), waiting_time(std::max(left.count(), 0.0))));
 }
 
 void Progress::end(std::uint64_t trials_of_story) {
     const std::lock_guard lock(mutex_);
+    is_explaining_ = false;
     done_ += trials_of_story;
     done_of_story_ = 0;
     if (watched_ == Watched::no) return;

@@ -32,7 +32,8 @@ public:
     void update(std::uint64_t done_of_story);
     /// How far a trial is, which is shown once it takes long. From any thread.
     void attend(const scenarios::Whereabouts& trial);
-    /// Something else than trials is going on, and may go on for about so many seconds.
+    /// Something else than trials is going on, and may go on for about so many seconds. The first
+    /// call is shown at once: the line before it is no longer true.
     void explain(std::string_view story, std::chrono::duration<double> left);
     /// The story is over; takes the line away.
     void end(std::uint64_t trials_of_story);
@@ -60,6 +61,7 @@ private:
     std::uint64_t done_of_story_ = 0;
     std::map<std::thread::id, UnderWay> under_way_;
     std::string story_;
+    bool is_explaining_ = false;
     Clock::time_point began_ = Clock::now();
     Clock::time_point shown_ = began_;
 };

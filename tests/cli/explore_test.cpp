@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <csignal>
 #include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
@@ -213,9 +214,12 @@ TEST(Explore, RefusesWhatItDoesNotKnow) {
 }
 
 TEST(Explore, ShowsItsProgressOnATerminal) {
-    const Finished finished = run_program({.arguments = {"explore", "standard", "--only", "crash"},
+    // Long enough on any machine, and ended once it has shown.
+    const Finished finished = run_program({.arguments = {"explore", "standard", "--faults", "2"},
                                            .environment = {"LC_ALL=C.UTF-8", "TERM=xterm"},
-                                           .output = StandardOutput::terminal});
+                                           .output = StandardOutput::terminal,
+                                           .signal = SIGINT,
+                                           .signal_after = " trials  "});
     EXPECT_THAT(finished.out, HasSubstr(" trials  "));
 }
 

@@ -371,12 +371,14 @@ TEST(Run, AsJsonSaysWhyAndIsTheSameEveryTime) {
 }
 
 TEST(Run, ShowsItsProgressOnATerminalAndTakesItAway) {
+    // Long enough on any machine, and ended once it has shown.
     const Finished finished =
-        run_program({.arguments = {"run", "standard", "--seeds", "2000", "--jobs", "1"},
+        run_program({.arguments = {"run", "standard", "--seeds", "1000000", "--jobs", "1"},
                      .environment = {"LC_ALL=C.UTF-8", "TERM=xterm"},
-                     .output = StandardOutput::terminal});
-    EXPECT_THAT(finished.out,
-                AllOf(HasSubstr("of 2,000 trials"), HasSubstr("s left"), HasSubstr("\r\x1b[K")));
+                     .output = StandardOutput::terminal,
+                     .signal = SIGINT,
+                     .signal_after = " left"});
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 1,000,000 trials"), HasSubstr(" left\r\x1b[K")));
 }
 
 TEST(Run, ShowsWhereALongTrialIs) {
