@@ -46,8 +46,7 @@ WorkerLoop::WorkerLoop(sim::Process& self, Stage& stage, const std::string& cons
       broker_(broker),
       taker_(taker) {}
 
-// In one piece: after a switch of stacks a processor foresees none of the returns.
-[[gnu::flatten]] void WorkerLoop::poll() {
+void WorkerLoop::poll() {
     while (self_.goes_on()) {
         if (!taker_.wait_for_room(self_)) return;
         decide(self_, sim::Subject::none, Policy::claim, policy_.claim);
