@@ -28,22 +28,10 @@ void Recorder::add_sink(StepSink& sink, KindMask kinds) {
     const StepNumber number = step.number = ++last_;
     ensure(step.number != no_step, "a trial has fewer than 2^32 steps");
     LastStep& previous = subjects_.last_step(step.subject);
-    const StepNumber before = step.previous =
-        step.subject == Subject::none ? no_step : previous.number;
+    step.previous = step.subject == Subject::none ? no_step : previous.number;
     previous.at = step.at;
     previous.number = number;
-    // The same bytes as the step's. A processor waits long for a word that it has just written in
-    // halves, so the words are put together here.
-    static_assert(std::endian::native == std::endian::little);
-    const auto word = [](auto low, auto high) {
-        return static_cast<std::uint64_t>(low) | static_cast<std::uint64_t>(high) << 32;
-    };
-    std::array<std::uint64_t, sizeof step / 8> words = {
-        std::bit_cast<std::uint64_t>(step.at), word(number, step.cause), word(before, step.subject),
-        word(static_cast<std::uint32_t>(step.actor) | std::uint32_t{step.kind} << 16,
-             step.incarnation)};
-    std::memcpy(&words[4], step.payload, sizeof step.payload);
-    fingerprint_ = XXH3_64bits_withSeed(words.data(), sizeof words, fingerprint_);
+    fingerprint_ = XXH3_64bits_withSeed(&step, sizeof step, fingerprint_);
     for (const Subscription* each = by_kind_[step.kind]; each != nullptr; each = each->next)
         each->sink->observe(step);
     return number;
