@@ -5,6 +5,7 @@
 
 #include "model/redis/server/server_state.h"
 #include "sim/ensure.h"
+#include "sim/same_text.h"
 
 namespace redeliver::model::redis {
 namespace {
@@ -83,6 +84,7 @@ void Server::State::serve_key(const std::string& key, sim::WallTime now, Output&
         return retry_waiting_for(key, now, out);
     Value* const value = keys.find(key);
     Call call = call_by({}, now, out);
+    const Xreadgroup* in_vain = nullptr;  // Then nothing is left for any reader of its group.
     for (const BlockedRead* const waiting : blocked.waiting_for(key)) {
         const SessionId session = call.session = waiting->session;
         const auto& command = waiting->command;
@@ -93,10 +95,15 @@ void Server::State::serve_key(const std::string& key, sim::WallTime now, Output&
                 unblock(session, Refused{Refusal::stream_deleted}, out);
             continue;
         }
+        const auto* const of_group = std::get_if<Xreadgroup>(&command);
+        if (of_group && in_vain && sim::same_text(of_group->group, in_vain->group)) continue;
         auto reply = std::visit(
             [&](const auto& read) { return serve(call, read, key, *value->stream()); }, command);
         record(now);
-        if (reply) unblock(session, std::move(*reply), out);
+        if (reply)
+            unblock(session, std::move(*reply), out);
+        else
+            in_vain = of_group;
     }
 }
 
