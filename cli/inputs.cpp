@@ -51,16 +51,16 @@ std::optional<std::uint64_t> free_memory() {
 /// Whoever asks for too many messages is told at once, and not by a kernel that is out of memory.
 void refuse_what_does_not_fit(const std::string& argument, const Scenario& story) {
     constexpr std::uint64_t certainly_fit = 1'000'000;
-    constexpr std::uint64_t bytes_each = 1'500;
+    constexpr std::uint64_t bytes_each = 180;  // A little less than `long` keeps.
     constexpr double gigabyte = 1e9;
     const std::uint64_t messages = message_count(story.workload);
     if (messages <= certainly_fit) return;
     const auto free = free_memory();
     if (!free || messages * bytes_each <= *free) return;
-    throw UsageError(
-        fmt::format("{}: {} messages take about {:.0f} GB of memory, and {:.0f} GB are free here",
-                    argument, messages, static_cast<double>(messages * bytes_each) / gigabyte,
-                    static_cast<double>(*free) / gigabyte));
+    throw UsageError(fmt::format(
+        "{}: {} messages take at least {:.0f} GB of memory, and {:.0f} GB are free here", argument,
+        messages, static_cast<double>(messages * bytes_each) / gigabyte,
+        static_cast<double>(*free) / gigabyte));
 }
 
 /// The files that a folder stands for, in the order of their names; any other argument as it is.

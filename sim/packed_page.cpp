@@ -1,6 +1,7 @@
 #include "sim/packed_page.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 
@@ -13,10 +14,15 @@ namespace {
 using Word = std::uint32_t;
 constexpr unsigned word_bits = 32;
 
+/// So many bits of a column, from this one on.
 struct Varying {
     std::uint16_t column;
-    std::uint16_t bits;
+    std::uint8_t shift;
+    std::uint8_t bits;
 };
+
+Word mask_of(unsigned bits) { return static_cast<Word>(~(~std::uint64_t{0} << bits)); }
+std::uint8_t width_of(Word word) { return static_cast<std::uint8_t>(std::bit_width(word)); }
 
 Word word_at(const std::byte* place) {
     Word word = 0;
@@ -44,6 +50,25 @@ std::vector<Word> differences(std::span<const std::byte> rows, std::size_t row_b
     return all;
 }
 
+/// Appends what varies of a column, and returns what that is added to. A number is best taken as a
+/// whole; digits and flags differ in a few bits of each byte.
+Word describe(std::uint16_t column, Word least, Word last, Word differs, std::vector<Word>& head) {
+    std::array<Varying, sizeof(Word)> bytes{};
+    unsigned bits_of_bytes = 0;
+    for (std::uint8_t shift = 0; Varying & byte : bytes) {
+        byte = {column, shift, width_of(differs >> shift & 0xff)};
+        bits_of_bytes += byte.bits;
+        shift += 8;
+    }
+    if (const Varying whole{column, 0, width_of(last - least)}; whole.bits <= bits_of_bytes) {
+        head.push_back(std::bit_cast<Word>(whole));
+        return least;
+    }
+    for (const Varying byte : bytes)
+        if (byte.bits != 0) head.push_back(std::bit_cast<Word>(byte));
+    return least & ~differs;
+}
+
 }  // namespace
 
 PackedPage::PackedPage(std::span<const std::byte> rows, std::size_t row_bytes) {
@@ -57,7 +82,6 @@ PackedPage::PackedPage(std::span<const std::byte> rows, std::size_t row_bytes) {
     head[columns_at] = static_cast<Word>(columns);
     std::memcpy(&head[least_at], rows.data(), row_bytes);
     const std::vector<Word> differs = differences(rows, row_bytes);
-    std::size_t all_bits = 0;
     for (std::size_t column = 0; column < columns; ++column) {
         if (differs[column] == 0) continue;
         Word least = ~Word{0};
@@ -66,23 +90,25 @@ PackedPage::PackedPage(std::span<const std::byte> rows, std::size_t row_bytes) {
             least = std::min(least, word_at(&rows[at]));
             most = std::max(most, word_at(&rows[at]));
         }
-        const Varying varying{static_cast<std::uint16_t>(column),
-                              static_cast<std::uint16_t>(std::bit_width(most - least))};
-        head[least_at + column] = least;
-        head.push_back(std::bit_cast<Word>(varying));
-        ++head[varying_at];
-        all_bits += varying.bits * count;
+        const Word base =
+            describe(static_cast<std::uint16_t>(column), least, most, differs[column], head);
+        head[least_at + column] = base;
     }
+    const auto varying = std::span(head).subspan(least_at + columns);
+    head[varying_at] = static_cast<Word>(varying.size());
+    std::size_t all_bits = 0;
+    for (const Word each : varying) all_bits += std::bit_cast<Varying>(each).bits * count;
 
     words_.resize(head.size() + all_bits / word_bits + 2);  // Reading takes two words at a time.
     Word* next = std::ranges::copy(head, words_.data()).out;
     std::uint64_t gathered = 0;
     unsigned filled = 0;
-    for (const Word each : std::span(head).subspan(least_at + columns)) {
-        const auto [column, bits] = std::bit_cast<Varying>(each);
+    for (const Word each : varying) {
+        const auto [column, shift, bits] = std::bit_cast<Varying>(each);
+        const Word mask = mask_of(bits);
         const Word least = head[least_at + column];
         for (std::size_t at = column * sizeof(Word); at < rows.size(); at += row_bytes) {
-            gathered |= std::uint64_t{word_at(&rows[at]) - least} << filled;
+            gathered |= std::uint64_t{(word_at(&rows[at]) - least) >> shift & mask} << filled;
             filled += bits;
             if (filled < word_bits) continue;
             *next++ = static_cast<Word>(gathered);
@@ -101,12 +127,14 @@ void PackedPage::read(std::size_t row, void* into) const {
     std::memcpy(into, least, row_bytes());
     std::size_t column_begins = 0;
     for (const Word each : varying) {
-        const auto [column, bits] = std::bit_cast<Varying>(each);
+        const auto [column, shift, bits] = std::bit_cast<Varying>(each);
+        const Word mask = mask_of(bits);
         const std::size_t bit = column_begins + row * bits;
         const Word* const two = distances + bit / word_bits;
         const std::uint64_t from = (two[0] | std::uint64_t{two[1]} << word_bits) >> bit % word_bits;
-        const Word word = least[column] + static_cast<Word>(from & ~(~std::uint64_t{0} << bits));
-        std::memcpy(static_cast<std::byte*>(into) + column * sizeof word, &word, sizeof word);
+        std::byte* const place = static_cast<std::byte*>(into) + column * sizeof(Word);
+        const Word word = word_at(place) + ((static_cast<Word>(from) & mask) << shift);
+        std::memcpy(place, &word, sizeof word);
         column_begins += count * bits;
     }
 }

@@ -11,7 +11,8 @@ namespace redeliver::sim {
 ///
 /// Messages that follow each other leave rows that are nearly alike. So rows are taken as columns
 /// of 32 bits, and of each column the least value is kept once, and for each row how far it is
-/// above, in as many bits as the farthest needs: for most columns none.
+/// above, in as many bits as the farthest needs: for most columns none. Where that is
+/// shorter, the bytes of a column are taken one by one.
 class PackedPage {
 public:
     /// What rows of so many bytes have to be filled up to.
@@ -29,8 +30,8 @@ public:
     void read_all(void* into) const;
 
 private:
-    // Three counts; the least of each column; for each that varies, its number and its bits; and
-    // the distances, column after column.
+    // Three counts; the least of each column; which bits of which columns vary; and the
+    // distances, one such part after the other.
     static constexpr std::size_t rows_at = 0, columns_at = 1, varying_at = 2, least_at = 3;
     std::vector<std::uint32_t> words_;
 };

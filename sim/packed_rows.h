@@ -64,7 +64,7 @@ private:
     struct Page {
         std::unique_ptr<std::byte[]> open;  // One of these two.
         PackedPage packed;
-        std::size_t stays_open = 8;
+        std::size_t stays_open = 6;
     };
     /// The page that was asked for last.
     struct Recent {

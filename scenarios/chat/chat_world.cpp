@@ -128,9 +128,16 @@ void ChatWorld::load(const Plan& plan, std::uint64_t seed) {
 
 void ChatWorld::hand_out(const std::vector<Message>& messages) {
     stage_.messages = messages;
+    const auto user_of = [&](const Message& message) {
+        return (message.user - 1) % messages_of_user_.size();
+    };
+    std::vector<std::size_t> counts(messages_of_user_.size());
+    for (const Message& message : messages) ++counts[user_of(message)];
+    for (std::size_t user = 0; user < counts.size(); ++user)
+        messages_of_user_[user].reserve(counts[user]);
     for (std::uint32_t place = 0; place < messages.size(); ++place) {
         const Message& message = messages[place];
-        messages_of_user_[(message.user - 1) % messages_of_user_.size()].push_back(place);
+        messages_of_user_[user_of(message)].push_back(place);
         if (place + 1 == message.number) continue;
         if (message.number >= stage_.out_of_place.size())
             stage_.out_of_place.resize(message.number + 1, nullptr);

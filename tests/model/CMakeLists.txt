@@ -13,6 +13,7 @@ add_layer_tests(model
         database/schema_test.cpp
         database/select_test.cpp
         database/snapshot_test.cpp
+        database/sorted_entries_test.cpp
         database/sql_test.cpp
         database/transaction_test.cpp
         database/value_test.cpp
@@ -26,6 +27,7 @@ add_layer_tests(model
         redis/flawed_test.cpp
         redis/keys_test.cpp
         redis/loss_test.cpp
+        redis/node_entries_test.cpp
         redis/pending_list_test.cpp
         redis/pending_test.cpp
         redis/propagation_test.cpp

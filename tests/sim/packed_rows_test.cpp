@@ -10,11 +10,16 @@
 
 namespace redeliver::sim::packed_rows_test {
 
-using Row = std::array<std::uint32_t, 5>;
+using Row = std::array<std::uint32_t, 6>;
 
 Row row_of(std::uint32_t number, unsigned bits = 32) {
     const auto drawn = static_cast<std::uint32_t>(mix(number, bits) >> (64 - bits));
-    return {number, 7, drawn, ~drawn, number % 2 == 0 ? 0 : 0xffff'ffff};
+    return {number,
+            7,
+            drawn,
+            ~drawn,
+            (drawn & 0x8f00'050f) | 0x3030'3230,
+            number % 2 == 0 ? 0 : 0xffff'ffff};
 }
 
 TEST(PackedPage, GivesBackColumnsOfEveryWidth) {
@@ -36,7 +41,7 @@ TEST(PackedRows, KeepsChangesToOldRowsAndPacksThemAgain) {
         *static_cast<Row*>(rows.grow()) = row_of(each);
         rows.pack_old();
     }
-    EXPECT_LE(rows.open_pages(), 8u);
+    EXPECT_LE(rows.open_pages(), 6u);
 
     for (std::uint32_t each = 0; each < count; each += 2) {
         *static_cast<Row*>(rows[each]) = row_of(each + 1);
@@ -47,7 +52,7 @@ TEST(PackedRows, KeepsChangesToOldRowsAndPacksThemAgain) {
         Row room{};
         ASSERT_EQ(*static_cast<const Row*>(rows.peek(each, &room)), row_of(each | 1));
     }
-    EXPECT_LE(rows.open_pages(), 17u);
+    EXPECT_LE(rows.open_pages(), 13u);
 }
 
 }  // namespace redeliver::sim::packed_rows_test

@@ -1,7 +1,6 @@
 #include "model/redis/values/body.h"
 
 #include <algorithm>
-#include <cstring>
 #include <new>
 
 #include "model/redis/values/hasher.h"
@@ -120,25 +119,6 @@ bool Body::has_same_fields_as(const Body& other) const {
     for (std::size_t i = 0; i < size(); ++i)
         if (content_->part(2 * i) != other.content_->part(2 * i)) return false;
     return true;
-}
-
-std::size_t Body::image_bytes() const { return content_->size(); }
-
-// The hash is left out, for it alone cannot be packed.
-void Body::write_image(std::byte* into) const {
-    std::memcpy(into, content_.get(), content_->size());
-    auto* const image = reinterpret_cast<Content*>(into);
-    image->owners = 0;
-    image->hash = 0;
-}
-
-Body Body::of_image(const std::byte* image) {
-    const std::size_t size = reinterpret_cast<const Content*>(image)->size();
-    auto* const content = static_cast<Content*>(std::memcpy(::operator new(size), image, size));
-    content->take_hash();
-    Body body;
-    body.content_ = content;
-    return body;
 }
 
 bool operator==(const Body& one, const Body& other) {

@@ -46,11 +46,6 @@ public:
     /// True when both have the same fields in the same order, whatever their values.
     bool has_same_fields_as(const Body& other) const;
 
-    /// All that it says as plain bytes at a multiple of 8, and back. Not of one that is absent.
-    std::size_t image_bytes() const;
-    void write_image(std::byte* into) const;
-    static Body of_image(const std::byte* image);
-
     friend bool operator==(const Body& one, const Body& other);
 
 private:
