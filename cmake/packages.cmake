@@ -17,15 +17,17 @@ target_link_libraries(redeliver_static PRIVATE
 
 # The layers in which trials spend their time are compiled twice: to count which way their branches go, and
 # then as one whole, laid out by those counts. What no trial of the catalogue runs is optimised as ever.
+# The limits let it inline along the whole way of a request.
 if(REDELIVER_PROFILE)
     set(generate -fprofile-generate)
-    set(use -fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile -flto=auto)
-    foreach(layer IN ITEMS sim model properties scenarios)
-        target_compile_options(redeliver_${layer} PRIVATE ${${REDELIVER_PROFILE}})
+    set(use -fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile -flto=auto
+        --param=inline-unit-growth=100 --param=max-inline-insns-auto=100 --param=max-inline-insns-single=300)
+    foreach(layer IN ITEMS sim model properties scenarios explore)
+        target_compile_options(redeliver_${layer} PRIVATE ${${REDELIVER_PROFILE}} -fno-pic)
         # A compiler cache respells paths, by which a profile knows its functions.
         set_target_properties(redeliver_${layer} PROPERTIES CXX_COMPILER_LAUNCHER "")
     endforeach()
-    target_link_options(redeliver_static PRIVATE ${${REDELIVER_PROFILE}})
+    target_link_options(redeliver_static PRIVATE ${${REDELIVER_PROFILE}} -fno-pic)
 endif()
 
 # install_packaged(<component> <folder of the program> <folder of what there is to read>)
