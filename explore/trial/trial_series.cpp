@@ -17,6 +17,7 @@ constexpr std::uint64_t longest_prefix = 1u << 16;
 
 /// One trial in so many is run from scratch as well, and has to come to the same.
 constexpr std::uint64_t trials_between_checks = 512;
+constexpr std::uint64_t first_check = 16;
 
 /// The servers are set up in a few ways for the faults that are tried at one step.
 constexpr std::size_t most_prefixes = 8;
@@ -54,7 +55,7 @@ TrialResult TrialSeries::run(const Plan& plan, std::uint64_t seed, Level level) 
         plan.messages.size() <= most_messages_in_arena)
         result = run_in_arena(plan, seed);
     if (!result) return plain_.run(scenario_, plan, seed, level);
-    if (++trials_ % trials_between_checks == 0)
+    if (++trials_ % trials_between_checks == first_check)
         sim::ensure(judged_alike(*result, plain_.run(scenario_, plan, seed, level)),
                     "a trial from a checkpoint comes to what it does from scratch");
     return *std::move(result);

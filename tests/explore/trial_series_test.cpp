@@ -13,7 +13,11 @@ namespace redeliver::scenarios::trial_series_test {
 class Checkpoints : public testing::Test {
 protected:
     void SetUp() override {
-        if (!sim::Arena().serves()) GTEST_SKIP() << "sanitizers have their own allocator";
+#ifndef REDELIVER_WITHOUT_ARENAS
+        ASSERT_TRUE(sim::Arena().serves());
+#else
+        GTEST_SKIP() << "sanitizers have their own allocator";
+#endif
     }
 };
 
@@ -38,6 +42,25 @@ TEST_F(Checkpoints, GiveWhatTrialsFromScratchDoInEitherOrder) {
     }
 
     EXPECT_GT(series.events_saved(), attempts.size());
+}
+
+TEST_F(Checkpoints, GiveWhatTrialsFromScratchDoForPairs) {
+    const auto strategy = enumerate(worlds::calm(1, 1), {.faults = 2, .mishaps = {}});
+    TrialSeries series(strategy->scenario(), {});
+    TrialRunner runner;
+
+    while (const auto each = strategy->next()) {
+        const auto found = series.run(each->plan, each->seed, Level::ledger);
+        const auto wanted = runner.run(strategy->scenario(), each->plan, each->seed, Level::ledger);
+        ASSERT_EQ(found.fingerprint, wanted.fingerprint);
+        ASSERT_EQ(found.effective_faults, wanted.effective_faults);
+        for (std::size_t at = 0; at < wanted.verdicts.size(); ++at)
+            ASSERT_EQ(found.verdicts[at].verdict.holds, wanted.verdicts[at].verdict.holds);
+        strategy->learn(*each, found);
+        if (strategy->scope().pairs_tried >= 5'000) return;
+    }
+
+    FAIL() << "too few pairs were tried";
 }
 
 TEST_F(Checkpoints, RefuseAWrongPlanAsEver) {
