@@ -40,6 +40,9 @@ public:
         } catch (const Interrupted&) {}  // The batches before that one count.
         count_last_batch();
         sum_.scope = strategy_.scope();
+        // A strategy is at its end when all is taken, which an interruption may have left untried.
+        if (sum_.tried < taken_ && sum_.scope.end == Scope::End::reached)
+            sum_.scope.end = Scope::End::ahead;
         sum_.seconds = elapsed();
         return std::move(sum_);
     }
@@ -47,9 +50,13 @@ public:
 private:
     /// False when the strategy has no more.
     bool run_batch() {
-        std::vector<Attempt> batch = next_batch();
+        std::vector<Attempt> batch = ahead_.empty() ? next_batch() : std::exchange(ahead_, {});
         if (batch.empty()) return false;
-        results_ = pool_.run(batch, strategy_.level(), [this] { count_last_batch(); });
+        results_ = pool_.run(batch, strategy_.level(), [this] {
+            count_last_batch();
+            // Only what will be run is taken, and a clock does not tell that beforehand.
+            if (!strategy_.adapts() && !options_.seconds) ahead_ = next_batch();
+        });
         for (std::size_t index = 0; index < batch.size(); ++index)
             strategy_.learn(batch[index], results_[index]);
         uncounted_ = std::move(batch);
@@ -76,12 +83,14 @@ private:
     std::vector<Attempt> next_batch() {
         std::vector<Attempt> batch;
         std::uint64_t room = attempts_per_batch;
-        if (options_.trials) room = std::min(room, *options_.trials - tried());
+        if (options_.trials) room = std::min(room, *options_.trials - taken_);
+        batch.reserve(room);
         while (batch.size() < room) {
             auto attempt = strategy_.next();
             if (!attempt) break;
             batch.push_back(*std::move(attempt));
         }
+        taken_ += batch.size();
         return batch;
     }
 
@@ -140,6 +149,8 @@ private:
     WorkerPool pool_;
     Exploration sum_;
     std::unordered_set<std::uint64_t> behaviours_;
+    std::uint64_t taken_ = 0;         // Attempts, from the strategy.
+    std::vector<Attempt> ahead_;      // The next batch, where it was taken while this one ran.
     std::vector<Attempt> uncounted_;  // The last batch: it is counted while the next one runs.
     std::vector<TrialResult> results_;
     Clock::time_point began_ = Clock::now();

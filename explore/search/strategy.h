@@ -109,6 +109,9 @@ public:
     virtual const Scenario& scenario() const = 0;
     virtual std::optional<Attempt> next() = 0;
     virtual void learn(const Attempt& attempt, const TrialResult& result) = 0;
+    /// False once nothing that it learns changes what it tries: then the next batch may be taken
+    /// before it has learnt from this one.
+    virtual bool adapts() const { return true; }
     virtual Scope scope() const = 0;
     /// Kinds of fault and phases that it can draw, where it draws as stories say.
     virtual std::set<std::pair<FaultKind, Phase>> drawable() const { return {}; }

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "explore/search/enumeration.h"
 #include "explore/search/seeded.h"
 #include "scenarios/catalog/catalog.h"
 
@@ -60,6 +61,32 @@ private:
     const Scenario& scenario_;
     Attempt attempt_;
 };
+
+TEST(Exploration, ComesToTheSameWhereBatchesAreTakenAhead) {
+    const Scenario story = *find_story("insert-before-publish");
+    const auto pairs = [&](const ExplorationOptions& options) {
+        return explore(story, *enumerate(story, {.faults = 2, .mishaps = {Mishap::crash}}),
+                       options);
+    };
+
+    const Exploration ahead = pairs({.trials = 1'000});
+    const Exploration in_turn = pairs({.trials = 1'000, .seconds = 86'400});
+
+    EXPECT_EQ(ahead.tried, 1'000u);
+    EXPECT_GT(ahead.scope.pairs_tried, 2 * attempts_per_batch);
+    EXPECT_EQ(ahead.scope.firsts_left, in_turn.scope.firsts_left);
+    EXPECT_EQ(ahead.fingerprint, in_turn.fingerprint);
+}
+
+TEST(Exploration, IsIncompleteWhenItsLastBatchIsInterrupted) {
+    const Scenario story = *find_story("insert-before-publish");
+    const auto strategy = enumerate(story, {.faults = 2, .mishaps = {Mishap::lose_reply}});
+    const auto interrupt = [&](const Whereabouts&) {
+        if (strategy->scope().end == Scope::End::reached) throw Interrupted{};
+    };
+
+    EXPECT_EQ(explore(story, *strategy, {.attend = interrupt}).scope.end, Scope::End::ahead);
+}
 
 TEST(Exploration, SaysWhenNothingNewAppears) {
     const Scenario story = *find_story("crash-before-xack");
