@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <boost/smart_ptr/make_local_shared.hpp>
 #include <utility>
 
+#include "sim/same_text.h"
 #include "sim/world.h"
 
 namespace redeliver::scenarios {
@@ -16,6 +18,11 @@ namespace {
 
 redis::Milliseconds milliseconds(sim::Duration duration) {
     return std::chrono::duration_cast<redis::Milliseconds>(duration);
+}
+
+template <class Command>
+const Command* command_of(const SharedPoll& poll) {
+    return poll ? std::get_if<Command>(&poll->command()) : nullptr;
 }
 
 }  // namespace
@@ -41,6 +48,15 @@ auto BrokerClient::send(const Sending& how, Make make, Read... read) {
         slot.commands.emplace_back(std::in_place, make);
     };
     return sim::request(self_, service_.exchanges(), addressed(how), write, read...);
+}
+
+template <class Read>
+auto BrokerClient::send_poll(const Sending& how, const SharedPoll& poll, Read read) {
+    const auto write = [&](RedisRequest& slot) {
+        slot.commands.clear();
+        slot.poll = poll;
+    };
+    return sim::request(self_, service_.exchanges(), addressed(how), write, read);
 }
 
 sim::Outcome<Reply> BrokerClient::send_all(const Sending& how, std::span<redis::Command> commands) {
@@ -95,11 +111,17 @@ sim::Outcome<BrokerClient::Batch> BrokerClient::read(Operation operation,
         return read;
     };
     const Sending how{operation, sim::Subject::none, block.value_or(sim::Duration{})};
-    return send(how, command, [](Reply& reply) {
+    const auto batch_of = [](Reply& reply) {
         auto* const read = std::get_if<redis::ReadReply>(&reply);
         if (read == nullptr) return Batch{.entries = {}, .refusal = redis::refusal(reply)};
         return Batch{.entries = std::move(read->streams.front().entries), .refusal = {}};
-    });
+    };
+    if (!block) return send(how, command, batch_of);
+    const auto* const last = command_of<redis::Xreadgroup>(last_blocking_read_);
+    if (last == nullptr || last->count != count || last->block != milliseconds(*block) ||
+        last->streams.front().after != after || !sim::same_text(last->consumer, consumer))
+        last_blocking_read_ = boost::make_local_shared<redis::Poll>(command);
+    return send_poll(how, last_blocking_read_, batch_of);
 }
 
 sim::Outcome<BrokerClient::Claim> BrokerClient::claim(const std::string& consumer,
@@ -113,7 +135,12 @@ sim::Outcome<BrokerClient::Claim> BrokerClient::claim(const std::string& consume
                                  .start = {.id = start},
                                  .count = count};
     };
-    return send({Operation::xautoclaim, sim::Subject::none}, command, [](Reply& reply) {
+    const auto* const last = command_of<redis::Xautoclaim>(last_claim_);
+    if (last == nullptr || last->count != count ||
+        last->min_idle_time != milliseconds(min_idle_time) || last->start.id != start ||
+        !sim::same_text(last->consumer, consumer))
+        last_claim_ = boost::make_local_shared<redis::Poll>(command);
+    return send_poll({Operation::xautoclaim, sim::Subject::none}, last_claim_, [](Reply& reply) {
         auto* const claimed = std::get_if<redis::Autoclaimed>(&reply);
         if (claimed == nullptr)
             return Claim{.entries = {}, .cursor = {}, .refusal = redis::refusal(reply)};

@@ -98,6 +98,8 @@ private:
     /// it returns what `read` makes of it, or all.
     template <class Make, class... Read>
     auto send(const Sending& how, Make make, Read... read);
+    template <class Read>
+    auto send_poll(const Sending& how, const SharedPoll& poll, Read read);
     /// The answer is the last reply.
     Outcome<model::redis::Reply> send_all(const Sending& how,
                                           std::span<model::redis::Command> commands);
@@ -109,6 +111,8 @@ private:
     RedisService& service_;
     sim::ConnectionId connection_;
     sim::Duration timeout_;
+    SharedPoll last_claim_;
+    SharedPoll last_blocking_read_;
 };
 
 }  // namespace redeliver::scenarios

@@ -30,6 +30,7 @@ EntryHandler::EntryHandler(sim::Process& self, Stage& stage, BrokerClient& broke
       deduplication_(make_deduplication({self, policy_, memory.consumer, broker_, database_})) {}
 
 void EntryHandler::take(const std::vector<Entry>& entries, Delivery delivery) {
+    if (entries.empty()) return;
     for (const Entry& entry : entries) handle(entry, delivery);
     if (!worked_.empty()) store_batch();
     acknowledge_batch(entries);
@@ -38,7 +39,7 @@ void EntryHandler::take(const std::vector<Entry>& entries, Delivery delivery) {
 /// What is acknowledged once all entries that were read at a time have had their turn.
 void EntryHandler::acknowledge_batch(const std::vector<Entry>& entries) {
     if (const auto last = std::exchange(last_settled_, {})) acknowledge(*last->entry, last->run);
-    if (policy_.acknowledge != AcknowledgePolicy::each_then_batch || entries.empty()) return;
+    if (policy_.acknowledge != AcknowledgePolicy::each_then_batch) return;
     std::vector<BrokerClient::EntryId> ids;
     ids.reserve(entries.size());
     for (const Entry& entry : entries) ids.push_back(entry.id);

@@ -45,20 +45,41 @@ inline RedisService::Session& RedisService::session(std::uint64_t number) {
 
 void RedisService::on_request(sim::ExchangeId exchange) {
     const sim::SessionNumber number = world_.network().session_of(exchange);
-    auto& commands = exchanges_[exchange].request.commands;
-    sim::ensure(!commands.empty(), "a request holds a command");
+    auto& [commands, poll] = exchanges_[exchange].request;
+    sim::ensure(!commands.empty() || poll, "a request holds a command");
     Session& client = session(number);
     client.exchange = exchange;
     client.client = world_.network().client_of(exchange);
     client.asked = requests_++;
-    client.replies_to_come = static_cast<std::uint32_t>(commands.size());
     const sim::WallTime now = world_.wall_now(node_);
+    if (commands.empty()) return serve_poll(number, *poll, now);
+    client.replies_to_come = static_cast<std::uint32_t>(commands.size());
     for (const redis::Command& command : commands) {
         if (counterpart_) counterpart_->send(redis::SessionId{number}, command, now);
         server_.submit(redis::SessionId{number}, command, now, out_);
     }
     commands.clear();
     deliver();
+}
+
+inline void RedisService::serve_poll(std::uint64_t number, redis::Poll& poll, sim::WallTime now) {
+    using Polled = redis::Server::Polled;
+    const redis::SessionId id{number};
+    Session& client = sessions_[number];
+    client.replies_to_come = 1;
+    if (counterpart_) counterpart_->send(id, poll.command(), now);
+    const Polled polled = server_.poll(id, poll, now, out_);
+    if (counterpart_ && polled == Polled::claims_nothing)
+        out_.replies.push_back({id, redis::Autoclaimed{}});
+    if (polled == Polled::executed || counterpart_) return deliver();
+    ++changes_;
+    if (polled == Polled::claims_nothing) {
+        static const std::uint64_t nothing = redis::hash(redis::Autoclaimed{});
+        client.replies_to_come = 0;
+        exchanges_[client.exchange].reply.emplace<redis::Autoclaimed>();
+        world_.network().reply(client.exchange, nothing);
+    }
+    arm_timer();
 }
 
 std::vector<sim::NodeId> RedisService::waiting() const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <boost/container/small_vector.hpp>
+#include <boost/smart_ptr/local_shared_ptr.hpp>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -14,10 +15,14 @@
 
 namespace redeliver::scenarios {
 
+/// Shared by a client and its request, which may outlive it.
+using SharedPoll = boost::local_shared_ptr<model::redis::Poll>;
+
 /// What a client sends at once: one command, or several down the same connection (MULTI … EXEC),
 /// of which the last reply is the answer.
 struct RedisRequest {
     boost::container::small_vector<model::redis::Command, 1> commands;
+    SharedPoll poll = {};  ///< What is sent where there are no commands.
 };
 
 /// Labels tie an entry to the run it is about; the harness's own, invisible to actors.
@@ -94,6 +99,7 @@ private:
     bool limit_memory(std::uint64_t bytes);
     void lift_memory_limit();
     void submit_for_operator(const model::redis::Command& command);
+    void serve_poll(std::uint64_t number, model::redis::Poll& poll, sim::WallTime now);
     void deliver();
     void report(const model::redis::Event& event);
     template <sim::Payload P>

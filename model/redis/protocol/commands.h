@@ -17,6 +17,7 @@
 #include "model/redis/values/milliseconds.h"
 #include "sim/alternative.h"
 #include "sim/made.h"
+#include "sim/same_text.h"
 
 /// One aggregate per command, named as the protocol names it, holding what a parsed request says.
 /// What cannot be parsed (a bad id, a word that is no option) is a Flawed command.
@@ -136,7 +137,9 @@ struct Xreadgroup {
         std::string key{};
         /// `undelivered` is `>`; anything else reads the consumer's own pending rows above it.
         EntryId after = undelivered;
-        bool operator==(const Position&) const = default;
+        bool operator==(const Position& other) const {
+            return sim::same_text(key, other.key) && after == other.after;
+        }
     };
     std::string group{};
     std::string consumer{};
@@ -145,7 +148,11 @@ struct Xreadgroup {
     std::optional<Milliseconds> block = {};
     /// NOACK
     Acknowledgement acknowledgement = Acknowledgement::owed;
-    bool operator==(const Xreadgroup&) const = default;
+    bool operator==(const Xreadgroup& other) const {
+        return sim::same_text(group, other.group) && sim::same_text(consumer, other.consumer) &&
+               streams == other.streams && count == other.count && block == other.block &&
+               acknowledgement == other.acknowledgement;
+    }
 };
 
 // ---------------------------------------------------------------------------- groups

@@ -122,6 +122,8 @@ std::optional<Refusal> Server::State::why_not(const Command& command) const {
 
 void Server::State::perform(SessionId session, const Command& command, sim::WallTime now,
                             Output& out) {
+    // What monitors ask all the time leaves polls as they are.
+    if (!std::holds_alternative<XinfoGroups>(command)) ++revision;
     if (!sessions.empty()) {
         const auto known = sessions.find(session);
         if (known != sessions.end() && known->second.transaction) {

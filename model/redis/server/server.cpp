@@ -42,7 +42,10 @@ void Server::advance(sim::WallTime now, Output& out) { state_->advance(now, out)
 
 sim::WallTime Server::deadline_or_never() const { return state_->next_deadline(); }
 
-void Server::become_primary() { state_->role = State::Role::primary; }
+void Server::become_primary() {
+    state_->role = State::Role::primary;
+    ++state_->revision;
+}
 
 std::uint64_t Server::retained_records() const {
     return state_->journal ? state_->journal->retained() : 0;
@@ -91,6 +94,7 @@ void Server::reconfigure(const Configuration& wanted) {
     sim::ensure(wanted.version == configuration.version && wanted.record == configuration.record,
                 "a running server stays of its version, and goes on recording as it did");
     configuration = wanted;
+    ++state_->revision;
     if (state_->journal) state_->journal->reconfigure(wanted);
 }
 

@@ -12,6 +12,7 @@
 #include "model/redis/persistence/log_form.h"
 #include "model/redis/protocol/commands.h"
 #include "model/redis/protocol/output.h"
+#include "model/redis/server/poll.h"
 #include "model/redis/server/snapshot.h"
 #include "model/redis/values/configuration.h"
 #include "sim/time.h"
@@ -37,6 +38,14 @@ public:
     /// a later call. The writer's own reply comes first, then those of whom it woke, first come
     /// first served; after EXEC, never inside.
     void submit(SessionId session, const Command& command, sim::WallTime now, Output& out);
+
+    enum class Polled : std::uint8_t {
+        executed,        ///< the Output says what came of it
+        claims_nothing,  ///< the reply is `Autoclaimed{}`, and is not in the Output
+        waits            ///< the read blocks
+    };
+    /// Has the effect of `submit`, but does not execute a poll that is sure to find nothing again.
+    Polled poll(SessionId session, Poll& poll, sim::WallTime now, Output& out);
 
     /// The connection is closed: its place in every queue, its transaction and its watches go.
     void disconnect(SessionId session, sim::WallTime now, Output& out);

@@ -39,6 +39,7 @@ struct Session {
 ///  1. After every public call no key is signalled and nobody resumed waits to be served.
 ///  2. `logged` is empty between commands: what one command propagates is one record.
 ///  3. Whoever waits in `blocked` has no transaction.
+///  4. `revision` rises with whatever may change the keys, the role or the configuration.
 struct Server::State {
     enum class Role : std::uint8_t { primary, replica };
 
@@ -52,6 +53,7 @@ struct Server::State {
     std::map<SessionId, Session> sessions;
     std::optional<Journal> journal;
     Role role = Role::primary;
+    std::uint64_t revision = 1;
     /// What the command at work has propagated so far.
     std::vector<Command> logged;
     /// Answers hosted commands; empty where nobody submits any.

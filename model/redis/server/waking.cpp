@@ -143,6 +143,7 @@ void Server::State::advance(sim::WallTime now, Output& out) {
 }
 
 void Server::State::expire(std::string key, sim::WallTime now, Output& out) {
+    ++revision;
     Call call = call_by(SessionId{}, now, out);
     remove_key(call, key, KeyRemoved::Cause::expired);
     call.written(key);
