@@ -95,6 +95,7 @@ public:
 
     const Scenario& scenario() const override { return base_.scenario(); }
     bool adapts() const override { return scope_.singles_tried < singles_.size(); }
+    Level level() const override { return Level::verdicts; }
     Scope scope() const override { return scope_; }
     std::optional<std::uint64_t> base_behaviour() const override {
         return base_.result().behaviour;

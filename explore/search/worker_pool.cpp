@@ -1,11 +1,13 @@
 #include "explore/search/worker_pool.h"
 
+#include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace redeliver::scenarios {
 
 WorkerPool::WorkerPool(const Scenario& scenario, std::uint32_t jobs, const Attendant& attendant)
-    : own_(scenario, attendant) {
+    : system_(system_of(scenario)), own_(scenario, attendant) {
     helpers_.reserve(jobs);
     for (std::uint32_t job = 1; job < jobs; ++job)
         helpers_.emplace_back([this, &scenario, attendant](const std::stop_token& stop) {
@@ -18,6 +20,7 @@ std::vector<TrialResult> WorkerPool::run(std::span<const Attempt> batch, Level l
                                          const std::function<void()>& meanwhile) {
     std::unique_lock lock(mutex_);
     batch_ = batch;
+    put_in_order();
     level_ = level;
     results_.resize(batch.size());
     next_ = 0;
@@ -30,6 +33,19 @@ std::vector<TrialResult> WorkerPool::run(std::span<const Attempt> batch, Level l
     changed_.wait(lock, [&] { return busy_ == 0; });
     if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
     return std::exchange(results_, {});
+}
+
+/// Those of one checkpoint follow each other, so that it stays in the processor's cache.
+void WorkerPool::put_in_order() {
+    order_.resize(batch_.size());
+    std::iota(order_.begin(), order_.end(), 0);
+    if (batch_.empty() || batch_.front().seed != batch_.back().seed) return;
+    for (auto rest = order_.begin(); rest != order_.end();) {
+        const Plan& first = batch_[*rest].plan;
+        rest = std::stable_partition(rest + 1, order_.end(), [&](std::size_t at) {
+            return system_.prepares_alike(first, batch_[at].plan);
+        });
+    }
 }
 
 void WorkerPool::help(const std::stop_token& stop, TrialSeries& trials) {
@@ -46,8 +62,10 @@ void WorkerPool::help(const std::stop_token& stop, TrialSeries& trials) {
 void WorkerPool::work(TrialSeries& trials, const std::function<void()>& first) {
     try {
         if (first) first();
-        for (std::size_t at = next_++; at < batch_.size(); at = next_++)
-            results_[at] = trials.run(batch_[at].plan, batch_[at].seed, level_);
+        for (std::size_t at = next_++; at < batch_.size(); at = next_++) {
+            const Attempt& attempt = batch_[order_[at]];
+            results_[order_[at]] = trials.run(attempt.plan, attempt.seed, level_);
+        }
     } catch (...) {
         const std::scoped_lock lock(mutex_);
         failure_ = std::current_exception();

@@ -27,11 +27,14 @@ public:
                                  const std::function<void()>& meanwhile);
 
 private:
+    void put_in_order();
     void help(const std::stop_token& stop, TrialSeries& trials);
     void work(TrialSeries& trials, const std::function<void()>& first);
 
+    const SystemKind& system_;
     TrialSeries own_;
     std::span<const Attempt> batch_;
+    std::vector<std::size_t> order_;  // In which the batch is run.
     Level level_ = Level::ledger;
     std::vector<TrialResult> results_;
     std::atomic<std::size_t> next_ = 0;

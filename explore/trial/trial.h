@@ -23,6 +23,7 @@ namespace redeliver::scenarios {
 enum class Level : std::uint8_t {
     fingerprint,  ///< nothing but the hashes: no promise is judged
     outcomes,     ///< and what became of the messages
+    verdicts,     ///< promises and rare paths; totals and outcomes may be missing
     ledger,       ///< promises, totals and rare paths
     everything,   ///< the steps as well, with the texts to read them
     branchings    ///< and a digest of the state at each branching point of a schedule

@@ -51,9 +51,9 @@ void TrialSeries::prepare() {
 
 TrialResult TrialSeries::run(const Plan& plan, std::uint64_t seed, Level level) {
     std::optional<TrialResult> result;
-    if (trial_ != nullptr && level == Level::ledger &&
+    if (trial_ != nullptr && (level == Level::verdicts || level == Level::ledger) &&
         plan.messages.size() <= most_messages_in_arena)
-        result = run_in_arena(plan, seed);
+        result = run_in_arena(plan, seed, level);
     if (!result) return plain_.run(scenario_, plan, seed, level);
     if (++trials_ % trials_between_checks == first_check)
         sim::ensure(judged_alike(*result, plain_.run(scenario_, plan, seed, level)),
@@ -61,7 +61,8 @@ TrialResult TrialSeries::run(const Plan& plan, std::uint64_t seed, Level level) 
     return *std::move(result);
 }
 
-std::optional<TrialResult> TrialSeries::run_in_arena(const Plan& plan, std::uint64_t seed) {
+std::optional<TrialResult> TrialSeries::run_in_arena(const Plan& plan, std::uint64_t seed,
+                                                     Level level) {
     if (attendant_) attendant_({.messages = plan.messages.size()});
     Prefix* const prefix = prefix_of(plan, seed);
     const Attendant attendant = [this, is_first = true](const Whereabouts& where) mutable {
@@ -77,8 +78,10 @@ std::optional<TrialResult> TrialSeries::run_in_arena(const Plan& plan, std::uint
         } else {
             begin(plan, seed);
         }
-        if (!ending) ending = run_to_end(trial_->world(), trial_->referee(), plan, attendant);
-        const Judged judged = trial_->referee().judge(scenario_, *ending);
+        Referee& referee = trial_->referee();
+        if (!ending) ending = run_to_end(trial_->world(), referee, plan, attendant);
+        const Judged judged = level == Level::verdicts ? referee.judge_promises(scenario_, *ending)
+                                                       : referee.judge(scenario_, *ending);
         const sim::Arena::Scope outside(nullptr);
         TrialResult result;
         static_cast<Judged&>(result) = judged;

@@ -38,7 +38,7 @@ private:
 
     void prepare();
     /// Nothing when it has to be run without the arena.
-    std::optional<TrialResult> run_in_arena(const Plan& plan, std::uint64_t seed);
+    std::optional<TrialResult> run_in_arena(const Plan& plan, std::uint64_t seed, Level level);
     /// Null when no other trial is likely to begin as this one does.
     Prefix* prefix_of(const Plan& plan, std::uint64_t seed);
     void begin(const Plan& plan, std::uint64_t seed);

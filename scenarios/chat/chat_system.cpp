@@ -78,8 +78,7 @@ public:
     std::uint64_t submitted() const override { return ledger_.intentions(); }
 
     Judged judge(const Scenario& scenario, sim::Ending ending) override {
-        Judged judged;
-        if (judges_ == Judges::yes) add_verdicts(judged, ending);
+        Judged judged = judge_promises(scenario, ending);
         judged.totals = totals_of(ledger_.totals());
         judged.outcomes = ledger_.outcomes();
         for (const Check& check : scenario.expect.checks) {
@@ -92,18 +91,21 @@ public:
         return judged;
     }
 
-private:
-    void add_verdicts(Judged& judged, sim::Ending ending) {
+    Judged judge_promises(const Scenario&, sim::Ending ending) override {
+        Judged judged;
+        if (judges_ != Judges::yes) return judged;
         const auto& verdicts = jury_.conclude(ending);
         judged.verdicts.reserve(verdicts.size());
         judged.reached.reserve(properties::rare_path_count);
         for (std::size_t index = 0; index < verdicts.size(); ++index)
             judged.verdicts.push_back({jury_[index].name(), verdicts[index]});
-        const auto paths = properties::rare_paths();
+        const auto& paths = properties::rare_paths();
         for (std::size_t index = 0; index < paths.size(); ++index)
             judged.reached.push_back({paths[index].name, paths_.counts()[index]});
+        return judged;
     }
 
+private:
     void seat_jury(const properties::Terms& wanted) {
         if (jury_.size() > 0 && same_terms(wanted, terms_)) return;
         terms_ = wanted;

@@ -97,6 +97,10 @@ public:
     /// Of the messages of the plan, so far.
     virtual std::uint64_t submitted() const = 0;
     virtual Judged judge(const Scenario& scenario, sim::Ending ending) = 0;
+    /// Instead, for who reads only the verdicts and the rare paths.
+    virtual Judged judge_promises(const Scenario& scenario, sim::Ending ending) {
+        return judge(scenario, ending);
+    }
 };
 
 /// A world and its referee as far as they are the same in all trials of a story.
