@@ -20,6 +20,11 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 
+# GCC clears and copies a struct of a hundred bytes with `rep`, which is slower than plain stores or a call.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    add_compile_options($<$<CONFIG:Release>:-mstringop-strategy=libcall>)
+endif()
+
 # Messages that name a source file name it from the root, wherever the clone and the build lie. The
 # second spelling is what ccache makes of the first.
 cmake_path(RELATIVE_PATH PROJECT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_BINARY_DIR}
