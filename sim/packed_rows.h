@@ -18,7 +18,7 @@ namespace redeliver::sim {
 class PackedRows {
 public:
     /// So many rows from a multiple of it on lie side by side.
-    static constexpr std::size_t small_rows = 32;
+    static constexpr std::size_t small_rows = 16;
 
     /// Those that have something to pack: for an owner of many, who need not ask each.
     using Aged = std::vector<PackedRows*>;
