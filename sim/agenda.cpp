@@ -3,7 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/ensure.h"
+
 namespace redeliver::sim {
+
+[[gnu::flatten]] Agenda::Handle Agenda::schedule(const Event& event, Ticket ticket) {
+    Item& item = make(event, ticket);
+    put_among_later(item);
+    return {&item, item.order};
+}
+
+Agenda::Event Agenda::take_next() {
+    ensure(!empty(), "there is an event to take");
+    Item& item = first();
+    &item == soon_ ? take_soon() : take_from_later(item);
+    return item.event;
+}
 
 std::size_t Agenda::size() const {
     std::size_t events = 0;
@@ -15,7 +30,7 @@ void Agenda::due_within(Duration time, std::vector<Due>& due) const {
     if (empty()) return;
     const Instant limit = first().event.at + time;
     const auto collect = [&](Item* siblings) {
-        for (Item* item = siblings; item != nullptr; item = item->next)
+        for (Item* item = siblings; item != nullptr && item != &end_; item = item->next)
             if (item->event.at <= limit) due.push_back({item->event, {item, item->order}});
     };
     const std::size_t begin = due.size();
@@ -30,14 +45,40 @@ void Agenda::due_within(Duration time, std::vector<Due>& due) const {
 }
 
 Agenda::Event Agenda::take(Handle handle) {
-    ensure(cancel(handle), "an event is taken once");
-    last_taken_ = handle.item->event.at;
+    Item** place = &soon_;
+    while (*place != handle.item && *place != &end_) place = &(*place)->next;
+    if (*place == &end_) {
+        ensure(cancel(handle), "an event is taken once");
+    } else {
+        release(*std::exchange(*place, handle.item->next));
+    }
     return handle.item->event;
 }
 
 void Agenda::clear() {
     while (!empty()) take_next();
-    last_taken_ = {};
+}
+
+void Agenda::put_among_later(Item& item) {
+    if (later_ != nullptr) {
+        if (later_->before(item)) return item.insert_at(later_->children);
+        later_->insert_at(item.children);
+    }
+    later_ = &item;
+    clear_until_ = std::min(horizon_, item.event.at);
+    item.next = nullptr;
+    item.link = &later_;
+}
+
+[[gnu::flatten]] void Agenda::take_from_later(Item& item) {
+    *item.link = item.next;
+    if (item.next != nullptr) item.next->link = item.link;
+    if (item.children != nullptr) {
+        put_back_children(item);
+    } else if (later_ == nullptr) {
+        clear_until_ = horizon_;
+    }
+    release(item);
 }
 
 // In pairs from the newest to the oldest, and the pairs in the other direction: that keeps the cost

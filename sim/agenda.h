@@ -1,21 +1,21 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <utility>
 #include <vector>
 
-#include "sim/ensure.h"
 #include "sim/time.h"
 
 namespace redeliver::sim {
 
 /// What is due, and when: a binary order over (instant, priority, sequence).
 ///
-/// Most events are messages on the wire: few at a time, and due soon. They lie in a short sorted
-/// list. All others lie in a pairing heap, where the deadline of a request that is answered in time
-/// comes and goes as a leaf, at the cost of one comparison. After its largest size has been reached
-/// once, scheduling allocates nothing.
+/// Most events are messages on the wire: few at a time, due soon, and never cancelled. They are
+/// posted to a short sorted list. All others lie in a pairing heap. After its largest size has been
+/// reached once, scheduling allocates nothing.
 class Agenda {
     struct Item;
 
@@ -40,47 +40,53 @@ public:
 
     /// Lower priorities come first among events of one instant, then order of scheduling.
     Handle schedule(const Event& event, std::uint16_t priority = 0) {
-        if (free_ == nullptr) [[unlikely]]
-            grow();
-        Item& item = *free_;
-        free_ = item.next;
-        item.event = event;
-        item.order = (std::uint64_t{priority} << sequence_bits) | ++sequence_;
-        if (event.at - nearby > last_taken_ || !put_among_soon(item)) put_among_later(item);
-        return {&item, item.order};
+        return schedule(event, Ticket{(std::uint64_t{priority} << sequence_bits) | ++sequence_});
+    }
+
+    /// The place among the events of its instant that one would have if it were scheduled now.
+    enum class Ticket : std::uint64_t {};
+    Ticket take_ticket() { return Ticket{++sequence_}; }
+    [[gnu::noinline]] Handle schedule(const Event& event, Ticket ticket);
+
+    /// As `schedule`, for what is due soon and will not be cancelled. No other has been posted
+    /// since the ticket was taken.
+    void post(const Event& event, Ticket ticket) {
+        Item** place = &soon_;
+        for (int walked = 0; (*place)->event.at <= event.at; place = &(*place)->next)
+            if (++walked == longest_walk)
+                return post_late(event.at, event.kind, event.index, event.extra, ticket);
+        Item& item = make(event, ticket);
+        item.next = *place;
+        *place = &item;
     }
 
     /// Takes the event out; false when it has happened or was cancelled already.
     bool cancel(Handle handle) {
-        if (!names_something(handle)) return false;
-        take_out(*handle.item);
+        if (handle.item == nullptr || handle.item->order != handle.order) return false;
+        take_from_later(*handle.item);
         return true;
     }
 
-    bool empty() const { return soon_ == nullptr && later_ == nullptr; }
+    bool empty() const { return soon_ == &end_ && later_ == nullptr; }
     /// Counts them.
     std::size_t size() const;
-    bool has_event_due_by(Instant limit) const { return !empty() && first().event.at <= limit; }
 
+    /// When the next event is due; the far future when there is none.
+    Instant next_at() const { return first().event.at; }
     /// The next event, which must exist.
-    Event take_next() {
-        ensure(!empty(), "there is an event to take");
-        Item& item = first();
-        last_taken_ = item.event.at;
-        take_out(item);
-        return item.event;
-    }
+    Event take_next();
 
-    /// The same unless it is later than the limit, or there is none: then null. It stays there
-    /// until the next one is scheduled.
-    [[gnu::always_inline]] const Event* take_due_by(Instant limit) {
-        if (empty()) return nullptr;
-        Item& item = first();
-        if (item.event.at > limit) return nullptr;
-        last_taken_ = item.event.at;
-        take_out(item);
-        return &item.event;
+    /// From this instant on its owner has to look closer: the next two know of nothing then.
+    void set_horizon(Instant horizon) {
+        horizon_ = horizon;
+        clear_until_ = later_ == nullptr ? horizon : std::min(horizon, later_->event.at);
     }
+    /// Whether nothing is due up to and at this instant.
+    bool is_clear_through(Instant at) const { return at < soon_->event.at && at < clear_until_; }
+    /// The next event where that is quickly told, as it is of most that were posted; else null.
+    const Event* soon() const { return soon_->event.at < clear_until_ ? &soon_->event : nullptr; }
+    /// Takes out what `soon` has shown, which stays readable until another is scheduled.
+    void take_soon() { release(*std::exchange(soon_, soon_->next)); }
 
     /// An event with its name.
     struct Due {
@@ -105,16 +111,15 @@ public:
 private:
     static constexpr unsigned sequence_bits = 48;
     static constexpr std::uint64_t unused = 0;
-    // These two decide where an event lies, and never when it is taken.
-    static constexpr Duration nearby = std::chrono::milliseconds{50};
+    // It decides where an event lies, and never when it is taken.
     static constexpr int longest_walk = 16;
 
     struct Item {
         Event event;
         std::uint64_t order = unused;  // Priority in the upper 16 bits, sequence below.
         Item* next = nullptr;          // In the list, among its siblings, or among the unused.
-        Item** link = nullptr;         // What points at it.
-        Item* children = nullptr;      // In the heap: none of them comes before it.
+        Item** link = nullptr;         // In the heap: what points at it,
+        Item* children = nullptr;      // and those of which none comes before it.
 
         bool before(const Item& other) const {
             return event.at != other.event.at ? event.at < other.event.at : order < other.order;
@@ -128,45 +133,38 @@ private:
     };
     using Block = std::array<Item, 32>;
 
-    static bool names_something(Handle handle) {
-        return handle.item != nullptr && handle.item->order == handle.order;
+    Item& first() const { return later_ != nullptr && later_->before(*soon_) ? *later_ : *soon_; }
+    Item& make(const Event& event, Ticket ticket) {
+        if (free_ == nullptr) [[unlikely]]
+            grow();
+        Item& item = *std::exchange(free_, free_->next);
+        item.event = {event.at, event.kind, event.index, event.extra};
+        item.order = static_cast<std::uint64_t>(ticket);
+        return item;
     }
-    Item& first() const {
-        return soon_ == nullptr || (later_ != nullptr && later_->before(*soon_)) ? *later_ : *soon_;
+    void release(Item& item) {
+        item.order = unused;
+        item.next = std::exchange(free_, &item);
     }
-    /// False where too many come before it.
-    bool put_among_soon(Item& item) {
-        Item** place = &soon_;
-        for (int walked = 0; *place != nullptr && (*place)->before(item); place = &(*place)->next)
-            if (++walked == longest_walk) return false;
-        item.insert_at(*place);
-        return true;
+    /// In pieces, so that whoever posts keeps its event in registers.
+    [[gnu::noinline]] void post_late(Instant at, std::uint32_t kind, std::uint32_t index,
+                                     std::uint32_t extra, Ticket ticket) {
+        schedule({at, kind, index, extra}, ticket);
     }
     /// With its children.
-    void put_among_later(Item& item) {
-        if (later_ != nullptr) {
-            if (later_->before(item)) return item.insert_at(later_->children);
-            later_->insert_at(item.children);
-            later_ = nullptr;
-        }
-        item.insert_at(later_);
-    }
-    void take_out(Item& item) {
-        *item.link = item.next;
-        if (item.next != nullptr) item.next->link = item.link;
-        if (item.children != nullptr) put_back_children(item);
-        item.order = unused;
-        item.next = free_;
-        free_ = &item;
-    }
-    [[gnu::noinline]] void put_back_children(Item& item);
+    void put_among_later(Item& item);
+    void put_back_children(Item& item);
+    [[gnu::noinline]] void take_from_later(Item& item);
     [[gnu::noinline]] void grow();
 
-    Item* soon_ = nullptr;   // The head of the list.
+    // Ends the list, comes after all events, and is followed by itself.
+    Item end_{.event = {.at = Instant::max()}, .order = ~unused, .next = &end_};
+    Item* soon_ = &end_;     // The head of the list.
     Item* later_ = nullptr;  // The root of the heap.
+    Instant horizon_ = Instant::max();
+    Instant clear_until_ = Instant::max();  // The earlier of these two.
     Item* free_ = nullptr;
     std::vector<std::unique_ptr<Block>> blocks_;
-    Instant last_taken_{};
     std::uint64_t sequence_ = 0;
 };
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <type_traits>
 
 #include "sim/operation.h"
 
@@ -10,11 +11,32 @@ namespace redeliver::sim {
 /// A product of two 64-bit numbers.
 __extension__ using Wide = unsigned __int128;
 
-/// Two well-mixed 64-bit values become one: a 64 × 64 → 128 bit product folded by xor.
+/// The halves of such a product.
+struct Product {
+    std::uint64_t low;
+    std::uint64_t high;
+};
+
+constexpr Product multiply(std::uint64_t left, std::uint64_t right) {
+#if defined(__x86_64__) && !defined(__clang__)
+    // GCC moves the halves of a Wide through memory, and a step takes ten products.
+    if (!std::is_constant_evaluated()) {
+        asm("mulq %1" : "+a"(left), "+d"(right) : : "cc");
+        return {left, right};
+    }
+#endif
+    const Wide product = static_cast<Wide>(left) * right;
+    return {static_cast<std::uint64_t>(product), static_cast<std::uint64_t>(product >> 64)};
+}
+
+constexpr std::uint64_t folded_product(std::uint64_t left, std::uint64_t right) {
+    const auto [low, high] = multiply(left, right);
+    return low ^ high;
+}
+
+/// Two well-mixed 64-bit values become one.
 constexpr std::uint64_t mix(std::uint64_t left, std::uint64_t right) {
-    const Wide product =
-        static_cast<Wide>(left ^ 0x9e37'79b9'7f4a'7c15) * (right ^ 0xd1b5'4a32'd192'ed03);
-    return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
+    return folded_product(left ^ 0x9e37'79b9'7f4a'7c15, right ^ 0xd1b5'4a32'd192'ed03);
 }
 
 /// FNV-1a: a fixed number for a text, the same on every machine.
@@ -63,7 +85,7 @@ private:
 /// A number below `limit` out of uniform bits; 0 for a limit of 0. The bias is below 2^-32 for
 /// limits up to 2^32.
 constexpr std::uint64_t below(std::uint64_t limit, std::uint64_t bits) {
-    return static_cast<std::uint64_t>((static_cast<Wide>(bits) * limit) >> 64);
+    return multiply(bits, limit).high;
 }
 
 /// True in `per_million` of a million cases.

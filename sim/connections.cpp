@@ -8,14 +8,14 @@
 namespace redeliver::sim {
 
 void Network::close_by_client(std::uint32_t connection) {
-    Connection& link = connections_[connection];
+    Connection& link = *connections_[connection];
     link.is_open = false;
     const bool is_heard = !link.loses_requests && wall_met(link.client, link.server) == nullptr;
     tell_client_gone(connection, is_heard ? farewell_latency(link) : configuration_.keepalive);
 }
 
 void Network::on_disconnect(std::uint32_t connection, SessionNumber session) {
-    Connection& link = connections_[connection];
+    Connection& link = *connections_[connection];
     const Node& server = world_.node(link.server);
     link.ended = std::max(link.ended, session);
     if (!server.is_alive) return;
@@ -24,12 +24,11 @@ void Network::on_disconnect(std::uint32_t connection, SessionNumber session) {
 }
 
 void Network::on_server_gone(std::uint32_t connection, SessionNumber session) {
-    Connection& link = connections_[connection];
+    Connection& link = *connections_[connection];
     if (link.session != session || !link.is_open) return;
     link.is_open = false;
-    const ExchangeId current = link.current;
-    if (current == ExchangeId{}) return;
-    Exchange& exchange = exchanges_[current.index];
+    if (link.current == nullptr) return;
+    Exchange& exchange = *link.current;
     Process* const client = exchange.waiting;
     if (client == nullptr || exchange.has_arrived) return;
     exchange.was_reset = true;
@@ -38,30 +37,25 @@ void Network::on_server_gone(std::uint32_t connection, SessionNumber session) {
 }
 
 void Network::cut_off(SessionNumber session, StepNumber because) {
-    for (std::uint32_t index = 0; index < exchanges_.size(); ++index) {
-        Exchange& exchange = exchanges_[index];
+    for (const auto& slot : exchanges_) {
+        Exchange& exchange = *slot;
         if (exchange.session != session || exchange.place != Place::at_server) continue;
         if (exchange.trouble == no_step) exchange.trouble = because;
-        put(index, Place::gone);
+        put(exchange, Place::gone);
     }
 }
 
 void Network::node_crashed(NodeId node, CrashOf of) {
     for (std::uint32_t index = 0; index < connections_.size(); ++index)
-        if (connections_[index].client == node) client_crashed(index, of);
+        if (connections_[index]->client == node) client_crashed(index, of);
     server_lost(node, of);
 }
 
 void Network::client_crashed(std::uint32_t index, CrashOf of) {
-    Connection& connection = connections_[index];
-    const ExchangeId current = connection.current;
-    connection.current = {};
-    if (current != ExchangeId{} && is_current(current)) {
-        Exchange& exchange = exchanges_[current.index];
-        world_.cancel(exchange.deadline);
-        exchange.waiting = nullptr;
-        exchange.client_holds = false;
-        let_go(current.index);
+    Connection& connection = *connections_[index];
+    if (connection.current != nullptr) {
+        world_.cancel(connection.current->deadline);
+        finish(*connection.current);
     }
     if (!connection.is_open) return;
     if (of == CrashOf::process) return close_by_client(index);
@@ -71,15 +65,15 @@ void Network::client_crashed(std::uint32_t index, CrashOf of) {
 
 void Network::server_lost(NodeId node, CrashOf of) {
     // Requests of sessions that their clients have left are there too: they would stay for ever.
-    for (std::uint32_t index = 0; index < exchanges_.size(); ++index) {
-        Exchange& exchange = exchanges_[index];
+    for (const auto& slot : exchanges_) {
+        Exchange& exchange = *slot;
         if (exchange.server != node || exchange.place != Place::at_server) continue;
         exchange.trouble = world_.node(node).trouble;
-        put(index, Place::gone);
+        put(exchange, Place::gone);
     }
     if (of == CrashOf::machine) return;
     for (std::uint32_t index = 0; index < connections_.size(); ++index) {
-        const Connection& connection = connections_[index];
+        const Connection& connection = *connections_[index];
         if (connection.server == node && connection.is_open)
             tell_server_gone(index, connection.session);
     }
@@ -88,17 +82,16 @@ void Network::server_lost(NodeId node, CrashOf of) {
 bool Network::reset_node(NodeId node) {
     bool had_any = false;
     for (std::uint32_t index = 0; index < connections_.size(); ++index) {
-        const Connection& connection = connections_[index];
+        const Connection& connection = *connections_[index];
         if (connection.client != node && connection.server != node) continue;
         if (!connection.is_open) continue;
         had_any = true;
         const StepNumber reset = world_.record(connection.client, subject_of(connection.client),
                                                ConnectionReset{.server = connection.server});
-        if (connection.current != ExchangeId{}) {
-            const std::uint32_t current = connection.current.index;
-            exchanges_[current].trouble = reset;
+        if (Exchange* const current = connection.current) {
+            current->trouble = reset;
             // A kernel that is told of a reset throws away what was still to be read.
-            if (exchanges_[current].place == Place::to_client) put(current, Place::gone);
+            if (current->place == Place::to_client) put(*current, Place::gone);
         }
         on_disconnect(index, connection.session);
         tell_server_gone(index, connection.session);
@@ -109,7 +102,7 @@ bool Network::reset_node(NodeId node) {
 bool Network::half_open(NodeId node) {
     bool had_any = false;
     for (std::uint32_t index = 0; index < connections_.size(); ++index) {
-        const Connection connection = connections_[index];
+        const Connection& connection = *connections_[index];
         if (connection.client != node && connection.server != node) continue;
         if (!connection.is_open) continue;
         had_any = true;
@@ -129,33 +122,33 @@ bool Network::half_open(NodeId node) {
 }
 
 void Network::lose_client_end(std::uint32_t index, StepNumber because) {
-    Connection& connection = connections_[index];
+    Connection& connection = *connections_[index];
     connection.is_open = false;
     tell_client_gone(index, configuration_.keepalive);
-    if (connection.current == ExchangeId{}) return;
-    Exchange& exchange = exchanges_[connection.current.index];
+    if (connection.current == nullptr) return;
+    Exchange& exchange = *connection.current;
     if (exchange.waiting == nullptr || exchange.has_arrived) return;
     exchange.was_reset = true;
     exchange.trouble = because;
     // The answer that is on the wire reaches a machine that knows no such connection.
-    if (exchange.place == Place::to_client) put(connection.current.index, Place::gone);
+    if (exchange.place == Place::to_client) put(exchange, Place::gone);
     world_.signal(*exchange.waiting);
 }
 
 void Network::lose_server_end(std::uint32_t index, StepNumber because) {
-    const Connection& connection = connections_[index];
-    if (connection.current != ExchangeId{}) exchanges_[connection.current.index].trouble = because;
+    const Connection& connection = *connections_[index];
+    if (connection.current != nullptr) connection.current->trouble = because;
     on_disconnect(index, connection.session);
 }
 
 void Network::tell_client_gone(std::uint32_t connection, Duration after) {
-    Connection& link = connections_[connection];
+    Connection& link = *connections_[connection];
     link.last_request_arrival = std::max(link.last_request_arrival, world_.now() + after);
     world_.schedule_disconnect(link.last_request_arrival, connection, link.session);
 }
 
 void Network::tell_server_gone(std::uint32_t connection, SessionNumber session) {
-    Connection& link = connections_[connection];
+    Connection& link = *connections_[connection];
     if (wall_met(link.server, link.client) != nullptr) return;
     Instant arrival = world_.now() + farewell_latency(link);
     if (link.session == session) {  // Answers that are on the wire already come first.
@@ -184,12 +177,14 @@ Duration Network::delay_between(NodeId one, NodeId other) {
 
 void Network::delay(NodeId node, Duration by, Instant until, std::uint32_t fault) {
     delays_.push_back({node, by, until, fault});
+    ++obstacles_;
 }
 
 bool Network::end_delay(NodeId node, Instant now) {
-    return std::erase_if(delays_, [&](const Delay& delay) {
-               return delay.node == node && delay.until <= now;
-           }) > 0;
+    const std::size_t ended = std::erase_if(
+        delays_, [&](const Delay& delay) { return delay.node == node && delay.until <= now; });
+    obstacles_ -= ended;
+    return ended > 0;
 }
 
 const Network::Wall* Network::wall_between(NodeId from, NodeId to) const {
@@ -213,13 +208,16 @@ bool Network::partition(NodeId from, NodeId to, Instant until, StepNumber becaus
         return is_longer;
     }
     walls_.push_back({from, to, until, because, fault});
+    ++obstacles_;
     return false;
 }
 
 bool Network::heal_partition(NodeId from, NodeId to, Instant now) {
-    return std::erase_if(walls_, [&](const Wall& wall) {
-               return wall.from == from && wall.to == to && wall.until <= now;
-           }) > 0;
+    const std::size_t healed = std::erase_if(walls_, [&](const Wall& wall) {
+        return wall.from == from && wall.to == to && wall.until <= now;
+    });
+    obstacles_ -= healed;
+    return healed > 0;
 }
 
 std::vector<std::pair<NodeId, NodeId>> Network::partitions() const {

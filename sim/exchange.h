@@ -68,27 +68,17 @@ public:
     };
 
     Content& operator[](ExchangeId id) {
-        if (id.index >= contents_.size() || !contents_[id.index]) [[unlikely]]
-            make(id);
-        return *contents_[id.index];
+        return id.index < slots_ && contents_[id.index] ? *contents_[id.index] : make(id);
     }
 
 private:
-    [[gnu::noinline]] void make(ExchangeId id) {
-        if (id.index >= contents_.size()) contents_.resize(id.index + 1);
-        contents_[id.index] = std::make_unique<Content>();
+    [[gnu::cold, gnu::noinline]] Content& make(ExchangeId id) {
+        if (id.index >= slots_) contents_.resize(slots_ = id.index + 8);
+        return *(contents_[id.index] = std::make_unique<Content>());
     }
 
     std::vector<std::unique_ptr<Content>> contents_;
-};
-
-/// How a request is addressed.
-struct RequestTo {
-    ConnectionId connection{};
-    OperationKind operation = 0;
-    Subject subject = Subject::none;  ///< None for a poll, which is about the client itself.
-    Duration timeout{};               ///< After which the client gives up, locally.
-    Network::Continuity continuity = Network::Continuity::any_session;
+    std::uint32_t slots_ = 0;
 };
 
 /// Sends a request and blocks until its fate is known. `write(request)` writes it into its slot,
@@ -99,13 +89,12 @@ auto request(Process& self, Exchanges<Request, Reply>& exchanges, const RequestT
              Read read) {
     using Result = Outcome<std::remove_reference_t<std::invoke_result_t<Read, Reply&>>>;
     Network& network = self.world().network();
-    const ExchangeId id =
-        network.begin(self, to.connection, to.operation, to.subject, to.continuity);
+    const ExchangeId id = network.begin(self, to);
     if (!Network::is_valid(id)) return Result(Fate::refused);
     auto& slot = exchanges[id];
     write(slot.request);
+    // Nobody else runs, and takes the slot, before it has been read.
     const Fate fate = network.await(self, id, to.timeout);
-    network.finish(id);  // Nobody else runs, and takes the slot, before it has been read.
     if (fate != Fate::arrived) return Result(fate);
     return Result(std::in_place, read(slot.reply));
 }

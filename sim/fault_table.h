@@ -45,13 +45,18 @@ public:
         bool had_effect = false;  // Something was otherwise because of it.
     };
 
+    void reserve(std::size_t faults) { armed_.reserve(faults); }
     void add(const Armed& fault);
     /// In the place of the last one. Both are at a step.
     void replace_last(const Armed& fault);
 
     /// Whether a fault waits for some point of this operation. For nearly all none does.
     bool aims_at(const Address& address) const {
-        return (addresses_ & bit_of(address)) != 0 && has_fault_at(address);
+        return may_aim_at(address) && has_fault_at(address);
+    }
+    /// The same at a glance, which errs towards yes.
+    bool may_aim_at(const Address& address) const {
+        return addresses_ != 0 && (addresses_ & bit_of(address)) != 0;
     }
 
     /// The first unspent fault for this point of this operation, marked as fired; or nullptr.

@@ -11,6 +11,7 @@
 namespace redeliver::sim {
 
 void World::arm(const FaultPlan& plan, Instant faults_until) {
+    faults_.reserve(plan.size());
     for (std::uint32_t number = 0; number < plan.size(); ++number) {
         const FaultTable::Armed fault = resolve(plan[number], number);
         faults_.add(fault);
@@ -109,7 +110,7 @@ World::Struck World::strike_within(Process& self, const Address& address, Point 
         if (std::holds_alternative<Drop>(fault->what)) {
             struck.dropped_by = strike.fault;
         } else {
-            pending_strikes_.push_back(strike);
+            owe(strike);
         }
     }
     if (!pending_strikes_.empty()) {
@@ -131,17 +132,26 @@ World::Struck World::strike_outside(const Address& address, NodeId performer, No
             struck.dropped_by = strike.fault;
         } else {
             struck.breaks_server |= breaks && strike.target == server;
-            pending_strikes_.push_back(strike);
+            owe(strike);
         }
     }
     if (timing == Timing::at_once) carry_out_strikes();
     return struck;
 }
 
+void World::owe(const Strike& strike) {
+    pending_strikes_.push_back(strike);
+    needs_loop_ = true;
+}
+
 void World::carry_out_strikes() {
+    if (!needs_loop_) return;
+    const std::uint64_t leads_until = std::exchange(leads_until_, 0);
     // A strike kills processes but fires no further fault: the dead perform no operation.
     for (const Strike& each : std::exchange(pending_strikes_, {})) strike(each);
     for (const auto& [id, how] : std::exchange(pending_crashes_, {})) crash(id, how);
+    needs_loop_ = !pending_strikes_.empty() || !pending_crashes_.empty();
+    leads_until_ = leads_until;
 }
 
 void World::strike_timed(std::uint32_t index) {

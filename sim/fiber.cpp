@@ -3,6 +3,7 @@
 #include <cxxabi.h>
 #include <sys/mman.h>
 
+#include <cstdint>
 #include <new>
 #include <utility>
 
@@ -97,7 +98,7 @@ void Fiber::start(StackPool& stacks, Body body, void* argument) {
     stacks_ = &stacks;
     stack_ = stacks.take();
     exceptions_ = reinterpret_cast<ThreadExceptions*>(abi::__cxa_get_globals());
-    own_exceptions_ = {};
+    sanitizers_ = is_sanitized() ? 1 : 0;
     body_ = body;
     argument_ = argument;
     self_ = boost::context::detail::make_fcontext(stack_.sp, stack_.size, &Fiber::run);
@@ -118,23 +119,42 @@ void Fiber::abandon() {
     release_stack();
 }
 
-void Fiber::resume() {
-    ensure(static_cast<bool>(self_), "only a started fiber is resumed");
-    // C++ keeps exceptions that are caught or fly per thread, so that two fibers which sleep in a
-    // `catch` would rethrow each other's.
-    const ThreadExceptions outer = std::exchange(*exceptions_, own_exceptions_);
-    leave_for(&caller_fake_stack_, static_cast<const char*>(stack_.sp) - stack_.size, stack_.size);
-    const auto back = jump_fcontext(std::exchange(self_, nullptr), this);
-    arrive_on(caller_fake_stack_, nullptr, nullptr);
-    own_exceptions_ = std::exchange(*exceptions_, outer);
-    if (back.data == nullptr) return release_stack();
-    self_ = back.fctx;
+bool Fiber::is_plain() const {
+    return (reinterpret_cast<std::uintptr_t>(exceptions_->caught) |
+            (exceptions_->uncaught | sanitizers_)) == 0;
 }
 
-void Fiber::suspend() {
+void Fiber::resume() {
+    ensure(static_cast<bool>(self_), "only a started fiber is resumed");
+    is_plain() ? switch_in() : resume_with_care();
+    if (self_ == nullptr) release_stack();
+}
+
+void Fiber::suspend() { is_plain() ? switch_out() : suspend_with_care(); }
+
+void Fiber::switch_in() {
+    const auto back = jump_fcontext(std::exchange(self_, nullptr), this);
+    if (back.data != nullptr) self_ = back.fctx;
+}
+
+void Fiber::switch_out() { caller_ = jump_fcontext(caller_, this).fctx; }
+
+// C++ keeps exceptions that are caught or fly per thread, so that two fibers which sleep in a
+// `catch` would rethrow each other's. So whoever leaves a stack takes its own away meanwhile.
+void Fiber::resume_with_care() {
+    const ThreadExceptions outer = std::exchange(*exceptions_, {});
+    leave_for(&caller_fake_stack_, static_cast<const char*>(stack_.sp) - stack_.size, stack_.size);
+    switch_in();
+    arrive_on(caller_fake_stack_, nullptr, nullptr);
+    *exceptions_ = outer;
+}
+
+void Fiber::suspend_with_care() {
+    const ThreadExceptions own = std::exchange(*exceptions_, {});
     leave_for(&own_fake_stack_, caller_bottom_, caller_size_);
-    caller_ = jump_fcontext(caller_, this).fctx;
+    switch_out();
     arrive_on(own_fake_stack_, &caller_bottom_, &caller_size_);
+    *exceptions_ = own;
 }
 
 bool Fiber::is_past_stack(const void* address) const {

@@ -85,6 +85,12 @@ public:
 
 private:
     static void run(boost::context::detail::transfer_t from) noexcept;
+    /// Whether a switch has nothing to take care of: no exception, and no sanitizer.
+    bool is_plain() const;
+    void switch_in();
+    void switch_out();
+    [[gnu::noinline]] void resume_with_care();
+    [[gnu::noinline]] void suspend_with_care();
     [[gnu::noinline]] void release_stack();
 
     // Boost's bare contexts, which are stack pointers: its `fiber` hides them, and always unwinds.
@@ -95,7 +101,7 @@ private:
     StackPool* stacks_ = nullptr;
     boost::context::stack_context stack_;
     ThreadExceptions* exceptions_ = nullptr;
-    ThreadExceptions own_exceptions_;  // While it is suspended.
+    unsigned int sanitizers_ = 0;
     // What AddressSanitizer and ThreadSanitizer need to follow a switch; unused otherwise.
     void* own_fake_stack_ = nullptr;
     void* caller_fake_stack_ = nullptr;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "sim/distribution.h"
@@ -20,6 +21,21 @@ enum class Fate : std::uint8_t {
     arrived,  ///< an answer came, be it the server's error
     refused,  ///< nothing reached the network
     lost      ///< no answer will come: the server may have applied it or not
+};
+
+/// What may be done when the connection was lost since the last request.
+enum class Continuity : std::uint8_t {
+    any_session,  ///< connect again
+    same_session  ///< refuse: the request makes sense only in the session that is gone
+};
+
+/// How a request is addressed.
+struct RequestTo {
+    ConnectionId connection{};
+    OperationKind operation = 0;
+    Subject subject = Subject::none;  ///< None for a poll, which is about the client itself.
+    Duration timeout{};               ///< After which the client gives up, locally.
+    Continuity continuity = Continuity::any_session;
 };
 
 /// Requests and answers over connections: first in, first out in each direction, with latency,
@@ -47,24 +63,15 @@ public:
     /// Whether the client still believes in the session of its last request.
     bool is_open(ConnectionId connection) const { return at(connection).is_open; }
 
-    /// What may be done when the connection was lost since the last request.
-    enum class Continuity : std::uint8_t {
-        any_session,  ///< connect again
-        same_session  ///< refuse: the request makes sense only in the session that is gone
-    };
+    using Continuity = sim::Continuity;
 
     /// Begins a request: counts it, and lets a fault strike before it is sent. Not valid when the
-    /// server cannot be reached, which takes the time that it takes to find out. `subject` none
-    /// stands for the client's node: a poll.
-    ExchangeId begin(Process& self, ConnectionId connection, OperationKind operation,
-                     Subject subject, Continuity continuity = Continuity::any_session);
+    /// server cannot be reached, which takes the time that it takes to find out.
+    ExchangeId begin(Process& self, const RequestTo& to);
     static bool is_valid(ExchangeId exchange) { return exchange.index != ExchangeId{}.index; }
 
-    /// Sends the request begun and blocks until its fate is known.
+    /// Sends the request begun, blocks until its fate is known, and lets go of it.
     Fate await(Process& self, ExchangeId exchange, Duration timeout);
-
-    /// The client has taken the answer out: call after `await`, whatever the fate was.
-    void finish(ExchangeId exchange);
 
     // For services.
 
@@ -92,14 +99,22 @@ public:
     /// Of a farewell, in the order of the session that it ends.
     Turn turn_of(std::uint32_t connection, SessionNumber session, Direction direction) const;
 
+    /// Nearly every answer comes in time, so deadlines are kept off the agenda. None of these is
+    /// earlier than this.
+    Instant first_deadline() const { return first_deadline_; }
+    /// Finds out which is the first. If that is not well after `next`, the deadlines of all who
+    /// wait are put on the agenda, in the places that they would have had there.
+    void look_at_deadlines(Instant next);
+    std::vector<NodeId> clients_with_deadlines_aside() const;
+
     void on_arrival(ExchangeId exchange);
     void on_reply_arrival(ExchangeId exchange);
     void on_disconnect(std::uint32_t connection, SessionNumber session);
     void on_server_gone(std::uint32_t connection, SessionNumber session);
-    NodeId server_of_exchange(std::uint32_t index) const { return exchanges_[index].server; }
-    NodeId client_of_exchange(std::uint32_t index) const { return exchanges_[index].client; }
-    NodeId server_of_connection(std::uint32_t index) const { return connections_[index].server; }
-    NodeId client_of_connection(std::uint32_t index) const { return connections_[index].client; }
+    NodeId server_of_exchange(std::uint32_t index) const { return exchanges_[index]->server; }
+    NodeId client_of_exchange(std::uint32_t index) const { return exchanges_[index]->client; }
+    NodeId server_of_connection(std::uint32_t index) const { return connections_[index]->server; }
+    NodeId client_of_connection(std::uint32_t index) const { return connections_[index]->client; }
 
     /// Closes every connection of a node that crashed.
     void node_crashed(NodeId node, CrashOf of);
@@ -128,46 +143,54 @@ public:
     std::size_t in_flight_about_subjects() const { return about_subjects_; }
 
 private:
-    struct Connection {
-        NodeId client;
-        NodeId server;
-        bool is_open = false;  // As the client sees it.
-        bool loses_requests = false;
-        bool loses_replies = false;
-        SessionNumber session = 0;
-        SessionNumber ended = 0;   // The last session that the server has seen the end of.
-        std::uint32_t opened = 0;  // How many sessions this client has had.
-        std::uint32_t server_incarnation = 0;
-        Instant last_request_arrival{};
-        Instant last_reply_arrival{};
-        ExchangeId current{};
-    };
-    /// Where a request, or its answer, is.
-    enum class Place : std::uint8_t { with_client, to_server, at_server, to_client, gone };
-    /// How far a request has come.
-    struct Progress {
-        Process* waiting = nullptr;  // The client, while it waits.
-        Agenda::Handle deadline{};
-        StepNumber sent = no_step;
-        StepNumber replied = no_step;
-        StepNumber trouble = no_step;  // What kept the answer away.
-        std::uint32_t dropped_by = no_fault;
-        Place place = Place::with_client;
-        bool client_holds = true;
-        bool has_arrived = false;
-        bool was_reset = false;
-        bool is_aimed_at = false;  // By a fault, at one of its points.
-    };
-    struct Exchange : Progress {
-        std::uint32_t generation = 0;
+    /// What a request knows of the session that it was sent in.
+    struct Line {
         std::uint32_t connection = 0;
         SessionNumber session = 0;
         std::uint32_t server_incarnation = 0;
         NodeId client{};
         NodeId server{};
-        Address address{};
+    };
+    struct Exchange;
+    struct Connection : Line {
+        bool is_open = false;  // As the client sees it.
+        bool loses_requests = false;
+        bool loses_replies = false;
+        SessionNumber ended = 0;   // The last session that the server has seen the end of.
+        std::uint32_t opened = 0;  // How many sessions this client has had.
+        const Node* server_node = nullptr;
+        Instant last_request_arrival{};
+        Instant last_reply_arrival{};
+        Exchange* current = nullptr;
+    };
+    /// Where a request, or its answer, is.
+    enum class Place : std::uint8_t { with_client, to_server, at_server, to_client, gone };
+    /// How far a request has come. It begins as zeros.
+    struct Progress {
+        Agenda::Handle deadline{};     // Once it is on the agenda.
+        StepNumber trouble = no_step;  // What kept the answer away.
+        StepNumber replied = no_step;
+        Place place = Place::with_client;
+        bool was_reset = false;
+        bool is_aimed_at = false;  // By a fault, at one of its points.
+        bool is_dropped = false;   // By one of them, before it is sent.
+        bool has_arrived = false;
+        bool was_let_go = false;  // By its client.
+        std::uint16_t spare = 0;
+    };
+    struct Exchange : Line, Progress {
+        ExchangeId id;
+        Connection* link = nullptr;
         SubjectKey key{};  // Of its subject.
-        std::uint32_t next_free = ExchangeId{}.index;
+        Address address{};
+        StepNumber sent = no_step;
+        Process* waiting = nullptr;  // The client, while it waits,
+        Instant waits_until{};       // and until when.
+        Agenda::Ticket ticket{};
+        Exchange* next_free = nullptr;
+        std::uint32_t dropped_by = no_fault;
+
+        bool has_deadline_aside() const { return waiting != nullptr && deadline.item == nullptr; }
     };
     struct Wall {
         NodeId from;
@@ -183,40 +206,50 @@ private:
         std::uint32_t fault;
     };
 
-    Connection& at(ConnectionId id) { return connections_[static_cast<std::size_t>(id)]; }
-    const Connection& at(ConnectionId id) const {
-        return connections_[static_cast<std::size_t>(id)];
-    }
-    const Exchange& at(ExchangeId id) const { return exchanges_[id.index]; }
-    bool is_current(ExchangeId id) const {
-        return exchanges_[id.index].generation == id.generation;
-    }
+    Connection& at(ConnectionId id) const { return *connections_[static_cast<std::size_t>(id)]; }
+    Exchange& at(ExchangeId id) const { return *exchanges_[id.index]; }
+    bool is_current(ExchangeId id) const { return at(id).id.generation == id.generation; }
+    bool has_obstacles() const { return obstacles_ > 0; }
+
+    // The way that nearly all requests take.
+    Exchange& allocate(Connection& connection, const Address& address);
+    void begin_waiting(Process& self, Exchange& exchange, Duration timeout);
+    Instant arrival_of_request(Exchange& exchange, Duration delay);
+    bool leads(Process& self, Exchange& exchange, Instant arrival, Agenda::Ticket ticket);
+    bool is_served(const Exchange& exchange) const;
+    bool arrives_as_usual(const Exchange& exchange) const;
+    void hand_to_server(Exchange& exchange);
+    void record_replied(Exchange& exchange, std::uint64_t content);
+    void put_reply_on_wire(Exchange& exchange, Duration delay);
+    void hand_to_client(Exchange& exchange);
+    void finish(Exchange& exchange);
+    void put(Exchange& exchange, Place place);
+    void let_go(Exchange& exchange);
+
+    // What goes wrong on it.
+    [[gnu::noinline]] ExchangeId begin_at_risk(Process& self, const RequestTo& to);
     /// False when the request is refused.
-    [[gnu::noinline]] bool reconnect(Process& self, ConnectionId id, const Address& address,
-                                     Continuity continuity);
+    bool reconnect(Process& self, const RequestTo& to, const Address& address);
     bool is_reachable(const Connection& connection);
     void open(Connection& connection);
     void refuse(Process& self, const Connection& connection, const Address& address);
     [[gnu::noinline]] void add_slot();
-    ExchangeId allocate(ConnectionId connection, const Address& address);
-    void put(std::uint32_t index, Place place);
-    void let_go(std::uint32_t index);
-    void send(Process& self, ExchangeId id, Duration timeout);
-    // What goes wrong, apart from the path that nearly all requests take.
-    [[gnu::cold, gnu::noinline]] bool loses_request(ExchangeId id);
-    [[gnu::cold, gnu::noinline]] bool holds_up_request(ExchangeId id);
-    [[gnu::cold, gnu::noinline]] bool loses_reply(ExchangeId id);
-    void swallow(Exchange& exchange, Swallowed what, StepNumber because);
-    bool is_served(const Exchange& exchange) const;
+    [[gnu::noinline]] void send_at_risk(Process& self, Exchange& exchange, Duration timeout);
+    bool loses_request(Exchange& exchange);
+    [[gnu::cold, gnu::noinline]] bool holds_up_request(Exchange& exchange);
     bool reached_dead_end(const Exchange& exchange);
-    [[gnu::cold, gnu::noinline]] Fate conclude_loss(Process& self, ExchangeId id);
+    [[gnu::noinline]] void reply_at_risk(Exchange& exchange, std::uint64_t content);
+    bool loses_reply(Exchange& exchange);
+    void swallow(Exchange& exchange, Swallowed what, StepNumber because);
+    [[gnu::noinline]] Fate conclude_at_risk(Process& self, Exchange& exchange);
+    void conclude_loss(Process& self, Exchange& exchange);
+
     void close_by_client(std::uint32_t connection);
     void cut_off(SessionNumber session, StepNumber because);
     void client_crashed(std::uint32_t index, CrashOf of);
     void tell_client_gone(std::uint32_t connection, Duration after);
     void tell_server_gone(std::uint32_t connection, SessionNumber session);
-    Duration latency(Label label, SubjectKey key, const Address& address,
-                     const Connection& connection);
+    Duration latency(Label label, SubjectKey key, const Address& address) const;
     Duration farewell_latency(const Connection& connection);
     /// How much longer a message between the two takes.
     [[gnu::noinline]] Duration delay_between(NodeId one, NodeId other);
@@ -228,11 +261,13 @@ private:
 
     World& world_;
     Configuration configuration_;
-    std::vector<Connection> connections_;
-    std::vector<Exchange> exchanges_;
-    std::uint32_t free_ = ExchangeId{}.index;  // The first slot that nobody has.
+    std::vector<std::unique_ptr<Connection>> connections_;
+    std::vector<std::unique_ptr<Exchange>> exchanges_;
+    Exchange* free_ = nullptr;  // The first slot that nobody has.
     std::vector<Wall> walls_;
     std::vector<Delay> delays_;
+    std::size_t obstacles_ = 0;  // Walls and delays.
+    Instant first_deadline_ = Instant::max();
     std::size_t about_subjects_ = 0;
     SessionNumber next_session_ = 1;
 };

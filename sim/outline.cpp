@@ -19,6 +19,8 @@ std::uint64_t chain(Part... parts) {
 
 std::uint64_t World::outline() const {
     std::uint64_t sum = network_.outline();
+    for (const NodeId client : network_.clients_with_deadlines_aside())
+        sum += chain(EventKind::deadline, client);
     agenda_.for_each([&](const Agenda::Event& event) { sum += outline_of(event); });
     for (std::uint16_t index = 0; index < nodes_.size(); ++index) sum += outline_of(NodeId{index});
     for (std::size_t index = 0; index < faults_.size(); ++index)
@@ -60,25 +62,33 @@ std::uint64_t World::outline_of(NodeId id) const {
 
 std::uint64_t Network::outline() const {
     std::uint64_t sum = 0;
-    for (const Exchange& each : exchanges_) {
-        if (each.place == Place::gone && !each.client_holds) continue;
+    for (const auto& slot : exchanges_) {
+        const Exchange& each = *slot;
+        if (each.place == Place::gone && each.was_let_go) continue;
         // Polls are alike, however many there have been.
         const bool is_poll = series_of(each.address.subject) == node_series;
         sum += chain(13, each.client, each.server, each.address.operation, each.address.subject,
-                     is_poll ? 0 : each.address.occurrence, each.place, each.client_holds,
-                     each.has_arrived, each.was_reset, each.dropped_by != no_fault);
+                     is_poll ? 0 : each.address.occurrence, each.place, !each.was_let_go,
+                     each.has_arrived, each.was_reset, each.is_dropped);
     }
-    for (const Connection& each : connections_)
-        sum += chain(14, each.client, each.server, each.is_open, each.loses_requests,
-                     each.loses_replies, !each.is_open && each.ended != each.session);
+    for (const auto& each : connections_)
+        sum += chain(14, each->client, each->server, each->is_open, each->loses_requests,
+                     each->loses_replies, !each->is_open && each->ended != each->session);
     for (const Wall& each : walls_) sum += chain(15, each.from, each.to);
     for (const Delay& each : delays_) sum += chain(16, each.node, each.by.count());
     return sum;
 }
 
+std::vector<NodeId> Network::clients_with_deadlines_aside() const {
+    std::vector<NodeId> clients;
+    for (const auto& each : exchanges_)
+        if (each->has_deadline_aside()) clients.push_back(each->client);
+    return clients;
+}
+
 NodeId Network::client_of_session(SessionNumber session) const {
-    for (const Connection& each : connections_)
-        if (each.session == session) return each.client;
+    for (const auto& each : connections_)
+        if (each->session == session) return each->client;
     return NodeId::none;
 }
 

@@ -56,8 +56,8 @@ void Process::sleep_for(Duration duration) { sleep_until(now() + duration); }
 
 [[gnu::flatten]] void Process::sleep_until(Instant instant) {
     if (is_refused()) return;
-    wake_at(instant);
-    park();
+    world_.schedule_wake(*this, std::max(instant, now()));
+    if (!world_.lead_to_wake(*this)) give_way();
 }
 
 bool Process::wait_for_signal() {
@@ -120,7 +120,11 @@ void Process::go_on() {
 
 Process::Wake Process::park() {
     if (is_refused()) return Wake::closing;
-    ensure(current_ == this, "only the process itself waits, and no std::thread that it started");
+    world_.note_waiting(*this);
+    return give_way();
+}
+
+Process::Wake Process::give_way() {
     fiber_.suspend();
     if (dying_ && !std::exchange(returns_once_, false)) throw Killed{*this};
     return woken_by_;
@@ -132,14 +136,9 @@ bool Process::refuse() {
     return true;
 }
 
-Agenda::Handle Process::wake_at(Instant instant) {
-    if (dying_) return {};
-    return world_.schedule_wake(*this, std::max(instant, now()));
-}
-
 Agenda::Handle Process::deadline_at(Instant instant) {
     if (dying_) return {};
-    return world_.schedule_deadline(*this, std::max(instant, now()));
+    return world_.schedule_deadline(*this, std::max(instant, now()), world_.begin_wait(*this));
 }
 
 void Process::run_body(void* argument) {

@@ -114,11 +114,12 @@ private:
     void go_on();
     /// Gives control back until something wakes the process. Throws Killed when that is death.
     Wake park();
+    /// The same for one that lives, runs, and has noted its last step.
+    Wake give_way();
     /// Whether a call has to do nothing, because the process is dying and unwinds. Throws Killed
     /// where something has swallowed its death.
     bool is_refused() { return dying_ && refuse(); }
     [[gnu::noinline]] bool refuse();
-    Agenda::Handle wake_at(Instant instant);
     Agenda::Handle deadline_at(Instant instant);
     static void run_body(void* process);
 
@@ -143,7 +144,7 @@ private:
     std::uint32_t refusals_ = 0;  // Calls since it was killed.
     std::exception_ptr failure_;
 
-    static inline thread_local Process* current_ = nullptr;
+    [[gnu::tls_model("initial-exec")]] static inline thread_local Process* current_ = nullptr;
 };
 
 }  // namespace redeliver::sim

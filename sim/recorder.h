@@ -1,6 +1,8 @@
 #pragma once
 
 #include <array>
+#include <bit>
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -38,17 +40,29 @@ class Recorder {
 public:
     explicit Recorder(SubjectTable& subjects) : subjects_(subjects) {}
 
-    /// Completes the step's number and `previous`, records it, and says its number.
+    /// Records a step with this header, whose number and `previous` it finds, and says its number.
     template <Payload P>
-    StepNumber record(Step& step, const P& what) {
-        step.carry(what);
-        timeless_bytes_ = is_timeless<P> ? sizeof(P) : 0;
-        if constexpr (!contains(fault_marks, P::kind)) add_to_behaviour<P>(step);
-        return append(step);
+    [[gnu::always_inline]] StepNumber record(const Step& header, const P& what) {
+        Step step;
+        step.at = header.at;
+        const std::uint32_t deed = pair<std::uint32_t>(header.actor, P::kind);
+        put_word(step, offsetof(Step, actor), pair<std::uint64_t>(deed, header.incarnation));
+        if constexpr (!std::is_empty_v<P>) std::memcpy(step.payload, &what, sizeof(P));
+        constexpr std::size_t timeless = is_timeless<P> ? sizeof(P) : 0;
+        timeless_bytes_ = timeless;
+        if constexpr (!contains(fault_marks, P::kind)) {
+            const auto who = pair<std::uint32_t>(P::kind, header.actor);
+            std::uint64_t behaviour = mix(behaviour_, pair<std::uint64_t>(who, header.subject));
+            for (std::size_t at = 0; at < timeless; at += sizeof(std::uint64_t))
+                behaviour = mix(behaviour, word_of(step, offsetof(Step, payload) + at));
+            behaviour_ = behaviour;
+        }
+        complete(step, header.cause, header.subject);
+        return step.number;
     }
 
     /// The same for a step that carries its payload already; it is no part of `behaviour`.
-    StepNumber append(Step& step);
+    void append(Step step) { complete(step, step.cause, step.subject); }
 
     /// Mixes something that is no step, such as a new name, into the fingerprint.
     void include(std::uint64_t value) { fingerprint_ = mix(fingerprint_, value); }
@@ -73,19 +87,20 @@ private:
         Subscription* next = nullptr;
     };
 
-    template <Payload P>
-    void add_to_behaviour(const Step& step) {
-        const auto who = (std::uint64_t{static_cast<std::uint32_t>(step.subject)} << 32) |
-                         (std::uint64_t{static_cast<std::uint16_t>(step.actor)} << 16) | P::kind;
-        behaviour_ = mix(behaviour_, who);
-        if constexpr (is_timeless<P>) {
-            for (std::size_t at = 0; at < sizeof(P); at += sizeof(std::uint64_t)) {
-                std::uint64_t word;  // Whatever a payload does not fill is zero.
-                std::memcpy(&word, step.payload + at, sizeof word);
-                behaviour_ = mix(behaviour_, word);
-            }
-        }
+    // A step is hashed as words, and a processor is slow to read as one word what it has just
+    // written as several fields. So fields are paired before they are written.
+    template <class Word>
+    static constexpr Word pair(auto low, auto high) {
+        static_assert(std::endian::native == std::endian::little);
+        return static_cast<Word>(low) | static_cast<Word>(high) << (sizeof(Word) * 4);
     }
+    static void put_word(Step& step, std::size_t offset, std::uint64_t word) {
+        std::memcpy(reinterpret_cast<std::byte*>(&step) + offset, &word, sizeof word);
+    }
+    [[gnu::noinline]] void complete(Step& step, StepNumber cause, Subject subject);
+    void complete(Step& step, StepNumber cause, Subject subject, LastStep& last);
+    [[gnu::noinline]] void look_up_and_complete(Step& step, StepNumber cause, Subject subject);
+    [[gnu::noinline]] static void show(const Subscription* first, const Step& step);
 
     SubjectTable& subjects_;
     std::array<Subscription*, kind_limit> by_kind_{};

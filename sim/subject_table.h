@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <cstring>
 #include <map>
-#include <utility>
+#include <vector>
 
 #include "sim/ensure.h"
 #include "sim/operation.h"
@@ -27,7 +27,9 @@ struct LastStep {
 class SubjectTable {
 public:
     explicit SubjectTable(std::size_t operation_kinds)
-        : kinds_(operation_kinds), rows_(row_bytes()) {}
+        : kinds_(operation_kinds), rows_(row_bytes()) {
+        forget_recent();
+    }
 
     /// Before anything is counted: there are so many kinds after all.
     void widen(std::size_t operation_kinds) {
@@ -39,6 +41,9 @@ public:
     /// It stays there until another subject is asked for.
     LastStep& last_step(Subject subject) { return *static_cast<LastStep*>(row_of(subject)); }
 
+    /// Whether that takes no search.
+    bool is_recent(Subject subject) { return recent_of(subject).subject == subject; }
+
     /// Counts one more operation and says which occurrence it is, from 1.
     std::uint32_t count(Subject subject, OperationKind operation) {
         std::uint8_t& few = count_of(subject, operation);
@@ -48,7 +53,7 @@ public:
     /// How often it has been performed so far.
     std::uint32_t performed(Subject subject, OperationKind operation) {
         const std::uint8_t few = count_of(subject, operation);
-        return few < outgrown ? few : many_[{subject, operation}];
+        return few < outgrown ? few : many_of(subject)[operation];
     }
 
 private:
@@ -56,7 +61,7 @@ private:
 
     /// The way to the row of a subject that was asked for lately.
     struct Recent {
-        std::uint64_t subject = ~std::uint64_t{0};
+        Subject subject = Subject::none;
         void* row = nullptr;
     };
 
@@ -73,29 +78,44 @@ private:
     }
     void* row_of(Subject subject) {
         const Recent& recent = recent_of(subject);
-        return recent.subject == static_cast<std::uint64_t>(subject) ? recent.row
-                                                                     : look_up(subject);
+        return recent.subject == subject ? recent.row : look_up(subject);
+    }
+    /// An empty place names a subject that is looked for in another.
+    void forget_recent() {
+        recent_ = {};
+        recent_of(Subject::none).subject = Subject{1};
+    }
+
+    /// Nodes poll, and so outgrow their bytes sooner or later; hardly anything else does.
+    std::vector<std::uint32_t>& many_of(Subject subject) {
+        const bool is_node = series_of(subject) == node_series;
+        if (is_node && number_of(subject) >= many_of_nodes_.size())
+            many_of_nodes_.resize(number_of(subject) + 1);
+        auto& counts = is_node ? many_of_nodes_[number_of(subject)] : many_[subject];
+        if (counts.empty()) counts.resize(kinds_);
+        return counts;
     }
 
     [[gnu::noinline]] std::uint32_t count_many(Subject subject, OperationKind operation) {
         std::uint8_t& few = count_of(subject, operation);
-        std::uint32_t& many = many_[{subject, operation}];
+        std::uint32_t& many = many_of(subject)[operation];
         if (few < outgrown) many = few++;
         return ++many;
     }
 
     [[gnu::noinline]] void* look_up(Subject subject) {
         const std::uint32_t place = places_[subject];
-        if (rows_.pack_old()) recent_ = {};
+        if (rows_.pack_old()) forget_recent();
         if (place == rows_.size()) std::memset(rows_.grow(), 0, row_bytes());
-        return (recent_of(subject) = {static_cast<std::uint64_t>(subject), rows_[place]}).row;
+        return (recent_of(subject) = {subject, rows_[place]}).row;
     }
 
     std::size_t kinds_;
     SubjectPlaces places_;
     PackedRows rows_;
     std::array<Recent, 128> recent_{};
-    std::map<std::pair<Subject, OperationKind>, std::uint32_t> many_;
+    std::vector<std::vector<std::uint32_t>> many_of_nodes_;
+    std::map<Subject, std::vector<std::uint32_t>> many_;
 };
 
 }  // namespace redeliver::sim

@@ -21,6 +21,7 @@ World::World(Configuration configuration, StackPool& stacks)
     ensure(configuration_.series.size() <= max_series - first_free_series + 1,
            "a world has at most 30 series");
     name_stack_overflows();
+    note_first_deadline();
     for (std::size_t which = 0; which < configuration_.series.size(); ++which)
         if (configuration_.series[which].written == Series::Written::by_text)
             texts_ = first_free_series + static_cast<std::uint32_t>(which);
@@ -28,6 +29,7 @@ World::World(Configuration configuration, StackPool& stacks)
 
 void World::stop() {
     is_silent_ = true;
+    leads_until_ = 0;
     for (const auto& node : nodes_) {
         close_idle_processes(*node);
         end_all_processes(*node);
@@ -82,32 +84,93 @@ void World::follow(const Schedule& schedule) {
     scheduler_.emplace(
         schedule, [this](const std::string& name) { return find_node(name); },
         [this](const Agenda::Event& event) { return turn_of(event); });
+    note_first_deadline();
 }
 
 Ending World::run(const Supervisor& supervisor) {
     return run_for(std::numeric_limits<std::uint64_t>::max(), supervisor).value();
 }
 
-std::optional<Ending> World::run_for(std::uint64_t events, const Supervisor& supervisor) {
-    const Instant limit{configuration_.budget.time};
-    while (true) {
-        Agenda::Event event;
-        if (scheduler_) [[unlikely]] {
-            if (!agenda_.has_event_due_by(limit)) break;
-            event = scheduler_->take_next(agenda_);
-        } else {
-            const Agenda::Event* const next = agenda_.take_due_by(limit);
-            if (next == nullptr) break;
-            event = {next->at, next->kind, next->index, next->extra};
-            ensure(event.at >= now_, "virtual time never runs backwards");
+[[gnu::flatten]] std::optional<Ending> World::run_for(std::uint64_t events,
+                                                      const Supervisor& supervisor) {
+    const std::uint64_t last = events_ + std::min(events, ~events_);
+    supervisor_ = &supervisor;
+    leads_until_ = std::min(last, configuration_.budget.events);
+    do {
+        const Agenda::Event* event = agenda_.soon();
+        if (event != nullptr) {
+            agenda_.take_soon();
+        } else if (event = take_later(); event == nullptr) {
+            return conclude(agenda_.empty() ? Ending::drained : Ending::out_of_time);
         }
         if (++events_ > configuration_.budget.events) return conclude(Ending::out_of_steps);
-        now_ = std::max(now_, event.at);  // What was overtaken happens late.
-        dispatch(event);
+        ensure(event->at >= now_, "virtual time never runs backwards");
+        now_ = event->at;
+        dispatch(*event);
+        if (needs_loop_) [[unlikely]] {
+            if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
+            if (ending_) return conclude(*std::exchange(ending_, {}));
+            carry_out_strikes();
+        }
         if (const auto ending = supervisor.ending(now_)) return conclude(*ending);
-        if (--events == 0) return {};
+    } while (events_ < last);
+    return {};
+}
+
+/// Null when there is none within the budget of time.
+[[gnu::flatten]] const Agenda::Event* World::take_later() {
+    if (scheduler_) {  // It looks ahead, and has to see them all.
+        network_.look_at_deadlines(Instant::max());
+    } else if (agenda_.next_at() >= network_.first_deadline()) {
+        network_.look_at_deadlines(agenda_.next_at());
+        note_first_deadline();
     }
-    return conclude(agenda_.empty() ? Ending::drained : Ending::out_of_time);
+    if (agenda_.empty() || agenda_.next_at() > Instant{configuration_.budget.time}) return nullptr;
+    taken_ = scheduler_ ? scheduler_->take_next(agenda_) : agenda_.take_next();
+    if (scheduler_) taken_.at = std::max(now_, taken_.at);  // What was overtaken happens late.
+    return &taken_;
+}
+
+void World::note_first_deadline() {
+    agenda_.set_horizon(
+        scheduler_ ? Instant::min()
+                   : std::min(network_.first_deadline(), Instant{configuration_.budget.time}));
+}
+
+bool World::go_on_to(Instant instant) {
+    if (events_ >= leads_until_ || needs_loop_) return false;
+    if (const auto ending = supervisor_->ending(now_)) [[unlikely]] {
+        ending_ = ending;
+        needs_loop_ = true;
+        return false;
+    }
+    ++events_;
+    now_ = instant;
+    return true;
+}
+
+bool World::go_on_to(EventKind kind, std::uint32_t index, std::uint32_t extra) {
+    const Agenda::Event* const next = agenda_.soon();
+    if (next == nullptr || next->index != index || next->extra != extra ||
+        next->kind != static_cast<std::uint32_t>(kind) || !go_on_to(next->at))
+        return false;
+    agenda_.take_soon();
+    return true;
+}
+
+bool World::go_on_to_reply(ExchangeId exchange) {
+    return go_on_to(EventKind::reply_arrival, exchange.index, exchange.generation);
+}
+
+bool World::lead_to_wake(Process& self) {
+    return lead(self,
+                [&] { return go_on_to(EventKind::wake, self.index_, self.wait_generation_); });
+}
+
+void World::note_waiting(Process& self) {
+    ensure(Process::current() == &self,
+           "only the process itself waits, and no std::thread that it started");
+    self.last_step_ = cause_;
 }
 
 std::vector<std::span<std::byte>> World::stacks_in_use() const {
@@ -127,19 +190,12 @@ Ending World::conclude(Ending ending) {
     return ending;
 }
 
-WallTime World::wall_now(NodeId id) const {
-    const NodeSpec& spec = node(id).spec;
-    const Duration elapsed = now_.time_since_epoch();
-    if (spec.clock_drift_ppm == 0) return wall_start + spec.clock_offset + elapsed;
-    const std::int64_t scaled = elapsed.count() * spec.clock_drift_ppm;
-    const Duration drifted{scaled >= 0 ? scaled / 1'000'000 : -((999'999 - scaled) / 1'000'000)};
-    return wall_start + spec.clock_offset + elapsed + drifted;
+Duration World::drifted(const NodeSpec& spec) const {
+    const std::int64_t scaled = now_.time_since_epoch().count() * spec.clock_drift_ppm;
+    return Duration{scaled >= 0 ? scaled / 1'000'000 : -((999'999 - scaled) / 1'000'000)};
 }
 
-Instant World::instant_of(NodeId id, WallTime wall) const {
-    const NodeSpec& spec = node(id).spec;
-    const Duration shown = wall - wall_start - spec.clock_offset;
-    if (spec.clock_drift_ppm == 0) return Instant{shown};
+Instant World::instant_with_drift(const NodeSpec& spec, Duration shown) {
     const std::int64_t rate = 1'000'000 + spec.clock_drift_ppm;
     // Split so that nothing overflows, and rounded up: a clock may not show less than it must.
     const std::int64_t whole = shown.count() / rate;
@@ -198,20 +254,36 @@ Agenda::Handle World::schedule(Instant instant, EventKind kind, std::uint32_t in
     return agenda_.schedule({instant, static_cast<std::uint32_t>(kind), index, extra});
 }
 
-Agenda::Handle World::schedule_wake(Process& process, Instant instant) {
-    return schedule(instant, EventKind::wake, process.index_, ++process.wait_generation_);
+void World::post(Instant instant, EventKind kind, std::uint32_t index, std::uint32_t extra) {
+    agenda_.post({instant, static_cast<std::uint32_t>(kind), index, extra}, take_ticket());
 }
 
-Agenda::Handle World::schedule_deadline(Process& process, Instant instant) {
-    return schedule(instant, EventKind::deadline, process.index_, ++process.wait_generation_);
+void World::schedule_wake(Process& process, Instant instant) {
+    constexpr Duration soon = std::chrono::milliseconds{200};
+    const std::uint32_t wait = ++process.wait_generation_;
+    if (instant - now_ <= soon) return post(instant, EventKind::wake, process.index_, wait);
+    schedule(instant, EventKind::wake, process.index_, wait);
 }
 
-void World::schedule_arrival(Instant instant, ExchangeId exchange) {
-    schedule(instant, EventKind::arrival, exchange.index, exchange.generation);
+Agenda::Ticket World::begin_wait(Process& process) {
+    ++process.wait_generation_;
+    return agenda_.take_ticket();
+}
+
+Agenda::Handle World::schedule_deadline(Process& process, Instant instant, Agenda::Ticket ticket) {
+    return agenda_.schedule({instant, static_cast<std::uint32_t>(EventKind::deadline),
+                             process.index_, process.wait_generation_},
+                            ticket);
+}
+
+void World::schedule_arrival(Instant instant, ExchangeId exchange, Agenda::Ticket ticket) {
+    agenda_.post({instant, static_cast<std::uint32_t>(EventKind::arrival), exchange.index,
+                  exchange.generation},
+                 ticket);
 }
 
 void World::schedule_reply_arrival(Instant instant, ExchangeId exchange) {
-    schedule(instant, EventKind::reply_arrival, exchange.index, exchange.generation);
+    post(instant, EventKind::reply_arrival, exchange.index, exchange.generation);
 }
 
 bool World::postpone_if_paused(ExchangeId exchange, NodeId server) {
@@ -268,21 +340,26 @@ Turn World::turn_of_process(const Agenda::Event& event) const {
 }
 
 inline void World::dispatch(const Agenda::Event& event) {
-    if (paused_nodes_ > 0) {
-        const NodeId owner = owner_of(event);
-        if (owner != NodeId::none && at(owner).is_paused) {
-            at(owner).deferred.push_back(event);
-            return;
-        }
-    }
-    // Most events are these two, which a processor foresees better here than in a table of jumps.
+    if (paused_nodes_ > 0 && defers(event)) return;
+    // Most events are these, which a processor foresees better here than in a table of jumps.
+    const auto kind = static_cast<EventKind>(event.kind);
     cause_ = no_step;
-    switch (static_cast<EventKind>(event.kind)) {
-    case EventKind::arrival: network_.on_arrival({event.index, event.extra}); break;
-    case EventKind::reply_arrival: network_.on_reply_arrival({event.index, event.extra}); break;
-    default: handle(event);
-    }
-    if (owes_strikes()) carry_out_strikes();
+    if (kind == EventKind::reply_arrival)
+        return network_.on_reply_arrival({event.index, event.extra});
+    if (kind == EventKind::arrival) return network_.on_arrival({event.index, event.extra});
+    if (kind == EventKind::wake || kind == EventKind::signal)
+        return handle_wake(event,
+                           kind == EventKind::wake ? Process::Wake::timer : Process::Wake::signal);
+    const std::uint64_t leads_until = std::exchange(leads_until_, 0);
+    handle(Agenda::Event(event));  // A copy: its place on the agenda is free.
+    leads_until_ = leads_until;
+}
+
+bool World::defers(const Agenda::Event& event) {
+    const NodeId owner = owner_of(event);
+    if (owner == NodeId::none || !at(owner).is_paused) return false;
+    at(owner).deferred.push_back(event);
+    return true;
 }
 
 void World::handle(const Agenda::Event& event) {
@@ -345,12 +422,12 @@ Process& World::spawn(NodeId id, Body body) {
 }
 
 void World::signal(Process& process) {
-    schedule(now_, EventKind::signal, process.index_, process.wait_generation_);
+    post(now_, EventKind::signal, process.index_, process.wait_generation_);
 }
 
 void World::resume_signalled(Process& process) { resume(process, Process::Wake::signal); }
 
-[[gnu::flatten]] void World::handle_wake(const Agenda::Event& event, Process::Wake how) {
+void World::handle_wake(const Agenda::Event& event, Process::Wake how) {
     Process& process = *processes_[event.index];
     if (process.is_over_ || process.wait_generation_ != event.extra) return;
     resume(process, how);
@@ -362,9 +439,9 @@ void World::resume(Process& process, Process::Wake how) {
     while (true) {
         cause_ = process.last_step_;
         process.go_on();
-        process.last_step_ = cause_;
         if (process.is_over_) return retire(process);
-        if (!std::exchange(process.must_continue_, false)) return;
+        if (!process.must_continue_) return;
+        process.must_continue_ = false;
         carry_out_strikes();
         if (process.is_over_) return;  // A strike killed it.
         if (at(process.node_).is_paused) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <exception>
 #include <map>
 #include <memory>
 #include <optional>
@@ -108,10 +109,18 @@ public:
 
     Instant now() const { return now_; }
     std::uint64_t events() const { return events_; }
-    WallTime wall_now(NodeId node) const;
+    WallTime wall_now(NodeId id) const {
+        const NodeSpec& spec = node(id).spec;
+        const WallTime exact = wall_start + spec.clock_offset + now_.time_since_epoch();
+        return spec.clock_drift_ppm == 0 ? exact : exact + drifted(spec);
+    }
     /// The first instant at which the node's wall clock shows at least `wall`, if it is not
     /// stepped.
-    Instant instant_of(NodeId node, WallTime wall) const;
+    Instant instant_of(NodeId id, WallTime wall) const {
+        const NodeSpec& spec = node(id).spec;
+        const Duration shown = wall - wall_start - spec.clock_offset;
+        return spec.clock_drift_ppm == 0 ? Instant{shown} : instant_with_drift(spec, shown);
+    }
 
     /// Whether everybody lives and goes on, nothing is on its way about anything but polls, and
     /// nobody sleeps, works or waits for an alarm beyond this instant.
@@ -154,13 +163,13 @@ public:
     template <Payload P>
     StepNumber record_because(StepNumber cause, NodeId actor, Subject subject, const P& what) {
         if (is_silent_) return no_step;
-        Step step;
-        step.at = now_;
-        step.cause = cause;
-        step.subject = subject;
-        step.actor = actor;
-        step.incarnation = actor == NodeId::none ? 0 : node(actor).incarnation;
-        return recorder_.record(step, what);
+        return recorder_.record(
+            {.at = now_,
+             .cause = cause,
+             .subject = subject,
+             .actor = actor,
+             .incarnation = actor == NodeId::none ? 0 : node(actor).incarnation},
+            what);
     }
     StepNumber cause() const { return cause_; }
     void set_cause(StepNumber cause) { cause_ = cause; }
@@ -203,15 +212,25 @@ public:
                           Timing timing);
 
     /// Whether something has fired, or was asked for, and is yet to be carried out.
-    bool owes_strikes() const { return !pending_strikes_.empty() || !pending_crashes_.empty(); }
+    bool owes_strikes() const { return needs_loop_; }
 
     /// As a strike, but for a reason that is no fault of the plan.
-    void crash_soon(NodeId node, const Crash& how) { pending_crashes_.push_back({node, how}); }
+    void crash_soon(NodeId node, const Crash& how) {
+        pending_crashes_.push_back({node, how});
+        needs_loop_ = true;
+    }
 
-    Agenda::Handle schedule_wake(Process& process, Instant instant);
-    /// The same, but a schedule delays it not.
-    Agenda::Handle schedule_deadline(Process& process, Instant instant);
-    void schedule_arrival(Instant instant, ExchangeId exchange);
+    void schedule_wake(Process& process, Instant instant);
+    /// Begins a wait that a deadline may end.
+    Agenda::Ticket begin_wait(Process& process);
+    /// Of that wait. Unlike a wake, a schedule delays it not.
+    Agenda::Handle schedule_deadline(Process& process, Instant instant, Agenda::Ticket ticket);
+    /// Network::first_deadline is another.
+    [[gnu::noinline]] void note_first_deadline();
+    Agenda::Ticket take_ticket() { return agenda_.take_ticket(); }
+    /// The process that runs is about to wait.
+    void note_waiting(Process& self);
+    void schedule_arrival(Instant instant, ExchangeId exchange, Agenda::Ticket ticket);
     void schedule_reply_arrival(Instant instant, ExchangeId exchange);
     /// A request that met its server paused arrives when that goes on.
     bool postpone_if_paused(ExchangeId exchange, NodeId server);
@@ -221,6 +240,20 @@ public:
     void stall(Process& process, StepNumber because);
     /// How long this work takes on the node now.
     Duration slowed(NodeId node, Duration work);
+
+    // Mostly the next events are those that the running process is about to wait for. It then sees
+    // to them itself, as the loop would, and spares two switches of stacks.
+
+    /// Calls `see_to_events` as if outside all processes. That says whether the wait is over; if
+    /// not, the process has to give way. What it throws is thrown by the loop.
+    template <class SeeToEvents>
+    bool lead(Process& self, SeeToEvents see_to_events);
+    bool is_clear_through(Instant instant) const { return agenda_.is_clear_through(instant); }
+    /// Each ends the event under way and begins the next: one that is not on the agenda, and then
+    /// those that are. False where another comes first, or only the loop can go on.
+    bool go_on_to(Instant instant);
+    bool go_on_to_reply(ExchangeId exchange);
+    bool lead_to_wake(Process& self);
 
 private:
     enum class EventKind : std::uint32_t {
@@ -253,14 +286,20 @@ private:
     Agenda::Handle schedule(Instant instant, EventKind kind, std::uint32_t index,
                             std::uint32_t extra = 0);
     [[gnu::noinline]] SubjectKey key_of_text(Subject subject) const;
+    Duration drifted(const NodeSpec& spec) const;
+    static Instant instant_with_drift(const NodeSpec& spec, Duration shown);
     void move_timer(NodeId id, Instant wanted);
     NodeId owner_of(const Agenda::Event& event) const;
     Turn turn_of(const Agenda::Event& event) const;
     std::uint64_t outline_of(const Agenda::Event& event) const;
     std::uint64_t outline_of(NodeId id) const;
     Turn turn_of_process(const Agenda::Event& event) const;
+    [[gnu::noinline]] const Agenda::Event* take_later();
+    bool go_on_to(EventKind kind, std::uint32_t index, std::uint32_t extra);
     void dispatch(const Agenda::Event& event);
-    void handle(const Agenda::Event& event);
+    [[gnu::noinline]] bool defers(const Agenda::Event& event);
+    [[gnu::noinline]] void handle(const Agenda::Event& event);
+    void post(Instant instant, EventKind kind, std::uint32_t index, std::uint32_t extra);
     void handle_wake(const Agenda::Event& event, Process::Wake how);
     void boot(NodeId id);
     void resume(Process& process, Process::Wake how);
@@ -276,6 +315,7 @@ private:
     Strike fire(const FaultTable::Armed& fault, NodeId performer, Subject subject);
     void strike(const Strike& strike);
     void strike_timed(std::uint32_t index);
+    void owe(const Strike& strike);
     [[gnu::noinline]] void carry_out_strikes();
     // True when the state is otherwise because of it already.
     bool crash(NodeId id, const Crash& crash);
@@ -299,7 +339,7 @@ private:
     bool order(std::uint32_t fault, NodeId id);
     void end_order(std::uint32_t fault);
     void heal();
-    Ending conclude(Ending ending);
+    [[gnu::noinline]] Ending conclude(Ending ending);
 
     Configuration configuration_;
     StackPool& stacks_;
@@ -324,7 +364,36 @@ private:
     std::uint64_t events_ = 0;
     StepNumber cause_ = no_step;
     bool is_silent_ = false;
+
+    // While it runs.
+    const Supervisor* supervisor_ = nullptr;
+    Agenda::Event taken_;
+    /// Up to which event a process may lead; 0 within an event that goes on after the process.
+    std::uint64_t leads_until_ = 0;
+    /// There are strikes to carry out, or one of the next two.
+    bool needs_loop_ = false;
+    std::optional<Ending> ending_;  // What a leading process was told,
+    std::exception_ptr failure_;    // or has caught.
 };
+
+template <class SeeToEvents>
+bool World::lead(Process& self, SeeToEvents see_to_events) {
+    note_waiting(self);
+    Process::current_ = nullptr;
+    bool is_over = false;
+    try {
+        is_over = see_to_events();
+    } catch (...) {
+        failure_ = std::current_exception();
+        needs_loop_ = true;
+    }
+    Process::current_ = &self;
+    if (is_over) {
+        ++self.wait_generation_;
+        cause_ = self.last_step_;
+    }
+    return is_over;
+}
 
 template <Payload P>
 StepNumber Process::record(Subject subject, const P& what) {

@@ -37,8 +37,8 @@ class Counted(NamedTuple):
 
 
 def requests_in(profile: str) -> int:
-    """How many requests were sent and seen to their end: calls of Network::finish."""
-    named = re.search(r"fn=\((\d+)\) redeliver::sim::Network::finish\(", profile)
+    """How many requests were answered: calls of Network::reply."""
+    named = re.search(r"fn=\((\d+)\) redeliver::sim::Network::reply\(", profile)
     if not named:
         return 0
     calls = re.findall(rf"cfn=\({named[1]}\)[^\n]*\ncalls=(\d+)", profile)

@@ -8,6 +8,7 @@ add_layer_tests(sim
         disturbance_test.cpp
         fault_test.cpp
         fiber_test.cpp
+        leading_test.cpp
         names_test.cpp
         network_test.cpp
         packed_rows_test.cpp

@@ -79,12 +79,36 @@ TEST(Agenda, DefaultHandleNamesNothing) {
     EXPECT_FALSE(agenda.cancel({}));
 }
 
-TEST(Agenda, EventIsDueByItsOwnInstantAndNotBefore) {
+TEST(Agenda, IsClearUpToItsNextEventAndNotAtIt) {
     Agenda agenda;
-    EXPECT_FALSE(agenda.has_event_due_by(Instant::max()));
-    agenda.schedule(event_at(seconds{2}, 1));
-    EXPECT_FALSE(agenda.has_event_due_by(at(seconds{1})));
-    EXPECT_TRUE(agenda.has_event_due_by(at(seconds{2})));
+    EXPECT_EQ(agenda.next_at(), Instant::max());
+    const auto scheduled = agenda.schedule(event_at(seconds{2}, 1));
+    agenda.post(event_at(seconds{4}, 2), agenda.take_ticket());
+    EXPECT_TRUE(agenda.is_clear_through(at(seconds{1})));
+    EXPECT_FALSE(agenda.is_clear_through(at(seconds{2})));
+    agenda.cancel(scheduled);
+    EXPECT_TRUE(agenda.is_clear_through(at(seconds{3})));
+    EXPECT_FALSE(agenda.is_clear_through(at(seconds{4})));
+}
+
+TEST(Agenda, ShowsNothingAtAGlanceFromItsHorizonOn) {
+    Agenda agenda;
+    agenda.post(event_at(seconds{2}, 1), agenda.take_ticket());
+    EXPECT_NE(agenda.soon(), nullptr);
+    agenda.set_horizon(at(seconds{2}));
+    EXPECT_EQ(agenda.soon(), nullptr);
+    agenda.set_horizon(at(seconds{1}));
+    EXPECT_FALSE(agenda.is_clear_through(at(seconds{1})));
+    EXPECT_THAT(take_all(agenda), ElementsAre(1));
+}
+
+TEST(Agenda, PutsAnEventWhereItsTicketWasTaken) {
+    Agenda agenda;
+    agenda.schedule(event_at(seconds{1}, 1));
+    const Agenda::Ticket ticket = agenda.take_ticket();
+    agenda.post(event_at(seconds{1}, 3), agenda.take_ticket());
+    agenda.schedule(event_at(seconds{1}, 2), ticket);
+    EXPECT_THAT(take_all(agenda), ElementsAre(1, 2, 3));
 }
 
 TEST(Agenda, ForgetsEverythingWhenCleared) {
@@ -106,6 +130,11 @@ using SortedEvents = std::map<std::tuple<Instant, std::uint16_t, std::uint32_t>,
 void schedule_in_both(Agenda& agenda, SortedEvents& specified, std::uint32_t index) {
     const auto instant = at(std::chrono::milliseconds{30} * *rc::gen::inRange(0, 5));
     const auto priority = *rc::gen::inRange<std::uint16_t>(0, 3);
+    if (priority == 0 && *rc::gen::inRange(0, 3) > 0) {
+        agenda.post({.at = instant, .index = index}, agenda.take_ticket());
+        specified[{instant, priority, index}] = {};
+        return;
+    }
     specified[{instant, priority, index}] =
         agenda.schedule({.at = instant, .index = index}, priority);
 }
@@ -113,12 +142,20 @@ void schedule_in_both(Agenda& agenda, SortedEvents& specified, std::uint32_t ind
 void cancel_in_both(Agenda& agenda, SortedEvents& specified) {
     const auto which = *rc::gen::inRange<std::size_t>(0, specified.size());
     const auto chosen = std::next(specified.begin(), static_cast<std::ptrdiff_t>(which));
-    RC_ASSERT(agenda.cancel(chosen->second));
+    if (chosen->second.item != nullptr) {
+        RC_ASSERT(agenda.cancel(chosen->second));
+    } else {  // What was posted has a name only for who looks ahead.
+        std::vector<Agenda::Due> due;
+        agenda.due_within(seconds{1}, due);
+        RC_ASSERT(agenda.take(due[which].handle).index == std::get<2>(chosen->first));
+    }
     specified.erase(chosen);
 }
 
 void take_from_both(Agenda& agenda, SortedEvents& specified) {
-    const auto taken = agenda.take_next();
+    const Agenda::Event* const soon = agenda.soon();
+    if (soon != nullptr) agenda.take_soon();
+    const auto taken = soon != nullptr ? *soon : agenda.take_next();
     const auto& [instant, priority, index] = specified.begin()->first;
     RC_ASSERT(taken.at == instant);
     RC_ASSERT(taken.index == index);
@@ -142,16 +179,16 @@ TEST(Agenda, TakesWhatIsLeftOfManyFarEventsInTheirOrder) {
     }
     for (std::uint32_t second = 10; second <= 1000; second += 10) left.push_back(second);
     EXPECT_EQ(agenda.size(), left.size());
-    EXPECT_TRUE(agenda.has_event_due_by(at(seconds{10})));
-    EXPECT_FALSE(agenda.has_event_due_by(at(seconds{9})));
+    EXPECT_EQ(agenda.next_at(), at(seconds{10}));
     EXPECT_EQ(take_all(agenda), left);
 }
 
 TEST(Agenda, TakesTheLastInstantThereIs) {
     Agenda agenda;
     agenda.schedule({.at = Instant::max(), .index = 1});
+    agenda.post({.at = Instant::max(), .index = 3}, agenda.take_ticket());
     agenda.schedule(event_at(seconds{1}, 2));
-    EXPECT_THAT(take_all(agenda), ElementsAre(2, 1));
+    EXPECT_THAT(take_all(agenda), ElementsAre(2, 1, 3));
 }
 
 /// More are due soon than the short list is walked for.

@@ -1,6 +1,9 @@
 #include "sim/recorder.h"
 
 #include <gmock/gmock.h>
+#include <rapidcheck/gtest.h>
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 #include <functional>
 #include <vector>
@@ -47,13 +50,34 @@ TEST(Recorder, NumbersStepsFromOne) {
 TEST(Recorder, LeadsFromEachStepToTheOneBeforeOnTheSameSubject) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
+    Heard heard;
+    recorder.add_sink(heard);
+    for (const Subject subject : {run_1, run_2, run_1, Subject::none, Subject::none, run_2})
+        recorder.record({.subject = subject}, Restarted{});
     std::vector<StepNumber> previous;
-    for (const Subject subject : {run_1, run_2, run_1, Subject::none, Subject::none, run_2}) {
-        Step step{.subject = subject};
-        recorder.record(step, Restarted{});
-        previous.push_back(step.previous);
-    }
+    for (const Step& step : heard.steps) previous.push_back(step.previous);
     EXPECT_THAT(previous, ElementsAre(no_step, no_step, 1, no_step, no_step, 2));
+}
+
+RC_GTEST_PROP(Recorder, ChainsTheLibrarysHashOfWhatSinksAreShown, ()) {
+    SubjectTable subjects{1};
+    Recorder recorder{subjects};
+    Heard heard;
+    recorder.add_sink(heard);
+    const auto bits = [] { return *rc::gen::resize(100, rc::gen::arbitrary<std::uint64_t>()); };
+    std::uint64_t wanted = 0;
+    for (int count = 0; count < 5; ++count) {
+        Step step{.at = Instant{Duration{bits() >> 1}},
+                  .cause = static_cast<StepNumber>(bits()),
+                  .subject = *rc::gen::element(Subject::none, run_1, run_2),
+                  .actor = static_cast<NodeId>(bits()),
+                  .kind = static_cast<StepKind>(bits() % kind_limit),
+                  .incarnation = static_cast<std::uint32_t>(bits())};
+        for (std::byte& byte : step.payload) byte = static_cast<std::byte>(bits());
+        recorder.append(step);
+        wanted = XXH3_64bits_withSeed(&heard.steps.back(), sizeof(Step), wanted);
+        RC_ASSERT(recorder.fingerprint() == wanted);
+    }
 }
 
 TEST(Recorder, GivesEachSinkTheKindsItAskedFor) {

@@ -1,0 +1,199 @@
+// A request that a fault aims at, that finds no connection or meets an obstacle, or whose answer
+// stays away.
+
+#include <algorithm>
+
+#include "sim/network.h"
+#include "sim/world.h"
+
+namespace redeliver::sim {
+
+ExchangeId Network::begin_at_risk(Process& self, const RequestTo& to) {
+    const Address address = self.doing_;
+    self.doing_phase_ = CutAt::unsent;
+    const bool is_aimed_at = world_.faults().aims_at(address);
+    const std::uint32_t dropped_by =
+        is_aimed_at ? world_.strike_within(self, address, Point::before_send).dropped_by : no_fault;
+    if (!at(to.connection).is_open && !reconnect(self, to, address)) return {};
+    Exchange& exchange = allocate(at(to.connection), address);
+    exchange.is_aimed_at = is_aimed_at;
+    exchange.is_dropped = dropped_by != no_fault;
+    exchange.dropped_by = dropped_by;
+    return exchange.id;
+}
+
+bool Network::reconnect(Process& self, const RequestTo& to, const Address& address) {
+    Connection& connection = at(to.connection);
+    if (to.continuity == Continuity::any_session) {
+        if (is_reachable(connection)) {
+            open(connection);
+            return true;
+        }
+        refuse(self, connection, address);
+    }
+    world_.record(self.node_, address.subject,
+                  Refused{.operation = address.operation,
+                          .server = connection.server,
+                          .occurrence = address.occurrence});
+    self.is_doing_ = false;
+    return false;
+}
+
+bool Network::is_reachable(const Connection& connection) {
+    return world_.node(connection.server).is_alive &&
+           wall_met(connection.client, connection.server) == nullptr &&
+           wall_met(connection.server, connection.client) == nullptr;
+}
+
+void Network::open(Connection& connection) {
+    connection.is_open = true;
+    connection.loses_requests = connection.loses_replies = false;
+    connection.session = next_session_++;
+    // Order holds within one session: what an earlier one still has on the wire delays nothing.
+    connection.last_request_arrival = connection.last_reply_arrival = {};
+    ++connection.opened;
+    connection.server_node = &world_.node(connection.server);
+    connection.server_incarnation = connection.server_node->incarnation;
+}
+
+void Network::refuse(Process& self, const Connection& connection, const Address& address) {
+    // A machine whose process died answers with a reset; a dead or unreachable one is silent.
+    const Node& server = world_.node(connection.server);
+    const bool answers = !server.is_alive && server.crashed_of == CrashOf::process &&
+                         wall_between(connection.client, connection.server) == nullptr &&
+                         wall_between(connection.server, connection.client) == nullptr;
+    if (!answers) return self.sleep_for(configuration_.connect_timeout);
+    const SubjectKey key = world_.key_of(address.subject);
+    self.sleep_for(latency(Label{"latency.request"}, key, address) +
+                   latency(Label{"latency.reply"}, key, address) +
+                   2 * delay_between(connection.client, connection.server));
+}
+
+void Network::send_at_risk(Process& self, Exchange& exchange, Duration timeout) {
+    if (loses_request(exchange)) {
+        put(exchange, Place::gone);
+    } else {
+        const Duration delay = delay_between(exchange.client, exchange.server);
+        world_.schedule_arrival(arrival_of_request(exchange, delay), exchange.id,
+                                world_.take_ticket());
+    }
+    begin_waiting(self, exchange, timeout);
+}
+
+bool Network::loses_request(Exchange& exchange) {
+    Connection& connection = *exchange.link;
+    const Wall* const wall = connection.loses_requests
+                                 ? wall_between(exchange.client, exchange.server)
+                                 : wall_met(exchange.client, exchange.server);
+    if (!connection.loses_requests && wall == nullptr) {
+        if (!exchange.is_dropped) return false;
+        world_.note_effect(exchange.dropped_by);
+    }
+    connection.loses_requests = true;
+    swallow(exchange, Swallowed::request, wall != nullptr ? wall->because : exchange.sent);
+    return true;
+}
+
+bool Network::holds_up_request(Exchange& exchange) {
+    const ExchangeId id = exchange.id;
+    const auto ends_here = [&] {
+        put(exchange, Place::gone);
+        return true;
+    };
+    if (reached_dead_end(exchange)) return ends_here();
+    world_.set_cause(exchange.sent);
+    const World::Struck struck =
+        world_.strike_outside(exchange.address, exchange.client, exchange.server,
+                              Point::before_apply, World::Timing::at_once);
+    if (exchange.place != Place::to_server) return true;  // The fault cut it off.
+    if (reached_dead_end(exchange)) return ends_here();
+    if (!struck.drops_message()) return world_.postpone_if_paused(id, exchange.server);
+    world_.note_effect(struck.dropped_by);
+    exchange.link->loses_requests = true;
+    swallow(exchange, Swallowed::request, struck.because);
+    return ends_here();
+}
+
+bool Network::reached_dead_end(const Exchange& exchange) {
+    if (is_served(exchange)) return false;
+    const Node& server = world_.node(exchange.server);
+    // The kernel resets a connection that nobody holds any more; a dead machine stays silent.
+    if (server.is_alive || server.crashed_of == CrashOf::process)
+        tell_server_gone(exchange.connection, exchange.session);
+    return true;
+}
+
+void Network::reply_at_risk(Exchange& exchange, std::uint64_t content) {
+    if (exchange.link->session != exchange.session || !exchange.link->is_open) {
+        world_.record(exchange.server, exchange.address.subject,
+                      AnsweredNobody{.operation = exchange.address.operation,
+                                     .client = exchange.client,
+                                     .occurrence = exchange.address.occurrence});
+        return put(exchange, Place::gone);
+    }
+    record_replied(exchange, content);
+    if (loses_reply(exchange)) return put(exchange, Place::gone);
+    put_reply_on_wire(exchange, delay_between(exchange.client, exchange.server));
+}
+
+bool Network::loses_reply(Exchange& exchange) {
+    Connection& connection = *exchange.link;
+    const World::Struck struck =
+        world_.strike_outside(exchange.address, exchange.client, exchange.server,
+                              Point::after_apply, World::Timing::after_this_event);
+    if (struck.breaks_server) {
+        exchange.trouble = struck.because;
+        return true;
+    }
+    const Wall* const wall = connection.loses_replies
+                                 ? wall_between(exchange.server, exchange.client)
+                                 : wall_met(exchange.server, exchange.client);
+    if (!connection.loses_replies && wall == nullptr) {
+        if (!struck.drops_message()) return false;
+        world_.note_effect(struck.dropped_by);
+    }
+    connection.loses_replies = true;
+    swallow(exchange, Swallowed::reply,
+            wall != nullptr ? wall->because : std::max(struck.because, exchange.replied));
+    return true;
+}
+
+void Network::swallow(Exchange& exchange, Swallowed what, StepNumber because) {
+    const bool is_request = what == Swallowed::request;
+    exchange.trouble = world_.record_because(
+        because, is_request ? exchange.client : exchange.server, exchange.address.subject,
+        Dropped{.operation = exchange.address.operation,
+                .what = what,
+                .receiver = is_request ? exchange.server : exchange.client,
+                .occurrence = exchange.address.occurrence});
+}
+
+Fate Network::conclude_at_risk(Process& self, Exchange& exchange) {
+    exchange.waiting = nullptr;
+    const Fate fate = exchange.has_arrived && !self.dying_ ? Fate::arrived : Fate::lost;
+    if (!self.dying_) {  // Else the trial is over.
+        world_.cancel(exchange.deadline);
+        if (fate == Fate::arrived) {
+            world_.strike_within(self, exchange.address, Point::after_reply);
+        } else {
+            conclude_loss(self, exchange);
+        }
+        self.is_doing_ = false;
+    }
+    finish(exchange);
+    return fate;
+}
+
+void Network::conclude_loss(Process& self, Exchange& exchange) {
+    const Address& address = exchange.address;
+    if (exchange.trouble != no_step) world_.set_cause(exchange.trouble);
+    world_.record(self.node_, address.subject,
+                  Lost{.operation = address.operation,
+                       .reason = exchange.was_reset ? LossReason::reset : LossReason::deadline,
+                       .server = exchange.server,
+                       .occurrence = address.occurrence});
+    if (exchange.link->session == exchange.session && exchange.link->is_open)
+        close_by_client(exchange.connection);
+}
+
+}  // namespace redeliver::sim
