@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "sim/ensure.h"
 
@@ -119,29 +120,50 @@ PackedPage::PackedPage(std::span<const std::byte> rows, std::size_t row_bytes) {
     *next = static_cast<Word>(gathered);
 }
 
-void PackedPage::read(std::size_t row, void* into) const {
+[[gnu::always_inline]] inline void PackedPage::read_rows(std::size_t first, std::size_t count,
+                                                         void* into, Part part) const {
     const Word* const least = &words_[least_at];
     const std::span varying(least + words_[columns_at], words_[varying_at]);
     const Word* const distances = varying.data() + varying.size();
-    const std::size_t count = words_[rows_at];
-    std::memcpy(into, least, row_bytes());
-    std::size_t column_begins = 0;
+    const std::size_t all_rows = words_[rows_at];
+    const std::size_t stride = row_bytes();
+    const std::size_t first_column = part.offset / sizeof(Word);
+    const std::size_t end_column = padded(part.offset + part.bytes) / sizeof(Word);
+    const auto place_of = [&](std::size_t row, std::size_t column) {
+        return static_cast<std::byte*>(into) + row * stride + column * sizeof(Word);
+    };
+    for (std::size_t row = 0; row < count; ++row)
+        std::memcpy(place_of(row, first_column), least + first_column,
+                    (end_column - first_column) * sizeof(Word));
+    std::size_t column_ends = 0;
     for (const Word each : varying) {
         const auto [column, shift, bits] = std::bit_cast<Varying>(each);
+        if (column >= end_column) return;
+        const std::size_t column_begins = std::exchange(column_ends, column_ends + all_rows * bits);
+        if (column < first_column) continue;
         const Word mask = mask_of(bits);
-        const std::size_t bit = column_begins + row * bits;
-        const Word* const two = distances + bit / word_bits;
-        const std::uint64_t from = (two[0] | std::uint64_t{two[1]} << word_bits) >> bit % word_bits;
-        std::byte* const place = static_cast<std::byte*>(into) + column * sizeof(Word);
-        const Word word = word_at(place) + ((static_cast<Word>(from) & mask) << shift);
-        std::memcpy(place, &word, sizeof word);
-        column_begins += count * bits;
+        for (std::size_t row = 0; row < count; ++row) {
+            const std::size_t bit = column_begins + (first + row) * bits;
+            const Word* const two = distances + bit / word_bits;
+            const std::uint64_t from =
+                (two[0] | std::uint64_t{two[1]} << word_bits) >> bit % word_bits;
+            std::byte* const place = place_of(row, column);
+            const Word word = word_at(place) + ((static_cast<Word>(from) & mask) << shift);
+            std::memcpy(place, &word, sizeof word);
+        }
     }
 }
 
+void PackedPage::read(std::size_t row, void* into) const { read(row, into, {0, row_bytes()}); }
+
 void PackedPage::read_all(void* into) const {
-    for (std::size_t row = 0; row < rows(); ++row)
-        read(row, static_cast<std::byte*>(into) + row * row_bytes());
+    if (!empty()) read_all(into, {0, row_bytes()});
 }
+
+void PackedPage::read(std::size_t row, void* into, Part part) const {
+    read_rows(row, 1, into, part);
+}
+
+void PackedPage::read_all(void* into, Part part) const { read_rows(0, rows(), into, part); }
 
 }  // namespace redeliver::sim

@@ -26,10 +26,21 @@ public:
     std::size_t rows() const { return empty() ? 0 : words_[rows_at]; }
     std::size_t row_bytes() const { return words_[columns_at] * sizeof(std::uint32_t); }
 
+    /// So many bytes of each row, from this one on.
+    struct Part {
+        std::size_t offset = 0;
+        std::size_t bytes = 0;
+    };
+
     void read(std::size_t row, void* into) const;
     void read_all(void* into) const;
+    /// There is room for whole rows, of which only this part need be written.
+    void read(std::size_t row, void* into, Part part) const;
+    void read_all(void* into, Part part) const;
 
 private:
+    void read_rows(std::size_t first, std::size_t count, void* into, Part part) const;
+
     // Three counts; the least of each column; which bits of which columns vary; and the
     // distances, one such part after the other.
     static constexpr std::size_t rows_at = 0, columns_at = 1, varying_at = 2, least_at = 3;

@@ -12,6 +12,16 @@ void PackedRows::clear() {
     due_.clear();
 }
 
+const std::byte* PackedRows::peek_page(std::size_t first, std::vector<std::byte>& room,
+                                       PackedPage::Part part) const {
+    if (first < page_rows) return small_[first / small_rows].get();
+    const Page& page = pages_[first / page_rows - 1];
+    if (page.open) return page.open.get();
+    room.resize(page_rows * row_bytes_);
+    page.packed.read_all(room.data(), part);
+    return room.data();
+}
+
 void* PackedRows::look_up(std::size_t row) const {
     if (row < page_rows) {
         if (row / small_rows == small_.size())

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -39,12 +40,27 @@ public:
         return within < recent_.rows ? recent_.bytes + within * row_bytes_ : look_up(row);
     }
     /// The row where it lies, or a copy with its padding in `room`: it opens nothing.
-    const void* peek(std::size_t row, void* room) const {
-        if (row < page_rows) return (*this)[row];
+    const void* peek(std::size_t row, void* room) const { return peek(row, room, {0, row_bytes_}); }
+    /// The same for who reads only this part of it.
+    const void* peek(std::size_t row, void* room, PackedPage::Part part) const {
+        if (row < page_rows) return &small_[row / small_rows][row % small_rows * row_bytes_];
         const Page& page = pages_[row / page_rows - 1];
         if (page.open) return &page.open[row % page_rows * row_bytes_];
-        page.packed.read(row % page_rows, room);
+        page.packed.read(row % page_rows, room, part);
         return room;
+    }
+    /// Visits (number, row) for all, in order, for who reads only this part of them. It opens
+    /// nothing.
+    template <class Visit>
+    void peek_all(PackedPage::Part part, Visit visit) const {
+        std::vector<std::byte> room;
+        const std::size_t stride = row_bytes_;
+        for (std::size_t row = 0; row < size_;) {
+            const std::size_t end =
+                std::min(size_, row + (row < page_rows ? small_rows : page_rows));
+            for (const std::byte* bytes = peek_page(row, room, part); row < end; bytes += stride)
+                visit(row++, bytes);
+        }
     }
 
     /// False when every row is still where it was.
@@ -73,6 +89,8 @@ private:
         std::byte* bytes = nullptr;
     };
 
+    const std::byte* peek_page(std::size_t first, std::vector<std::byte>& room,
+                               PackedPage::Part part) const;
     [[gnu::noinline]] void* look_up(std::size_t row) const;
     [[gnu::noinline]] void open(std::size_t number) const;
     [[gnu::noinline]] void pack_due();

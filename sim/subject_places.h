@@ -22,29 +22,38 @@ public:
         return place != nowhere ? place : add(subject);
     }
     std::uint32_t find(Subject subject) const {
-        const auto places = by_number(series_of(subject));
+        const std::vector<std::uint32_t>& places = places_[series_of(subject)];
         return number_of(subject) < places.size() ? places[number_of(subject)] : nowhere;
     }
     /// Up to the last subject of the series that has a place.
-    std::span<const std::uint32_t> by_number(std::uint32_t series) const { return places_[series]; }
+    std::span<const std::uint32_t> by_number(std::uint32_t series) const {
+        return {places_[series].data(), ends_[series]};
+    }
     /// No subject of this series or a later one has a place.
     std::uint32_t end_of_series() const { return end_of_series_; }
 
     void clear() {
         for (std::uint32_t series = 0; series < end_of_series_; ++series) places_[series].clear();
+        ends_ = {};
         size_ = end_of_series_ = 0;
     }
 
 private:
-    [[gnu::noinline]] std::uint32_t add(Subject subject) {
+    std::uint32_t add(Subject subject) {
         std::vector<std::uint32_t>& places = places_[series_of(subject)];
-        places.reserve(16);
-        while (places.size() <= number_of(subject)) places.push_back(nowhere);
+        if (places.size() <= number_of(subject)) lengthen(places, number_of(subject));
+        std::uint32_t& end = ends_[series_of(subject)];
+        end = std::max(end, number_of(subject) + 1);
         end_of_series_ = std::max(end_of_series_, series_of(subject) + 1);
         return places[number_of(subject)] = size_++;
     }
+    [[gnu::noinline]] static void lengthen(std::vector<std::uint32_t>& places,
+                                           std::uint32_t number) {
+        places.resize(number + 16, nowhere);
+    }
 
     std::array<std::vector<std::uint32_t>, max_series + 1> places_;
+    std::array<std::uint32_t, max_series + 1> ends_{};
     std::uint32_t size_ = 0;
     std::uint32_t end_of_series_ = 0;
 };
