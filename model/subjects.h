@@ -20,14 +20,21 @@ constexpr sim::Subject run_of(std::uint32_t message, std::uint32_t handling = 1)
     return sim::subject_of(sim::first_free_series + handling - 1, message);
 }
 
+/// Where a subject has its series. What follows is asked several times for each step, and so leaves
+/// the number where it is.
+inline constexpr auto series_mask = static_cast<std::uint32_t>(sim::subject_of(sim::max_series, 0));
+
 /// The message that a run came from, as its first id: equal for `run-6` and `run-6b`.
 constexpr sim::Subject intention_of(sim::Subject run) {
-    return sim::subject_of(sim::first_free_series, sim::number_of(run));
+    return sim::Subject{(static_cast<std::uint32_t>(run) & ~series_mask) |
+                        static_cast<std::uint32_t>(run_of(0))};
 }
 
 constexpr bool is_run(sim::Subject subject) {
-    const std::uint32_t series = sim::series_of(subject);
-    return series >= sim::first_free_series && series < sim::first_free_series + ids_per_intention;
+    const std::uint32_t from_first =
+        static_cast<std::uint32_t>(subject) - static_cast<std::uint32_t>(run_of(0));
+    return (from_first & series_mask) <
+           static_cast<std::uint32_t>(sim::subject_of(ids_per_intention, 0));
 }
 
 /// The series as a world wants them.

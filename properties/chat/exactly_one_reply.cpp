@@ -9,7 +9,6 @@ namespace {
 constexpr PromiseCard exactly_one_reply_card = {
     .name = "exactly_one_reply",
     .sentence = "Every accepted run gets exactly one reply, or fails with a reason and gets none.",
-    .observes = sim::kinds_of<model::Accepted, model::StatusChanged, model::ReplyStored>,
     .about = PromiseCard::About::the_end,
     .broken_by =
         "a second reply row when it is committed; at the end no reply, failed without a reason, or "
@@ -17,36 +16,28 @@ constexpr PromiseCard exactly_one_reply_card = {
 
 }  // namespace
 
-ExactlyOneReply::ExactlyOneReply(const Terms& terms) : Promise(exactly_one_reply_card, terms) {}
+ExactlyOneReply::ExactlyOneReply(const Terms& terms) : Fold(exactly_one_reply_card, terms) {}
 
-void ExactlyOneReply::observe(const sim::Step& step) {
-    switch (step.kind) {
-    case model::Accepted::kind:
-        matters();
-        runs_[step.subject].is_accepted = true;
-        return judge_count(step);
-    case model::StatusChanged::kind: {
-        const auto& changed = *step.as<model::StatusChanged>();
-        Run& run = runs_[step.subject];
-        run.has_failed = changed.to == model::Status::failed;
-        run.has_reason = changed.reason != sim::Name::none;
-        return;
-    }
-    case model::ReplyStored::kind: ++runs_[step.subject].replies; return judge_count(step);
-    case model::DatabaseForgot::kind: return database_forgot(step);
-    default: return note_loss(step);
-    }
+void ExactlyOneReply::on(const sim::Step& step, const model::Accepted&) {
+    matters();
+    Run& run = runs_[step.subject];
+    run.is_accepted = true;
+    judge_count(step, run);
 }
 
-void ExactlyOneReply::judge_count(const sim::Step& step) {
-    const Run& run = runs_[step.subject];
-    if (!run.is_accepted || run.replies < 2) return;
-    breach(step, step.subject, [&] { return fmt::format("has {} replies", run.replies); });
+void ExactlyOneReply::on(const sim::Step& step, const model::StatusChanged& changed) {
+    Run& run = runs_[step.subject];
+    run.has_failed = changed.to == model::Status::failed;
+    run.has_reason = changed.reason != sim::Name::none;
 }
 
-void ExactlyOneReply::database_forgot(const sim::Step& step) {
-    note_loss(step);
-    const auto& forgot = *step.as<model::DatabaseForgot>();
+void ExactlyOneReply::on(const sim::Step& step, const model::ReplyStored&) {
+    Run& run = runs_[step.subject];
+    ++run.replies;
+    judge_count(step, run);
+}
+
+void ExactlyOneReply::on(const sim::Step& step, const model::DatabaseForgot& forgot) {
     Run& run = runs_[step.subject];
     if (forgot.what == model::DatabaseForgot::What::reply) {
         if (run.replies > 0) --run.replies;
@@ -55,13 +46,23 @@ void ExactlyOneReply::database_forgot(const sim::Step& step) {
     }
 }
 
+void ExactlyOneReply::judge_count(const sim::Step& step, const Run& run) {
+    if (!run.is_accepted || run.replies < 2) return;
+    breach(step, step.subject, [&] { return fmt::format("has {} replies", run.replies); });
+}
+
 void ExactlyOneReply::settle() {
-    runs_.for_each([this](sim::Subject subject, const Run& run) {
-        if (!run.is_accepted) return;
-        if (!run.has_failed && run.replies == 0) owed(subject, "has no reply");
-        if (run.has_failed && run.replies > 0) owed(subject, "has failed and has a reply");
-        if (run.has_failed && !run.has_reason) owed(subject, "has failed without a reason");
-    });
+    runs_.for_each_if(
+        [](const Run& run) {
+            const bool is_right =
+                run.has_failed ? run.replies == 0 && run.has_reason : run.replies > 0;
+            return run.is_accepted && !is_right;
+        },
+        [this](sim::Subject subject, const Run& run) {
+            if (!run.has_failed) return owed(subject, "has no reply");
+            if (run.replies > 0) owed(subject, "has failed and has a reply");
+            if (!run.has_reason) owed(subject, "has failed without a reason");
+        });
 }
 
 }  // namespace redeliver::properties

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
@@ -12,10 +12,14 @@ namespace redeliver::properties {
 /// A second reply row of an accepted run breaks it when it is committed. What else there is to it
 /// is judged at the end, because a run may pass through other states on its way: it has one reply
 /// and has not failed, or it has failed, for a reason, and has none.
-class ExactlyOneReply final : public Promise {
+class ExactlyOneReply final : public Fold<ExactlyOneReply> {
 public:
     explicit ExactlyOneReply(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Accepted&);
+    void on(const sim::Step& step, const model::StatusChanged& changed);
+    void on(const sim::Step& step, const model::ReplyStored&);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
 
 private:
     struct Run {
@@ -27,8 +31,7 @@ private:
 
     void settle() override;
     void clear() override { runs_.clear(); }
-    void judge_count(const sim::Step& step);
-    void database_forgot(const sim::Step& step);
+    void judge_count(const sim::Step& step, const Run& run);
 
     RunTable<Run> runs_{terms().places};
 };

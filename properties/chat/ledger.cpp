@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 
+#include "properties/chat/heeding.h"
 #include "sim/ensure.h"
 
 namespace redeliver::properties {
@@ -20,27 +21,9 @@ constexpr std::uint32_t hopeful_publications = 1'000;
 
 }  // namespace
 
-void Ledger::observe(const Step& step) {
-    switch (step.kind) {
-    case sim::Crashed::kind: return crashed(step.actor);
-    case model::Submitted::kind: return submitted(step, *step.as<model::Submitted>());
-    case model::Answered::kind: return answered(step, *step.as<model::Answered>());
-    case model::GaveUp::kind: return close(step.subject);
-    case model::Accepted::kind: return accepted(step, *step.as<model::Accepted>());
-    case model::SubmissionAbsorbed::kind: ++totals_.refused; return;
-    case model::StatusChanged::kind:
-        runs_[step.subject].reason = step.as<model::StatusChanged>()->reason;
-        return set_status(step, step.as<model::StatusChanged>()->to);
-    case model::ReplyStored::kind: return replied(step);
-    case model::ReplyAbsorbed::kind: ++runs_[step.subject].absorbed; return;
-    case model::DatabaseForgot::kind:
-        return database_forgot(step, *step.as<model::DatabaseForgot>());
-    case model::WorkStarted::kind: return work_started(step);
-    case model::WorkFinished::kind: return work_finished(step, *step.as<model::WorkFinished>());
-    default:
-        if (sim::contains(Streams::kinds, step.kind)) observe_broker(step);
-    }
-}
+static_assert(Ledger::kinds == JudgedKinds::heeded_by<Ledger>);
+
+void Ledger::observe(const Step& step) { JudgedKinds::show(*this, step); }
 
 void Ledger::clear() {
     runs_.clear();
@@ -54,15 +37,13 @@ void Ledger::clear() {
 
 Ledger::NodeTally& Ledger::node(NodeId id) {
     sim::ensure(id != NodeId::none, "whoever submits, works or crashes is a node");
-    const auto index = static_cast<std::size_t>(id);
-    if (index >= nodes_.size()) nodes_.resize(index + 1);
-    return nodes_[index];
+    return nodes_[id];
 }
 
 // ------------------------------------------------------------------ users and gateways
 
-void Ledger::submitted(const Step& step, const model::Submitted& submitted) {
-    Intention& intention = intentions_[model::intention_of(step.subject)];
+void Ledger::on(const Step& step, const model::Submitted& submitted) {
+    Intention& intention = intention_of(step);
     if (intention.attempts == 0) {
         ++totals_.intentions;
         intention.submitted_at = step.at;
@@ -75,7 +56,7 @@ void Ledger::submitted(const Step& step, const model::Submitted& submitted) {
     if (intention.is_under_way && intention.user == step.actor &&
         intention.user_crashes == user.crashes)
         return;
-    close(step.subject);
+    close(intention);
     intention.is_under_way = true;
     intention.user = step.actor;
     intention.user_crashes = user.crashes;
@@ -83,14 +64,24 @@ void Ledger::submitted(const Step& step, const model::Submitted& submitted) {
     ++under_way_;
 }
 
-void Ledger::answered(const Step& step, const model::Answered& answered) {
+void Ledger::on(const Step& step, const model::Answered& answered) {
     if (answered.answer == model::Answer::rejected) return;  // The user will try again.
     if (model::is_run(answered.run)) runs_[answered.run].was_told = true;
-    close(step.subject);
+    close(intention_of(step));
 }
 
-void Ledger::close(Subject subject) {
-    Intention& intention = intentions_[model::intention_of(subject)];
+void Ledger::on(const Step& step, const model::GaveUp&) { close(intention_of(step)); }
+
+void Ledger::on(const Step& step, const sim::Crashed&) {
+    NodeTally& dead = node(step.actor);
+    sim::ensure(works_ >= dead.works && under_way_ >= dead.under_way,
+                "a node has begun no more than all nodes together");
+    works_ -= dead.works;
+    under_way_ -= dead.under_way;
+    dead = {.works = 0, .under_way = 0, .crashes = dead.crashes + 1};
+}
+
+void Ledger::close(Intention& intention) {
     if (!intention.is_under_way) return;
     intention.is_under_way = false;
     NodeTally& user = node(intention.user);
@@ -100,18 +91,9 @@ void Ledger::close(Subject subject) {
     --under_way_;
 }
 
-void Ledger::crashed(NodeId id) {
-    NodeTally& dead = node(id);
-    sim::ensure(works_ >= dead.works && under_way_ >= dead.under_way,
-                "a node has begun no more than all nodes together");
-    works_ -= dead.works;
-    under_way_ -= dead.under_way;
-    dead = {.works = 0, .under_way = 0, .crashes = dead.crashes + 1};
-}
-
 // ------------------------------------------------------------------ the database
 
-void Ledger::accepted(const Step& step, const model::Accepted& accepted) {
+void Ledger::on(const Step& step, const model::Accepted& accepted) {
     Biography& run = runs_[step.subject];
     run.intention = accepted.intention;
     run.session = accepted.session;
@@ -121,32 +103,27 @@ void Ledger::accepted(const Step& step, const model::Accepted& accepted) {
     run.status = Status::pending;
 }
 
-void Ledger::set_status(const Step& step, Status status) {
+void Ledger::on(const Step&, const model::SubmissionAbsorbed&) { ++totals_.refused; }
+
+void Ledger::on(const Step& step, const model::StatusChanged& changed) {
     Biography& run = runs_[step.subject];
-    const bool was_unfinished = run.has_row && !run.is_terminal();
-    run.status = status;
-    const bool is_unfinished = run.has_row && !run.is_terminal();
-    if (was_unfinished == is_unfinished) return;
-    if (is_unfinished) {
-        ++unfinished_;
-        return;
-    }
-    sim::ensure(unfinished_ > 0, "a run that ends was unfinished");
-    --unfinished_;
-    if (run.is_terminal()) last_progress_ = step.at;
+    run.reason = changed.reason;
+    set_status(step, run, changed.to);
 }
 
-void Ledger::replied(const Step& step) {
+void Ledger::on(const Step& step, const model::ReplyStored&) {
     Biography& run = runs_[step.subject];
     ++run.replies;
     ++run.effects;
-    Intention& intention = intentions_[model::intention_of(step.subject)];
+    Intention& intention = intention_of(step);
     if (intention.is_answered && !run.was_forgotten) return;
     intention.is_answered = true;
     intention.answered_at = step.at;
 }
 
-void Ledger::database_forgot(const Step& step, const model::DatabaseForgot& forgot) {
+void Ledger::on(const Step& step, const model::ReplyAbsorbed&) { ++runs_[step.subject].absorbed; }
+
+void Ledger::on(const Step& step, const model::DatabaseForgot& forgot) {
     using What = model::DatabaseForgot::What;
     Biography& run = runs_[step.subject];
     run.was_forgotten = true;
@@ -162,50 +139,92 @@ void Ledger::database_forgot(const Step& step, const model::DatabaseForgot& forg
         run.status = Status::none;
         return;
     }
-    set_status(step, forgot.now);
+    set_status(step, run, forgot.now);
+}
+
+void Ledger::set_status(const Step& step, Biography& run, Status status) {
+    const bool was_unfinished = run.has_row && !run.is_terminal();
+    run.status = status;
+    const bool is_unfinished = run.has_row && !run.is_terminal();
+    if (was_unfinished == is_unfinished) return;
+    if (is_unfinished) {
+        ++unfinished_;
+        return;
+    }
+    sim::ensure(unfinished_ > 0, "a run that ends was unfinished");
+    --unfinished_;
+    if (run.is_terminal()) last_progress_ = step.at;
 }
 
 // ------------------------------------------------------------------ broker and workers
 
-void Ledger::observe_broker(const Step& step) {
+template <class P>
+Biography* Ledger::follow(const Step& step, const P& what) {
     if (places_ != nullptr) places_->pack_old();
     const std::uint64_t pending_before = streams_.pending_rows();
     const std::uint64_t dead_letters_before = streams_.dead_letters();
-    streams_.observe(step);
+    streams_.on(step, what);
     const bool is_shorter = streams_.pending_rows() < pending_before;
     if (!model::is_run(step.subject)) {
         if (is_shorter) last_progress_ = step.at;
-        return;
+        return nullptr;
     }
     Biography& run = runs_[step.subject];
     // Otherwise a trial would never end in which a message is published for ever.
     if (is_shorter && run.publications <= hopeful_publications) last_progress_ = step.at;
     run.dead_letters += static_cast<std::uint32_t>(streams_.dead_letters() - dead_letters_before);
-    switch (step.kind) {
-    case model::Added::kind: ++run.publications; return;
-    case model::Claimed::kind:
-        ++run.claims;
-        ++run.deliveries;
-        return;
-    case model::Delivered::kind:
-        if (run.given_to == NodeId::none) run.given_to = step.actor;
-        [[fallthrough]];
-    case model::Reread::kind: ++run.deliveries; return;
-    case model::Acknowledged::kind: ++run.acknowledgements; return;
-    case model::EntryRemoved::kind: ++run.removals; return;
-    case model::PendingDropped::kind: ++run.dropped; return;
-    case model::BrokerForgot::kind: run.was_forgotten = true; return;
-    default: return;
-    }
+    return &run;
 }
 
-void Ledger::work_started(const Step& step) {
+void Ledger::on(const Step& step, const model::Added& added) {
+    if (Biography* const run = follow(step, added)) ++run->publications;
+}
+
+void Ledger::on(const Step& step, const model::Delivered& delivered) {
+    Biography* const run = follow(step, delivered);
+    if (run == nullptr) return;
+    if (run->given_to == NodeId::none) run->given_to = step.actor;
+    ++run->deliveries;
+}
+
+void Ledger::on(const Step& step, const model::Reread& reread) {
+    if (Biography* const run = follow(step, reread)) ++run->deliveries;
+}
+
+void Ledger::on(const Step& step, const model::Claimed& claimed) {
+    Biography* const run = follow(step, claimed);
+    if (run == nullptr) return;
+    ++run->claims;
+    ++run->deliveries;
+}
+
+void Ledger::on(const Step& step, const model::Acknowledged& acknowledged) {
+    if (Biography* const run = follow(step, acknowledged)) ++run->acknowledgements;
+}
+
+void Ledger::on(const Step& step, const model::EntryRemoved& removed) {
+    if (Biography* const run = follow(step, removed)) ++run->removals;
+}
+
+void Ledger::on(const Step& step, const model::PendingDropped& dropped) {
+    if (Biography* const run = follow(step, dropped)) ++run->dropped;
+}
+
+void Ledger::on(const Step& step, const model::DeadLettered& dead_lettered) {
+    follow(step, dead_lettered);
+}
+
+void Ledger::on(const Step& step, const model::BrokerForgot& forgot) {
+    if (Biography* const run = follow(step, forgot)) run->was_forgotten = true;
+}
+
+void Ledger::on(const Step& step, const model::WorkStarted&) {
     ++runs_[step.subject].executions;
     ++node(step.actor).works;
     ++works_;
 }
 
-void Ledger::work_finished(const Step& step, const model::WorkFinished& finished) {
+void Ledger::on(const Step& step, const model::WorkFinished& finished) {
     if (finished.result == model::WorkResult::failed) ++runs_[step.subject].failures;
     NodeTally& worker = node(step.actor);
     if (worker.works == 0) return;
@@ -267,13 +286,14 @@ struct Handled {
 
 }  // namespace
 
-Outcomes Ledger::outcomes() const {
+[[gnu::flatten]] Outcomes Ledger::outcomes() const {
     const auto one_if = [](bool claim) { return std::uint64_t{claim ? 1u : 0u}; };
     Outcomes all;
+    const std::uint32_t handlings = runs_.handlings();
     intentions_.for_each([&](Subject subject, const Intention& intention) {
         if (intention.attempts == 0) return;
         Handled message;
-        for (std::uint32_t handling = 1; handling <= runs_.handlings(); ++handling)
+        for (std::uint32_t handling = 1; handling <= handlings; ++handling)
             message.add(runs_.copy_of(model::run_of(sim::number_of(subject), handling)));
         ++all.messages;
         all.lost += one_if(message.is_owed && message.replies == 0 && !message.has_failed);
@@ -289,9 +309,9 @@ Outcomes Ledger::outcomes() const {
     return all;
 }
 
-Totals Ledger::totals() const {
+[[gnu::flatten]] Totals Ledger::totals() const {
     Totals totals = totals_;
-    runs_.for_each([&](Subject, const Biography& run) { add(totals, run); });
+    runs_.for_each_value([&](std::uint32_t, const Biography& run) { add(totals, run); });
     totals.unexpected += streams_.strays();
     totals.dead_lettered = streams_.dead_letters();
     totals.pending = streams_.pending_rows();
@@ -304,18 +324,17 @@ void Ledger::for_each_run_of(MessageRange messages, Visit visit) const {
     const std::uint32_t last = last_of(messages);
     for (std::uint32_t number = messages.first; number <= last; ++number)
         for (std::uint32_t handling = 1; handling <= runs_.handlings(); ++handling)
-            if (const Subject run = model::run_of(number, handling); runs_.find(run) != nullptr)
-                visit(run, *runs_.find(run));
+            visit(model::run_of(number, handling), runs_.copy_of(model::run_of(number, handling)));
 }
 
 Totals Ledger::totals(MessageRange messages) const {
     Totals totals;
     const std::uint32_t last = last_of(messages);
     for (std::uint32_t number = messages.first; number <= last; ++number) {
-        const Intention* const intention = intentions_.find(model::run_of(number, 1));
-        if (intention == nullptr || intention->attempts == 0) continue;
+        const Intention intention = intentions_.copy_of(model::run_of(number, 1));
+        if (intention.attempts == 0) continue;
         ++totals.intentions;
-        totals.attempted += intention->attempts;
+        totals.attempted += intention.attempts;
     }
     for_each_run_of(messages, [&](Subject subject, const Biography& run) {
         add(totals, run);

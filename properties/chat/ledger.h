@@ -8,6 +8,7 @@
 #include "model/steps.h"
 #include "properties/chat/outcomes.h"
 #include "properties/chat/streams.h"
+#include "properties/checking/by_number.h"
 #include "properties/checking/run_table.h"
 #include "sim/happenings.h"
 #include "sim/recorder.h"
@@ -125,6 +126,28 @@ public:
         : places_(places), runs_(places), intentions_(places), streams_(places) {}
 
     void observe(const sim::Step& step) override;
+    void on(const sim::Step& step, const model::Submitted& submitted);
+    void on(const sim::Step& step, const model::Answered& answered);
+    void on(const sim::Step& step, const model::GaveUp&);
+    void on(const sim::Step& step, const sim::Crashed&);
+    void on(const sim::Step& step, const model::Accepted& accepted);
+    void on(const sim::Step&, const model::SubmissionAbsorbed&);
+    void on(const sim::Step& step, const model::StatusChanged& changed);
+    void on(const sim::Step& step, const model::ReplyStored&);
+    void on(const sim::Step& step, const model::ReplyAbsorbed&);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
+    void on(const sim::Step& step, const model::Added& added);
+    void on(const sim::Step& step, const model::Delivered& delivered);
+    void on(const sim::Step& step, const model::Reread& reread);
+    void on(const sim::Step& step, const model::Claimed& claimed);
+    void on(const sim::Step& step, const model::Acknowledged& acknowledged);
+    void on(const sim::Step& step, const model::EntryRemoved& removed);
+    void on(const sim::Step& step, const model::PendingDropped& dropped);
+    void on(const sim::Step& step, const model::DeadLettered& dead_lettered);
+    void on(const sim::Step& step, const model::BrokerForgot& forgot);
+    void on(const sim::Step& step, const model::WorkStarted&);
+    void on(const sim::Step& step, const model::WorkFinished& finished);
+
     /// Makes it as new, for the next trial, and keeps the memory.
     void clear();
 
@@ -184,17 +207,14 @@ private:
     NodeTally& node(sim::NodeId id);
     template <class Visit>
     void for_each_run_of(MessageRange messages, Visit visit) const;
-    void observe_broker(const sim::Step& step);
-    void submitted(const sim::Step& step, const model::Submitted& submitted);
-    void answered(const sim::Step& step, const model::Answered& answered);
-    void close(sim::Subject intention);
-    void crashed(sim::NodeId id);
-    void accepted(const sim::Step& step, const model::Accepted& accepted);
-    void set_status(const sim::Step& step, model::Status status);
-    void replied(const sim::Step& step);
-    void database_forgot(const sim::Step& step, const model::DatabaseForgot& forgot);
-    void work_started(const sim::Step& step);
-    void work_finished(const sim::Step& step, const model::WorkFinished& finished);
+    Intention& intention_of(const sim::Step& step) {
+        return intentions_[model::intention_of(step.subject)];
+    }
+    /// Shows it to the streams. Nullptr when it is about no run.
+    template <class P>
+    Biography* follow(const sim::Step& step, const P& what);
+    void close(Intention& intention);
+    void set_status(const sim::Step& step, Biography& run, model::Status status);
 
     /// The last of these messages that there can be.
     std::uint32_t last_of(MessageRange messages) const {
@@ -204,7 +224,7 @@ private:
     RunPlaces* places_;
     RunTable<Biography> runs_;
     RunTable<Intention> intentions_;
-    std::vector<NodeTally> nodes_;
+    ByNumber<NodeTally> nodes_;
     Streams streams_;
     Totals totals_;  // Those of its sums that only grow.
     std::uint64_t unfinished_ = 0;

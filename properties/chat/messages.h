@@ -13,10 +13,9 @@ class Messages {
 public:
     explicit Messages(RunPlaces* places) : known_(places) {}
 
-    void observe(const sim::Step& step) {
-        const auto* const submitted = step.as<model::Submitted>();
-        if (submitted == nullptr || !model::is_run(step.subject)) return;
-        known_[model::intention_of(step.subject)] = {submitted->content, submitted->failures, true};
+    void on(const sim::Step& step, const model::Submitted& submitted) {
+        if (!model::is_run(step.subject)) return;
+        known_[model::intention_of(step.subject)] = {submitted.content, submitted.failures, true};
     }
     void clear() { known_.clear(); }
 

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
@@ -11,10 +11,16 @@ namespace redeliver::properties {
 /// effect must be there: a reply, a run that is done or failed, or a dead letter. And it must be
 /// durable: a loss of the database that leaves nothing of an acknowledged run breaks the promise
 /// too, unless the broker has forgotten the acknowledgement as well.
-class NoAcknowledgementBeforeEffect final : public Promise {
+class NoAcknowledgementBeforeEffect final : public Fold<NoAcknowledgementBeforeEffect> {
 public:
     explicit NoAcknowledgementBeforeEffect(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::StatusChanged& changed);
+    void on(const sim::Step& step, const model::ReplyStored&);
+    void on(const sim::Step& step, const model::DeadLettered&);
+    void on(const sim::Step& step, const model::Acknowledged&);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
+    void on(const sim::Step& step, const model::BrokerForgot& forgot);
 
 private:
     struct Run {
@@ -26,9 +32,6 @@ private:
     };
 
     void clear() override { runs_.clear(); }
-    void acknowledged(const sim::Step& step);
-    void database_forgot(const sim::Step& step);
-    void broker_forgot(const sim::Step& step);
 
     RunTable<Run> runs_{terms().places};
 };

@@ -7,38 +7,40 @@ namespace {
 constexpr PromiseCard no_run_lost_card = {
     .name = "no_run_lost",
     .sentence = "No run is lost: every accepted run ends done or failed.",
-    .observes = sim::kinds_of<model::Accepted, model::StatusChanged, model::ReplyStored>,
     .about = PromiseCard::About::the_end,
     .broken_by = "at the end, a run that is neither, also when a loss took its row away"};
 
 }  // namespace
 
-NoRunLost::NoRunLost(const Terms& terms) : Promise(no_run_lost_card, terms) {}
+NoRunLost::NoRunLost(const Terms& terms) : Fold(no_run_lost_card, terms) {}
 
-void NoRunLost::observe(const sim::Step& step) {
-    if (step.kind == model::Accepted::kind) {
-        matters();
-        runs_[step.subject] = {.is_accepted = true, .status = model::Status::pending};
-    } else if (const auto* const changed = step.as<model::StatusChanged>()) {
-        runs_[step.subject].status = changed->to;
-    } else if (step.kind == model::ReplyStored::kind) {
-        runs_[step.subject].has_reply = true;
+void NoRunLost::on(const sim::Step& step, const model::Accepted&) {
+    matters();
+    runs_[step.subject] = {.is_accepted = true, .status = model::Status::pending};
+}
+
+void NoRunLost::on(const sim::Step& step, const model::StatusChanged& changed) {
+    runs_[step.subject].status = changed.to;
+}
+
+void NoRunLost::on(const sim::Step& step, const model::ReplyStored&) {
+    runs_[step.subject].has_reply = true;
+}
+
+void NoRunLost::on(const sim::Step& step, const model::DatabaseForgot& forgot) {
+    if (forgot.what == model::DatabaseForgot::What::reply) {
+        runs_[step.subject].has_reply = false;
     } else {
-        note_loss(step);
-        const auto* const forgot = step.as<model::DatabaseForgot>();
-        if (forgot == nullptr) return;
-        if (forgot->what == model::DatabaseForgot::What::reply) {
-            runs_[step.subject].has_reply = false;
-        } else {
-            runs_[step.subject].status = forgot->now;
-        }
+        runs_[step.subject].status = forgot.now;
     }
 }
 
 void NoRunLost::settle() {
     using model::Status;
-    runs_.for_each([this](sim::Subject subject, const Run& run) {
-        if (!run.is_accepted) return;
+    const auto is_open = [](const Run& run) {
+        return run.is_accepted && run.status != Status::done && run.status != Status::failed;
+    };
+    runs_.for_each_if(is_open, [this](sim::Subject subject, const Run& run) {
         switch (run.status) {
         case Status::none: return owed(subject, "was accepted, but its row is gone");
         case Status::pending:

@@ -1,16 +1,20 @@
 #pragma once
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
 
 /// `no_run_lost`: the second headline promise. Whoever had a row once is owed an end, also when a
 /// loss of the database took the row away.
-class NoRunLost final : public Promise {
+class NoRunLost final : public Fold<NoRunLost> {
 public:
     explicit NoRunLost(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Accepted&);
+    void on(const sim::Step& step, const model::StatusChanged& changed);
+    void on(const sim::Step& step, const model::ReplyStored&);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
 
 private:
     struct Run {

@@ -9,19 +9,17 @@ namespace {
 constexpr PromiseCard no_user_gives_up_card = {
     .name = "no_user_gives_up",
     .sentence = "No user gives up: each is told in the end that the message was accepted.",
-    .observes = sim::kinds_of<model::Submitted, model::GaveUp>,
     .broken_by = "a user whose last attempt failed"};
 
 }  // namespace
 
-NoUserGivesUp::NoUserGivesUp(const Terms& terms) : Promise(no_user_gives_up_card, terms) {}
+NoUserGivesUp::NoUserGivesUp(const Terms& terms) : Fold(no_user_gives_up_card, terms) {}
 
-void NoUserGivesUp::observe(const sim::Step& step) {
-    if (step.kind == model::Submitted::kind) return matters();
-    const auto* const gave_up = step.as<model::GaveUp>();
-    if (gave_up == nullptr) return note_loss(step);
+void NoUserGivesUp::on(const sim::Step&, const model::Submitted&) { matters(); }
+
+void NoUserGivesUp::on(const sim::Step& step, const model::GaveUp& gave_up) {
     breach(step, step.subject, [&] {
-        return fmt::format("was given up by its user after {} attempts", gave_up->attempts);
+        return fmt::format("was given up by its user after {} attempts", gave_up.attempts);
     });
 }
 

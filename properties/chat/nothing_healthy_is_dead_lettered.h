@@ -1,24 +1,28 @@
 #pragma once
 
+#include "properties/chat/fold.h"
 #include "properties/chat/messages.h"
-#include "properties/checking/promise.h"
 
 namespace redeliver::properties {
 
 /// `nothing_healthy_is_dead_lettered`: also not when its workers crash or stall again and again. A
 /// flaky message counts as healthy when its work fails less often than the poison threshold. A run
 /// that workers look for and that never has a row does not, for no attempt can deal with it.
-class NothingHealthyIsDeadLettered final : public Promise {
+class NothingHealthyIsDeadLettered final : public Fold<NothingHealthyIsDeadLettered> {
 public:
     explicit NothingHealthyIsDeadLettered(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Submitted& submitted);
+    void on(const sim::Step& step, const model::Delivered&);
+    void on(const sim::Step& step, const model::RunUnknown&);
+    void on(const sim::Step& step, const model::Accepted&);
+    void on(const sim::Step& step, const model::DeadLettered&);
 
 private:
     void clear() override {
         messages_.clear();
         rows_.clear();
     }
-    void dead_lettered(const sim::Step& step);
     bool is_healthy(sim::Subject run) const {
         return messages_.is_curable(run, terms().poison_threshold);
     }

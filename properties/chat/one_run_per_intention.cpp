@@ -9,26 +9,19 @@ namespace {
 constexpr PromiseCard one_run_per_intention_card = {
     .name = "one_run_per_intention",
     .sentence = "One message makes one accepted run, however often it is submitted.",
-    .observes = sim::kinds_of<model::Submitted, model::Accepted>,
     .broken_by = "a second row for one message"};
 
 }  // namespace
 
 OneRunPerIntention::OneRunPerIntention(const Terms& terms)
-    : Promise(one_run_per_intention_card, terms) {}
+    : Fold(one_run_per_intention_card, terms) {}
 
-void OneRunPerIntention::observe(const sim::Step& step) {
-    switch (step.kind) {
-    case model::Submitted::kind:
-        if (++intentions_[model::intention_of(step.subject)].submissions > 1) matters();
-        return;
-    case model::Accepted::kind: return accepted(step);
-    default: return note_loss(step);
-    }
+void OneRunPerIntention::on(const sim::Step& step, const model::Submitted&) {
+    if (++intentions_[model::intention_of(step.subject)].submissions > 1) matters();
 }
 
-void OneRunPerIntention::accepted(const sim::Step& step) {
-    Intention& intention = intentions_[step.as<model::Accepted>()->intention];
+void OneRunPerIntention::on(const sim::Step& step, const model::Accepted& accepted) {
+    Intention& intention = intentions_[accepted.intention];
     if (++intention.runs == 1) {
         intention.first = step.subject;
         return;

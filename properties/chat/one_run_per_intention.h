@@ -2,16 +2,18 @@
 
 #include <cstdint>
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
 
 /// `one_run_per_intention`: what gate one is for. Vacuous unless some message was submitted twice.
-class OneRunPerIntention final : public Promise {
+class OneRunPerIntention final : public Fold<OneRunPerIntention> {
 public:
     explicit OneRunPerIntention(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Submitted&);
+    void on(const sim::Step& step, const model::Accepted& accepted);
 
 private:
     struct Intention {
@@ -21,7 +23,6 @@ private:
     };
 
     void clear() override { intentions_.clear(); }
-    void accepted(const sim::Step& step);
 
     RunTable<Intention> intentions_{terms().places};
 };

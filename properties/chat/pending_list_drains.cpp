@@ -9,23 +9,15 @@ namespace {
 constexpr PromiseCard pending_list_drains_card = {
     .name = "pending_list_drains",
     .sentence = "Once the faults are over the pending list drains: at the end nothing is pending.",
-    .observes = Streams::kinds,
     .about = PromiseCard::About::the_end,
     .broken_by = "a pending row at the end"};
 
 }  // namespace
 
 PendingListDrains::PendingListDrains(const Terms& terms)
-    : Promise(pending_list_drains_card, terms), streams_(terms) {}
-
-void PendingListDrains::observe(const sim::Step& step) {
-    note_loss(step);
-    streams_.observe(step);
-    if (streams_->pending_rows() > 0) matters();
-}
+    : Fold(pending_list_drains_card, terms), streams_(terms) {}
 
 void PendingListDrains::settle() {
-    if (streams_->pending_rows() == 0) return;
     if (streams_->pending_rows() == 0) return;
     streams_->for_each_run([this](sim::Subject run) {
         if (!streams_->is_pending(run)) return;

@@ -8,20 +8,11 @@ namespace redeliver::properties {
 
 namespace {
 
-constexpr sim::KindMask interruptions =
-    sim::kinds_of<sim::Crashed, sim::Cut, sim::Lost, sim::Refused, sim::Stalled,
-                  model::StatementFailed>;
-
-constexpr sim::KindMask requests = sim::kinds_of<sim::Sent, sim::Arrived>;
-
 constexpr PromiseCard poison_is_isolated_card = {
     .name = "poison_is_isolated",
     .sentence =
         "Poison is dead-lettered once, at the threshold and not before, and then costs "
         "nothing more.",
-    .observes =
-        Streams::kinds | interruptions | requests | sim::kinds_of<sim::Disturbed, sim::FailedOver> |
-        sim::kinds_of<model::Submitted, model::Accepted, model::StatusChanged, model::Judged>,
     .about = PromiseCard::About::the_end,
     .broken_by =
         "a dead letter too early or too late, a second one, or poison that is still pending or not "
@@ -30,77 +21,80 @@ constexpr PromiseCard poison_is_isolated_card = {
 }  // namespace
 
 PoisonIsIsolated::PoisonIsIsolated(const Terms& terms)
-    : Promise(poison_is_isolated_card, terms), streams_(terms) {}
+    : Fold(poison_is_isolated_card, terms), streams_(terms) {}
 
-void PoisonIsIsolated::observe(const sim::Step& step) {
-    const auto is_in = [&](sim::KindMask kinds) { return sim::contains(kinds, step.kind); };
-    if (step.kind == sim::Sent::kind || step.kind == sim::Arrived::kind) return judge_acts(step);
-    if (step.kind == sim::Disturbed::kind) return disturbed(step);
-    if (step.kind == sim::FailedOver::kind) return orders_end(step.actor);
-    if (step.kind == sim::Crashed::kind) orders_end(step.actor);
-    if (is_in(interruptions)) return interrupted(step);
-    if (!model::is_run(step.subject)) return streams_.observe(step);
-    if (is_in(Streams::kinds)) return observe_broker(step);
-    observe_database(step);
+void PoisonIsIsolated::on(const sim::Step& step, const model::Submitted& submitted) {
+    messages_.on(step, submitted);
 }
 
-void PoisonIsIsolated::observe_broker(const sim::Step& step) {
-    note_loss(step);
-    streams_.observe(step);
-    switch (step.kind) {
-    case model::Delivered::kind:
-    case model::Reread::kind:
-    case model::Claimed::kind: return delivered(step);
-    case model::DeadLettered::kind: return dead_lettered(step);
-    case model::PendingDropped::kind: {
-        Run& run = runs_[step.subject];
-        run.was_dropped_ripe |= run.is_watched || run.judged_at != 0;
-        return;
-    }
-    case model::BrokerForgot::kind:
-        if (step.as<model::BrokerForgot>()->what == model::BrokerForgot::What::dead_letter)
-            runs_[step.subject].dead_letters = 0;
-        return;
-    default: return;
-    }
+void PoisonIsIsolated::on(const sim::Step& step, const model::Accepted&) {
+    if (model::is_run(step.subject)) runs_[step.subject].is_accepted = true;
 }
 
-void PoisonIsIsolated::observe_database(const sim::Step& step) {
-    if (const auto* const judgement = step.as<model::Judged>()) {
-        judged(step, *judgement);
-    } else if (step.kind == model::Accepted::kind) {
-        runs_[step.subject].is_accepted = true;
-    } else if (const auto* const changed = step.as<model::StatusChanged>()) {
-        runs_[step.subject].status = changed->to;
-        runs_[step.subject].has_reason = changed->reason != sim::Name::none;
-    } else if (const auto* const forgot = step.as<model::DatabaseForgot>()) {
-        note_loss(step);
-        if (forgot->what != model::DatabaseForgot::What::reply)
-            runs_[step.subject].status = forgot->now;
-    } else {
-        messages_.observe(step);
-    }
-}
-
-void PoisonIsIsolated::delivered(const sim::Step& step) {
-    if (!messages_.is_hopeless(step.subject)) return;
+void PoisonIsIsolated::on(const sim::Step& step, const model::StatusChanged& changed) {
+    if (!model::is_run(step.subject)) return;
     Run& run = runs_[step.subject];
-    run.was_delivered = true;
-    if (run.is_accepted) matters();
-    if (run.dead_letters > 0 || streams_->delivery_count(step.subject) < terms().poison_threshold)
-        return;
-    if (run.judge_is_acting) {  // Overtaken: somebody took the entry away meanwhile.
-        run.judge_is_acting = false;
-        cut_short(run);
-    }
-    if (run.is_watched && run.delivery_was_cut) excuse();
-    if (!run.is_watched) watched_.push_back(step.subject);
-    run.is_watched = true;
-    run.delivery_was_cut = false;
-    run.holder = step.actor;
+    run.status = changed.to;
+    run.has_reason = changed.reason != sim::Name::none;
 }
 
-void PoisonIsIsolated::judged(const sim::Step& step, const model::Judged& judged) {
+void PoisonIsIsolated::on(const sim::Step& step, const model::DatabaseForgot& forgot) {
+    if (model::is_run(step.subject) && forgot.what != model::DatabaseForgot::What::reply)
+        runs_[step.subject].status = forgot.now;
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::Added&) { streams_.observe(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::Acknowledged&) {
+    streams_.observe(step);
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::EntryRemoved&) {
+    streams_.observe(step);
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::Delivered&) { delivered(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::Reread&) { delivered(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::Claimed&) { delivered(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::PendingDropped&) {
+    streams_.observe(step);
+    if (!model::is_run(step.subject)) return;
+    Run& run = runs_[step.subject];
+    run.was_dropped_ripe |= run.is_watched || run.judged_at != 0;
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::BrokerForgot& forgot) {
+    streams_.observe(step);
+    if (model::is_run(step.subject) && forgot.what == model::BrokerForgot::What::dead_letter)
+        runs_[step.subject].dead_letters = 0;
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::DeadLettered&) {
+    streams_.observe(step);
+    if (!model::is_run(step.subject)) return;
+    matters();
+    Run& run = runs_[step.subject];
+    run.was_dead_lettered = true;
+    std::erase(watched_, step.subject);
+    run.is_watched = false;
+    const std::uint32_t deliveries = streams_->delivery_count(step.subject);
+    // Whoever judged it may have died before the letter, and the group been made anew since.
+    const bool was_judged = run.judged_at >= terms().poison_threshold;
+    if (deliveries < terms().poison_threshold && !was_judged)
+        breach(step, step.subject, [&] {
+            return fmt::format("was dead-lettered after {} deliveries, {} are the threshold",
+                               deliveries, terms().poison_threshold);
+        });
+    if (++run.dead_letters > 1)
+        breach(step, step.subject,
+               [&] { return fmt::format("has {} dead letters", run.dead_letters); });
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::Judged& judged) {
+    if (!model::is_run(step.subject)) return;
     Run& run = runs_[step.subject];
     if (!messages_.is_hopeless(step.subject) || run.dead_letters > 0) return;
     const std::uint32_t deliveries = deliveries_known(step, judged);
@@ -121,11 +115,65 @@ void PoisonIsIsolated::judged(const sim::Step& step, const model::Judged& judged
         });
     run.judged_at = judged.delivery_count;
     run.judge = step.actor;
+    has_judges_ = true;
     run.judge_is_acting = false;
     // Overtaken: somebody took the entry away after its count was read.
     run.judgement_was_cut = judged.delivery_count < streams_->delivery_count(step.subject);
     if (run.judgement_was_cut) excuse();
     if (!ordered_.empty()) cut_short(run);
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Sent&) { judge_acts(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Arrived&) { judge_acts(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Crashed&) {
+    orders_end(step.actor);
+    interrupted(step);
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Cut&) { interrupted(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Lost&) { interrupted(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Refused&) { interrupted(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Stalled&) { interrupted(step); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const model::StatementFailed&) {
+    interrupted(step);
+}
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::FailedOver&) { orders_end(step.actor); }
+
+void PoisonIsIsolated::on(const sim::Step& step, const sim::Disturbed& disturbed) {
+    if (disturbed.what == sim::Disturbed::What::order_over) {
+        const auto order = std::ranges::find(ordered_, step.actor);
+        if (order != ordered_.end()) ordered_.erase(order);
+    }
+    if (disturbed.what != sim::Disturbed::What::ordered || disturbed.amount == 0) return;
+    ordered_.push_back(step.actor);
+    for (const sim::Subject subject : watched_)
+        if (Run& run = runs_[subject]; run.judge_is_acting) cut_short(run);
+}
+
+void PoisonIsIsolated::delivered(const sim::Step& step) {
+    streams_.observe(step);
+    if (!messages_.is_hopeless(step.subject)) return;
+    Run& run = runs_[step.subject];
+    run.was_delivered = true;
+    if (run.is_accepted) matters();
+    if (run.dead_letters > 0 || streams_->delivery_count(step.subject) < terms().poison_threshold)
+        return;
+    if (run.judge_is_acting) {  // Overtaken: somebody took the entry away meanwhile.
+        run.judge_is_acting = false;
+        cut_short(run);
+    }
+    if (run.is_watched && run.delivery_was_cut) excuse();
+    if (!run.is_watched) watched_.push_back(step.subject);
+    run.is_watched = true;
+    run.delivery_was_cut = false;
+    run.holder = step.actor;
 }
 
 /// How many deliveries a judgement is about. A worker that counts for itself may have missed some:
@@ -148,25 +196,6 @@ void PoisonIsIsolated::judge_acts(const sim::Step& step) {
         run.judge_is_acting = step.kind == sim::Sent::kind;
 }
 
-void PoisonIsIsolated::dead_lettered(const sim::Step& step) {
-    matters();
-    Run& run = runs_[step.subject];
-    run.was_dead_lettered = true;
-    std::erase(watched_, step.subject);
-    run.is_watched = false;
-    const std::uint32_t deliveries = streams_->delivery_count(step.subject);
-    // Whoever judged it may have died before the letter, and the group been made anew since.
-    const bool was_judged = run.judged_at >= terms().poison_threshold;
-    if (deliveries < terms().poison_threshold && !was_judged)
-        breach(step, step.subject, [&] {
-            return fmt::format("was dead-lettered after {} deliveries, {} are the threshold",
-                               deliveries, terms().poison_threshold);
-        });
-    if (++run.dead_letters > 1)
-        breach(step, step.subject,
-               [&] { return fmt::format("has {} dead letters", run.dead_letters); });
-}
-
 void PoisonIsIsolated::interrupted(const sim::Step& step) {
     for (const sim::Subject subject : watched_) {
         // A poll is about its node, and hands over whatever its answer held.
@@ -177,27 +206,17 @@ void PoisonIsIsolated::interrupted(const sim::Step& step) {
     }
 }
 
-void PoisonIsIsolated::disturbed(const sim::Step& step) {
-    const auto& disturbed = *step.as<sim::Disturbed>();
-    if (disturbed.what == sim::Disturbed::What::order_over) {
-        const auto order = std::ranges::find(ordered_, step.actor);
-        if (order != ordered_.end()) ordered_.erase(order);
-    }
-    if (disturbed.what != sim::Disturbed::What::ordered || disturbed.amount == 0) return;
-    ordered_.push_back(step.actor);
-    for (const sim::Subject subject : watched_)
-        if (Run& run = runs_[subject]; run.judge_is_acting) cut_short(run);
-}
-
 void PoisonIsIsolated::orders_end(sim::NodeId node) { std::erase(ordered_, node); }
 
 void PoisonIsIsolated::settle() {
-    runs_.for_each([this](sim::Subject subject, const Run& run) { settle(subject, run); });
+    runs_.for_each_if(
+        [](const Run& run) {
+            return run.was_dead_lettered || (run.is_accepted && run.was_delivered);
+        },
+        [this](sim::Subject subject, const Run& run) { settle(subject, run); });
 }
 
 void PoisonIsIsolated::settle(sim::Subject subject, const Run& run) {
-    const bool was_owed = run.is_accepted && run.was_delivered;
-    if (!run.was_dead_lettered && !was_owed) return;
     if (run.dead_letters == 0) {
         const bool may_lack_one =
             run.was_dropped_ripe && terms().excuse == Terms::Excuse::forgotten;
@@ -217,6 +236,7 @@ void PoisonIsIsolated::clear() {
     runs_.clear();
     watched_.clear();
     ordered_.clear();
+    has_judges_ = false;
 }
 
 }  // namespace redeliver::properties

@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <vector>
 
+#include "properties/chat/fold.h"
 #include "properties/chat/messages.h"
 #include "properties/chat/streams.h"
-#include "properties/checking/promise.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
@@ -28,10 +28,39 @@ namespace redeliver::properties {
 /// Where losses are excused, so is a dead letter that nobody can write any more because the entry
 /// of a ripe run was dropped from the pending list by an operator: whoever judges it may be too
 /// late.
-class PoisonIsIsolated final : public Promise {
+class PoisonIsIsolated final : public Fold<PoisonIsIsolated> {
 public:
     explicit PoisonIsIsolated(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Submitted& submitted);
+    void on(const sim::Step& step, const model::Accepted&);
+    void on(const sim::Step& step, const model::StatusChanged& changed);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
+    void on(const sim::Step& step, const model::Added&);
+    void on(const sim::Step& step, const model::Acknowledged&);
+    void on(const sim::Step& step, const model::EntryRemoved&);
+    void on(const sim::Step& step, const model::Delivered&);
+    void on(const sim::Step& step, const model::Reread&);
+    void on(const sim::Step& step, const model::Claimed&);
+    void on(const sim::Step& step, const model::PendingDropped&);
+    void on(const sim::Step& step, const model::BrokerForgot& forgot);
+    void on(const sim::Step& step, const model::DeadLettered&);
+    void on(const sim::Step& step, const model::Judged& judged);
+    void on(const sim::Step& step, const sim::Sent&);
+    void on(const sim::Step& step, const sim::Arrived&);
+    void on(const sim::Step& step, const sim::Crashed&);
+    void on(const sim::Step& step, const sim::Cut&);
+    void on(const sim::Step& step, const sim::Lost&);
+    void on(const sim::Step& step, const sim::Refused&);
+    void on(const sim::Step& step, const sim::Stalled&);
+    void on(const sim::Step& step, const model::StatementFailed&);
+    void on(const sim::Step& step, const sim::FailedOver&);
+    void on(const sim::Step& step, const sim::Disturbed& disturbed);
+
+    /// Most steps of a trial are these. They change nothing until `minds_requests()`.
+    static constexpr sim::KindMask requests = sim::kinds_of<sim::Sent, sim::Arrived>;
+    /// Whether anything has been judged to be poison.
+    bool minds_requests() const { return has_judges_; }
 
 private:
     struct Run {
@@ -53,16 +82,11 @@ private:
 
     void settle() override;
     void clear() override;
-    void observe_broker(const sim::Step& step);
-    void observe_database(const sim::Step& step);
     void delivered(const sim::Step& step);
-    void judged(const sim::Step& step, const model::Judged& judged);
     std::uint32_t deliveries_known(const sim::Step& step, const model::Judged& judged) const;
     void judge_acts(const sim::Step& step);
-    void dead_lettered(const sim::Step& step);
     void interrupted(const sim::Step& step);
     static void cut_short(Run& run) { run.judgement_was_cut = run.delivery_was_cut = true; }
-    void disturbed(const sim::Step& step);
     void orders_end(sim::NodeId node);
     void settle(sim::Subject subject, const Run& run);
 
@@ -71,6 +95,7 @@ private:
     RunTable<Run> runs_{terms().places};
     std::vector<sim::Subject> watched_;  // Hopeless, ripe, and not dead-lettered yet.
     std::vector<sim::NodeId> ordered_;   // A node for each order that lasts.
+    bool has_judges_ = false;
 };
 
 }  // namespace redeliver::properties

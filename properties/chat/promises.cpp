@@ -1,18 +1,8 @@
-#include <array>
+#include "properties/chat/promises.h"
 
-#include "properties/chat/exactly_one_reply.h"
-#include "properties/chat/known_runs.h"
-#include "properties/chat/no_acknowledgement_before_effect.h"
-#include "properties/chat/no_run_lost.h"
-#include "properties/chat/no_user_gives_up.h"
-#include "properties/chat/nothing_healthy_is_dead_lettered.h"
-#include "properties/chat/one_run_per_intention.h"
-#include "properties/chat/pending_list_drains.h"
-#include "properties/chat/poison_is_isolated.h"
-#include "properties/chat/replies_keep_session_order.h"
-#include "properties/chat/stream_growth_is_bounded.h"
-#include "properties/chat/work_is_executed_once.h"
-#include "properties/chat/work_never_overlaps.h"
+#include <array>
+#include <type_traits>
+
 #include "properties/checking/property.h"
 
 namespace redeliver::properties {
@@ -26,23 +16,11 @@ std::unique_ptr<Property> make(const Terms& terms) {
     return std::make_unique<P>(terms);
 }
 
-/// Every promise there is, the four of the headline first.
-constexpr std::array<Make, 14> makers = {
-    &make<ExactlyOneReply>,
-    &make<NoRunLost>,
-    &make<PoisonIsIsolated>,
-    &make<RepliesKeepSessionOrder>,
-    &make<NothingHealthyIsDeadLettered>,
-    &make<WorkIsExecutedOnce>,
-    &make<WorkNeverOverlaps>,
-    &make<PendingListDrains>,
-    &make<StreamGrowthIsBounded>,
-    &make<NoAcknowledgementBeforeEffect>,
-    &make<OneRunPerIntention>,
-    &make<AnsweredRunsExist>,
-    &make<PublishedRunsExist>,
-    &make<NoUserGivesUp>,
-};
+template <class... P>
+constexpr std::array<Make, sizeof...(P)> makers_of(std::type_identity<std::tuple<P...>>) {
+    return {&make<P>...};
+}
+constexpr auto makers = makers_of(std::type_identity<Promises>{});
 
 std::vector<PromiseInfo> ask_all() {
     std::vector<PromiseInfo> infos;

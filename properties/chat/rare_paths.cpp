@@ -6,6 +6,7 @@
 
 #include "model/database/rows/results.h"
 #include "model/operations.h"
+#include "properties/chat/heeding.h"
 #include "sim/ensure.h"
 
 namespace redeliver::properties {
@@ -34,90 +35,30 @@ bool writes_the_database(sim::OperationKind kind) {
 
 }  // namespace
 
-void RarePaths::start(const Servers& servers, const Streams* streams) {
+void RarePaths::start(const Servers& servers) {
     servers_ = servers;
     counts_ = {};
     runs_.clear();
     intentions_.clear();
-    for (Node& node : nodes_) {
-        node.working_on.clear();
-        node.finished.clear();
-        node = {.working_on = std::move(node.working_on), .finished = std::move(node.finished)};
-    }
+    nodes_.clear();
     messages_.clear();
     order_.clear();
     streams_.clear();
-    streams_.rely_on(streams);
 }
 
 RarePaths::Node& RarePaths::node(NodeId id) {
     sim::ensure(id != NodeId::none, "what happens to a node names it");
-    const auto index = static_cast<std::size_t>(id);
-    if (index >= nodes_.size()) nodes_.resize(index + 1);
-    return nodes_[index];
+    return nodes_[id];
 }
 
-void RarePaths::observe(const Step& step) {
-    if (step.kind < sim::first_free_kind) return observe_world(step);
-    if (sim::contains(Streams::kinds, step.kind)) return observe_broker(step);
-    if (!model::is_run(step.subject)) {
-        if (step.kind == model::RolledBack::kind) reach(RarePath::rolled_back);
-        return;
-    }
-    switch (step.kind) {
-    case model::Submitted::kind:
-    case model::Answered::kind:
-    case model::GaveUp::kind: return observe_front(step);
-    case model::WorkStarted::kind:
-    case model::WorkFinished::kind:
-    case model::Judged::kind:
-    case model::ShortCircuited::kind:
-    case model::RunUnknown::kind:
-    case model::KeptOut::kind: return observe_worker(step);
-    default: return observe_database(step);
-    }
-}
+static_assert(RarePaths::kinds == JudgedKinds::heeded_by<RarePaths>);
+
+void RarePaths::observe(const Step& step) { JudgedKinds::show(*this, step); }
 
 // ------------------------------------------------------------------ the world
 
-void RarePaths::observe_world(const Step& step) {
-    switch (step.kind) {
-    case sim::Crashed::kind: return crashed(step);
-    case sim::Restarted::kind: return restarted(step.actor);
-    case sim::Paused::kind:
-        node(step.actor).paused = step.number;
-        node(step.actor).is_paused = true;
-        return;
-    case sim::Resumed::kind: node(step.actor).is_paused = false; return;
-    case sim::Cut::kind: return interrupted(step, step.as<sim::Cut>()->operation);
-    case sim::Refused::kind: return interrupted(step, step.as<sim::Refused>()->operation);
-    case sim::Lost::kind: return lost(step, step.as<sim::Lost>()->operation);
-    case sim::Dropped::kind: return dropped(*step.as<sim::Dropped>());
-    case sim::ConnectionReset::kind: return reach(RarePath::connection_reset);
-    case sim::Partitioned::kind: return reach(RarePath::partitioned);
-    case sim::Slowed::kind:
-        if (step.as<sim::Slowed>()->percent != 100) reach(RarePath::slowed);
-        return;
-    case sim::ClockStepped::kind: return reach(RarePath::clock_stepped);
-    case sim::FailedOver::kind: return reach(RarePath::failed_over);
-    case sim::Disturbed::kind: return disturbed(step.as<sim::Disturbed>()->what);
-    default: return;
-    }
-}
-
-void RarePaths::disturbed(sim::Disturbed::What what) {
-    using What = sim::Disturbed::What;
-    switch (what) {
-    case What::half_open: return reach(RarePath::half_open);
-    case What::delayed: return reach(RarePath::delayed);
-    case What::clock_drift: return reach(RarePath::clock_drifted);
-    case What::ordered: return reach(RarePath::told);
-    default: return;
-    }
-}
-
-void RarePaths::crashed(const Step& step) {
-    if (step.as<sim::Crashed>()->of == sim::CrashOf::machine) reach(RarePath::machine_lost);
+void RarePaths::on(const Step& step, const sim::Crashed& crashed) {
+    if (crashed.of == sim::CrashOf::machine) reach(RarePath::machine_lost);
     Node& dead = node(step.actor);
     for (const Subject run : dead.working_on) {
         reach(RarePath::crash_during_work);
@@ -136,23 +77,60 @@ void RarePaths::crashed(const Step& step) {
     dead.is_paused = false;
 }
 
-void RarePaths::restarted(NodeId id) {
-    node(id).is_alive = true;
-    if (id == servers_.broker) reach(RarePath::broker_restarted);
-    if (id == servers_.database) reach(RarePath::database_restarted);
+void RarePaths::on(const Step& step, const sim::Restarted&) {
+    node(step.actor).is_alive = true;
+    if (step.actor == servers_.broker) reach(RarePath::broker_restarted);
+    if (step.actor == servers_.database) reach(RarePath::database_restarted);
 }
 
-void RarePaths::dropped(const sim::Dropped& dropped) {
+void RarePaths::on(const Step& step, const sim::Paused&) {
+    Node& paused = node(step.actor);
+    paused.paused = step.number;
+    paused.is_paused = true;
+}
+
+void RarePaths::on(const Step& step, const sim::Resumed&) { node(step.actor).is_paused = false; }
+
+void RarePaths::on(const Step& step, const sim::Cut& cut) { interrupted(step, cut.operation); }
+
+void RarePaths::on(const Step& step, const sim::Refused& refused) {
+    interrupted(step, refused.operation);
+}
+
+void RarePaths::on(const Step& step, const sim::Lost& lost) {
+    interrupted(step, lost.operation);
+    if (lost.operation != model::number(Operation::submit) || !model::is_run(step.subject)) return;
+    const Message& message = intentions_[model::intention_of(step.subject)];
+    if (message.runs > 0 && !message.is_answered) reach(RarePath::answer_lost_to_user);
+}
+
+void RarePaths::on(const Step&, const sim::Dropped& dropped) {
     if (dropped.what == sim::Swallowed::request) return reach(RarePath::request_lost);
     reach(RarePath::reply_lost_after_apply);
     if (writes_the_database(dropped.operation)) reach(RarePath::commit_answer_lost);
 }
 
-void RarePaths::lost(const Step& step, sim::OperationKind operation) {
-    interrupted(step, operation);
-    if (operation != model::number(Operation::submit) || !model::is_run(step.subject)) return;
-    const Message& message = intentions_[model::intention_of(step.subject)];
-    if (message.runs > 0 && !message.is_answered) reach(RarePath::answer_lost_to_user);
+void RarePaths::on(const Step&, const sim::ConnectionReset&) { reach(RarePath::connection_reset); }
+
+void RarePaths::on(const Step&, const sim::Partitioned&) { reach(RarePath::partitioned); }
+
+void RarePaths::on(const Step&, const sim::Slowed& slowed) {
+    if (slowed.percent != 100) reach(RarePath::slowed);
+}
+
+void RarePaths::on(const Step&, const sim::ClockStepped&) { reach(RarePath::clock_stepped); }
+
+void RarePaths::on(const Step&, const sim::FailedOver&) { reach(RarePath::failed_over); }
+
+void RarePaths::on(const Step&, const sim::Disturbed& disturbed) {
+    using What = sim::Disturbed::What;
+    switch (disturbed.what) {
+    case What::half_open: return reach(RarePath::half_open);
+    case What::delayed: return reach(RarePath::delayed);
+    case What::clock_drift: return reach(RarePath::clock_drifted);
+    case What::ordered: return reach(RarePath::told);
+    default: return;
+    }
 }
 
 void RarePaths::interrupted(const Step& step, sim::OperationKind operation) {
@@ -171,55 +149,32 @@ void RarePaths::interrupted(const Step& step, sim::OperationKind operation) {
 
 // ------------------------------------------------------------------ users and the database
 
-void RarePaths::observe_front(const Step& step) {
-    messages_.observe(step);
-    if (const auto* const submitted = step.as<model::Submitted>()) {
-        if (submitted->attempt > 1) reach(RarePath::retried_submission);
-        // What the gateway does from now on it does for this attempt.
-        intentions_[model::intention_of(step.subject)].insert_in_doubt = NodeId::none;
-    } else if (step.kind == model::GaveUp::kind) {
-        reach(RarePath::user_gave_up);
-    } else if (const auto* const answered = step.as<model::Answered>()) {
-        if (answered->answer == model::Answer::rejected)
-            return reach(RarePath::submission_rejected);
-        if (answered->answer == model::Answer::duplicate) reach(RarePath::answered_as_duplicate);
-        intentions_[model::intention_of(step.subject)].is_answered = true;
-    }
+void RarePaths::on(const Step& step, const model::Submitted& submitted) {
+    if (!model::is_run(step.subject)) return;
+    messages_.on(step, submitted);
+    if (submitted.attempt > 1) reach(RarePath::retried_submission);
+    // What the gateway does from now on it does for this attempt.
+    intentions_[model::intention_of(step.subject)].insert_in_doubt = NodeId::none;
 }
 
-void RarePaths::observe_database(const Step& step) {
-    const Subject overtaker = order_.observe(step);
-    if (overtaker != Subject::none) reach(RarePath::order_broken);
-    switch (step.kind) {
-    case model::Accepted::kind: return accepted(step);
-    case model::SubmissionAbsorbed::kind: return reach(RarePath::submission_absorbed);
-    case model::StatusChanged::kind: {
-        Run& run = runs_[step.subject];
-        run.status = step.as<model::StatusChanged>()->to;
-        if (run.status == Status::failed && run.replies > 0) reach(RarePath::failed_and_replied);
-        if (run.status == Status::running &&
-            step.as<model::StatusChanged>()->from == Status::running)
-            reach(RarePath::running_run_taken_over);
-        return;
-    }
-    case model::LeaseTaken::kind:
-        if (step.as<model::LeaseTaken>()->token > 1) reach(RarePath::lease_taken_over);
-        return;
-    case model::ReplyStored::kind: return reply_stored(runs_[step.subject]);
-    case model::ReplyAbsorbed::kind: return reach(RarePath::reply_absorbed);
-    case model::RolledBack::kind: return reach(RarePath::rolled_back);
-    case model::StatementFailed::kind: return statement_failed(*step.as<model::StatementFailed>());
-    case model::DatabaseForgot::kind:
-        return database_forgot(step.subject, *step.as<model::DatabaseForgot>());
-    default: return;
-    }
+void RarePaths::on(const Step& step, const model::Answered& answered) {
+    if (!model::is_run(step.subject)) return;
+    if (answered.answer == model::Answer::rejected) return reach(RarePath::submission_rejected);
+    if (answered.answer == model::Answer::duplicate) reach(RarePath::answered_as_duplicate);
+    intentions_[model::intention_of(step.subject)].is_answered = true;
 }
 
-void RarePaths::accepted(const Step& step) {
+void RarePaths::on(const Step& step, const model::GaveUp&) {
+    if (model::is_run(step.subject)) reach(RarePath::user_gave_up);
+}
+
+void RarePaths::on(const Step& step, const model::Accepted& accepted) {
+    if (!model::is_run(step.subject)) return;
+    order_.accept(step.subject, accepted.session);
     Run& run = runs_[step.subject];
     run.inserted_by = step.actor;
     if (run.is_published) reach(RarePath::published_before_insert);
-    Message& message = intentions_[step.as<model::Accepted>()->intention];
+    Message& message = intentions_[accepted.intention];
     if (++message.runs > 1) reach(RarePath::second_run_for_one_message);
     message.last_run = step.subject;
     // Its gateway had lost touch before the commit took effect, and will not publish it.
@@ -227,12 +182,39 @@ void RarePaths::accepted(const Step& step) {
         reach(RarePath::insert_without_publish);
 }
 
-void RarePaths::reply_stored(Run& run) {
+void RarePaths::on(const Step& step, const model::SubmissionAbsorbed&) {
+    if (model::is_run(step.subject)) reach(RarePath::submission_absorbed);
+}
+
+void RarePaths::on(const Step& step, const model::StatusChanged& changed) {
+    if (!model::is_run(step.subject)) return;
+    Run& run = runs_[step.subject];
+    run.status = changed.to;
+    if (run.status == Status::failed && run.replies > 0) reach(RarePath::failed_and_replied);
+    if (run.status == Status::running && changed.from == Status::running)
+        reach(RarePath::running_run_taken_over);
+}
+
+void RarePaths::on(const Step& step, const model::LeaseTaken& taken) {
+    if (model::is_run(step.subject) && taken.token > 1) reach(RarePath::lease_taken_over);
+}
+
+void RarePaths::on(const Step& step, const model::ReplyStored&) {
+    if (!model::is_run(step.subject)) return;
+    if (order_.reply(step.subject) != Subject::none) reach(RarePath::order_broken);
+    Run& run = runs_[step.subject];
     if (++run.replies > 1) reach(RarePath::second_reply_stored);
     if (run.status == Status::failed) reach(RarePath::failed_and_replied);
 }
 
-void RarePaths::statement_failed(const model::StatementFailed& failed) {
+void RarePaths::on(const Step& step, const model::ReplyAbsorbed&) {
+    if (model::is_run(step.subject)) reach(RarePath::reply_absorbed);
+}
+
+void RarePaths::on(const Step&, const model::RolledBack&) { reach(RarePath::rolled_back); }
+
+void RarePaths::on(const Step& step, const model::StatementFailed& failed) {
+    if (!model::is_run(step.subject)) return;
     using model::database::SqlState;
     const auto state = static_cast<SqlState>(failed.state);
     if (state == SqlState::deadlock_detected) reach(RarePath::deadlocked);
@@ -240,9 +222,11 @@ void RarePaths::statement_failed(const model::StatementFailed& failed) {
     if (state == SqlState::lock_not_available) reach(RarePath::lock_waited_in_vain);
 }
 
-void RarePaths::database_forgot(Subject subject, const model::DatabaseForgot& forgot) {
+void RarePaths::on(const Step& step, const model::DatabaseForgot& forgot) {
+    if (!model::is_run(step.subject)) return;
+    order_.forget(step.subject, forgot.what);
     reach(RarePath::database_forgot);
-    Run& run = runs_[subject];
+    Run& run = runs_[step.subject];
     if (forgot.what == model::DatabaseForgot::What::reply) {
         if (run.replies > 0) --run.replies;
     } else {
@@ -252,42 +236,83 @@ void RarePaths::database_forgot(Subject subject, const model::DatabaseForgot& fo
 
 // ------------------------------------------------------------------ the broker
 
-void RarePaths::observe_broker(const Step& step) {
-    // What a claim or an XACK does is told by whom the entry belonged to before.
-    if (const auto* const claim = step.as<model::Claimed>()) claimed(step, *claim);
-    if (const auto* const ack = step.as<model::Acknowledged>()) acknowledged(step, *ack);
+void RarePaths::on(const Step& step, const model::Added&) {
     streams_.observe(step);
-    switch (step.kind) {
-    case model::Added::kind: return added(step);
-    case model::Reread::kind: reach(RarePath::reread_own_entry); [[fallthrough]];
-    case model::Claimed::kind:
-    case model::Delivered::kind:
-        if (model::is_run(step.subject) && runs_[step.subject].dead_letters > 0)
-            reach(RarePath::redelivered_after_dead_letter);
-        return;
-    case model::EntryRemoved::kind: return removed(*step.as<model::EntryRemoved>());
-    case model::PendingDropped::kind:
-        if (step.as<model::PendingDropped>()->cause ==
-            model::PendingDropped::Cause::consumer_deleted)
-            reach(RarePath::pending_dropped_with_consumer);
-        if (step.as<model::PendingDropped>()->cause ==
-            model::PendingDropped::Cause::group_destroyed)
-            reach(RarePath::pending_dropped_with_group);
-        return;
-    case model::DeadLettered::kind: return dead_lettered(step.subject);
-    case model::BrokerForgot::kind:
-        return broker_forgot(step.subject, step.as<model::BrokerForgot>()->what);
-    default: return;
-    }
-}
-
-void RarePaths::added(const Step& step) {
     if (!model::is_run(step.subject)) return;
     Run& run = runs_[step.subject];
     if (run.is_published) reach(RarePath::entry_published_twice);
     if (run.inserted_by != NodeId::none && run.inserted_by != step.actor)
         reach(RarePath::republished);
     run.is_published = true;
+}
+
+void RarePaths::on(const Step& step, const model::Delivered&) { delivered(step); }
+
+void RarePaths::on(const Step& step, const model::Reread&) {
+    reach(RarePath::reread_own_entry);
+    delivered(step);
+}
+
+void RarePaths::on(const Step& step, const model::Claimed& claim) {
+    claimed(step, claim);  // By whom the entry belonged to before.
+    delivered(step);
+}
+
+void RarePaths::on(const Step& step, const model::Acknowledged& acknowledged) {
+    const Streams::Row* const row =
+        streams_->pending_row(step.subject, acknowledged.entry, acknowledged.owner);
+    if (row != nullptr && row->holder != NodeId::none && row->holder != step.actor)
+        reach(RarePath::late_xack_cleared_anothers_row);
+    streams_.observe(step);
+    if (!model::is_run(step.subject)) return;
+    Run& run = runs_[step.subject];
+    if (run.is_poison && run.dead_letters == 0) reach(RarePath::acknowledged_without_dead_letter);
+    if (run.finished_by == NodeId::none) return;
+    std::erase(node(run.finished_by).finished, step.subject);
+    run.finished_by = NodeId::none;
+}
+
+void RarePaths::on(const Step& step, const model::EntryRemoved& removed) {
+    streams_.observe(step);
+    if (removed.unread_by > 0) reach(RarePath::trimmed_unread);
+    if (removed.pending_in > 0) reach(RarePath::trimmed_pending);
+}
+
+void RarePaths::on(const Step& step, const model::PendingDropped& dropped) {
+    streams_.observe(step);
+    using Cause = model::PendingDropped::Cause;
+    if (dropped.cause == Cause::consumer_deleted) reach(RarePath::pending_dropped_with_consumer);
+    if (dropped.cause == Cause::group_destroyed) reach(RarePath::pending_dropped_with_group);
+}
+
+void RarePaths::on(const Step& step, const model::DeadLettered&) {
+    streams_.observe(step);
+    reach(RarePath::dead_lettered);
+    if (model::is_run(step.subject) && ++runs_[step.subject].dead_letters > 1)
+        reach(RarePath::dead_lettered_twice);
+}
+
+void RarePaths::on(const Step& step, const model::BrokerForgot& forgot) {
+    streams_.observe(step);
+    using What = model::BrokerForgot::What;
+    switch (forgot.what) {
+    case What::entry: return reach(RarePath::broker_forgot_entry);
+    case What::acknowledgement: return reach(RarePath::broker_forgot_acknowledgement);
+    case What::delivery: return reach(RarePath::broker_forgot_delivery);
+    case What::claim: return reach(RarePath::broker_forgot_claim);
+    case What::dead_letter:
+        if (model::is_run(step.subject) && runs_[step.subject].dead_letters > 0)
+            --runs_[step.subject].dead_letters;
+        return reach(RarePath::broker_forgot_dead_letter);
+    case What::removal:
+    case What::other: return;
+    }
+}
+
+void RarePaths::delivered(const Step& step) {
+    streams_.observe(step);
+    if (model::is_run(step.subject) && runs_[step.subject].dead_letters > 0)
+        reach(RarePath::redelivered_after_dead_letter);
 }
 
 void RarePaths::claimed(const Step& step, const model::Claimed& claimed) {
@@ -307,77 +332,16 @@ void RarePaths::claimed(const Step& step, const model::Claimed& claimed) {
     }
 }
 
-void RarePaths::acknowledged(const Step& step, const model::Acknowledged& acknowledged) {
-    const Streams::Row* const row =
-        streams_->pending_row(step.subject, acknowledged.entry, acknowledged.owner);
-    if (row != nullptr && row->holder != NodeId::none && row->holder != step.actor)
-        reach(RarePath::late_xack_cleared_anothers_row);
-    if (!model::is_run(step.subject)) return;
-    Run& run = runs_[step.subject];
-    if (run.is_poison && run.dead_letters == 0) reach(RarePath::acknowledged_without_dead_letter);
-    if (run.finished_by == NodeId::none) return;
-    std::erase(node(run.finished_by).finished, step.subject);
-    run.finished_by = NodeId::none;
-}
-
-void RarePaths::removed(const model::EntryRemoved& removed) {
-    if (removed.unread_by > 0) reach(RarePath::trimmed_unread);
-    if (removed.pending_in > 0) reach(RarePath::trimmed_pending);
-}
-
-void RarePaths::dead_lettered(Subject run) {
-    reach(RarePath::dead_lettered);
-    if (model::is_run(run) && ++runs_[run].dead_letters > 1) reach(RarePath::dead_lettered_twice);
-}
-
-void RarePaths::broker_forgot(Subject run, model::BrokerForgot::What what) {
-    using What = model::BrokerForgot::What;
-    switch (what) {
-    case What::entry: return reach(RarePath::broker_forgot_entry);
-    case What::acknowledgement: return reach(RarePath::broker_forgot_acknowledgement);
-    case What::delivery: return reach(RarePath::broker_forgot_delivery);
-    case What::claim: return reach(RarePath::broker_forgot_claim);
-    case What::dead_letter:
-        if (model::is_run(run) && runs_[run].dead_letters > 0) --runs_[run].dead_letters;
-        return reach(RarePath::broker_forgot_dead_letter);
-    case What::removal:
-    case What::other: return;
-    }
-}
-
 // ------------------------------------------------------------------ workers
 
-void RarePaths::observe_worker(const Step& step) {
-    switch (step.kind) {
-    case model::WorkStarted::kind: return work_started(step);
-    case model::WorkFinished::kind: return work_finished(step, *step.as<model::WorkFinished>());
-    case model::Judged::kind:
-        if (step.as<model::Judged>()->as == model::Judged::As::poison)
-            runs_[step.subject].is_poison = true;
-        return;
-    case model::ShortCircuited::kind: return reach(RarePath::short_circuited);
-    case model::RunUnknown::kind: return reach(RarePath::run_unknown);
-    case model::KeptOut::kind: return kept_out(step.as<model::KeptOut>()->by);
-    default: return;
-    }
-}
-
-void RarePaths::kept_out(model::KeptOut::By by) {
-    using By = model::KeptOut::By;
-    switch (by) {
-    case By::mark: return reach(RarePath::kept_out_by_mark);
-    case By::status: return reach(RarePath::kept_out_by_status);
-    case By::lease: return reach(RarePath::kept_out_by_lease);
-    case By::fence: return reach(RarePath::kept_out_by_fence);
-    }
-}
-
-void RarePaths::work_started(const Step& step) {
+void RarePaths::on(const Step& step, const model::WorkStarted&) {
+    if (!model::is_run(step.subject)) return;
     node(step.actor).working_on.push_back(step.subject);
     if (++runs_[step.subject].being_worked_on == 2) reach(RarePath::worked_on_by_two_at_once);
 }
 
-void RarePaths::work_finished(const Step& step, const model::WorkFinished& finished) {
+void RarePaths::on(const Step& step, const model::WorkFinished& finished) {
+    if (!model::is_run(step.subject)) return;
     Node& worker = node(step.actor);
     const auto begun = std::ranges::find(worker.working_on, step.subject);
     if (begun == worker.working_on.end()) return;
@@ -395,6 +359,30 @@ void RarePaths::work_finished(const Step& step, const model::WorkFinished& finis
     if (!streams_->is_pending(step.subject)) return;
     worker.finished.push_back(step.subject);
     run.finished_by = step.actor;
+}
+
+void RarePaths::on(const Step& step, const model::Judged& judged) {
+    if (model::is_run(step.subject) && judged.as == model::Judged::As::poison)
+        runs_[step.subject].is_poison = true;
+}
+
+void RarePaths::on(const Step& step, const model::ShortCircuited&) {
+    if (model::is_run(step.subject)) reach(RarePath::short_circuited);
+}
+
+void RarePaths::on(const Step& step, const model::RunUnknown&) {
+    if (model::is_run(step.subject)) reach(RarePath::run_unknown);
+}
+
+void RarePaths::on(const Step& step, const model::KeptOut& kept_out) {
+    if (!model::is_run(step.subject)) return;
+    using By = model::KeptOut::By;
+    switch (kept_out.by) {
+    case By::mark: return reach(RarePath::kept_out_by_mark);
+    case By::status: return reach(RarePath::kept_out_by_status);
+    case By::lease: return reach(RarePath::kept_out_by_lease);
+    case By::fence: return reach(RarePath::kept_out_by_fence);
+    }
 }
 
 }  // namespace redeliver::properties

@@ -10,6 +10,7 @@
 #include "properties/chat/messages.h"
 #include "properties/chat/session_order.h"
 #include "properties/chat/streams.h"
+#include "properties/checking/by_number.h"
 #include "properties/checking/run_table.h"
 #include "sim/happenings.h"
 #include "sim/recorder.h"
@@ -134,15 +135,63 @@ public:
                       model::WorkStarted, model::WorkFinished, model::Judged, model::ShortCircuited,
                       model::RunUnknown, model::KeptOut, model::LeaseTaken, model::StatementFailed>;
 
-    explicit RarePaths(RunPlaces* places = nullptr)
-        : runs_(places), intentions_(places), messages_(places), order_(places) {}
-
-    /// Forgets every step, for the next trial, in which these are the servers.
     /// `streams` are those of somebody who is shown each step after this; without, it follows them
     /// itself.
-    void start(const Servers& servers, const Streams* streams = nullptr);
+    explicit RarePaths(RunPlaces* places = nullptr, const Streams* streams = nullptr)
+        : runs_(places),
+          intentions_(places),
+          messages_(places),
+          order_(places),
+          streams_({.streams = streams, .places = places}) {}
+
+    /// Forgets every step, for the next trial, in which these are the servers.
+    void start(const Servers& servers);
 
     void observe(const sim::Step& step) override;
+    void on(const sim::Step& step, const sim::Crashed& crashed);
+    void on(const sim::Step& step, const sim::Restarted&);
+    void on(const sim::Step& step, const sim::Paused&);
+    void on(const sim::Step& step, const sim::Resumed&);
+    void on(const sim::Step& step, const sim::Cut& cut);
+    void on(const sim::Step& step, const sim::Refused& refused);
+    void on(const sim::Step& step, const sim::Lost& lost);
+    void on(const sim::Step&, const sim::Dropped& dropped);
+    void on(const sim::Step&, const sim::ConnectionReset&);
+    void on(const sim::Step&, const sim::Partitioned&);
+    void on(const sim::Step&, const sim::Slowed& slowed);
+    void on(const sim::Step&, const sim::ClockStepped&);
+    void on(const sim::Step&, const sim::FailedOver&);
+    void on(const sim::Step&, const sim::Disturbed& disturbed);
+
+    void on(const sim::Step& step, const model::Submitted& submitted);
+    void on(const sim::Step& step, const model::Answered& answered);
+    void on(const sim::Step& step, const model::GaveUp&);
+    void on(const sim::Step& step, const model::Accepted& accepted);
+    void on(const sim::Step& step, const model::SubmissionAbsorbed&);
+    void on(const sim::Step& step, const model::StatusChanged& changed);
+    void on(const sim::Step& step, const model::LeaseTaken& taken);
+    void on(const sim::Step& step, const model::ReplyStored&);
+    void on(const sim::Step& step, const model::ReplyAbsorbed&);
+    void on(const sim::Step&, const model::RolledBack&);
+    void on(const sim::Step& step, const model::StatementFailed& failed);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
+
+    void on(const sim::Step& step, const model::Added&);
+    void on(const sim::Step& step, const model::Delivered&);
+    void on(const sim::Step& step, const model::Reread&);
+    void on(const sim::Step& step, const model::Claimed& claim);
+    void on(const sim::Step& step, const model::Acknowledged& acknowledged);
+    void on(const sim::Step& step, const model::EntryRemoved& removed);
+    void on(const sim::Step& step, const model::PendingDropped& dropped);
+    void on(const sim::Step& step, const model::DeadLettered&);
+    void on(const sim::Step& step, const model::BrokerForgot& forgot);
+
+    void on(const sim::Step& step, const model::WorkStarted&);
+    void on(const sim::Step& step, const model::WorkFinished& finished);
+    void on(const sim::Step& step, const model::Judged& judged);
+    void on(const sim::Step& step, const model::ShortCircuited&);
+    void on(const sim::Step& step, const model::RunUnknown&);
+    void on(const sim::Step& step, const model::KeptOut& kept_out);
 
     std::uint32_t count(RarePath path) const { return counts_[static_cast<std::size_t>(path)]; }
     const std::array<std::uint32_t, rare_path_count>& counts() const { return counts_; }
@@ -180,44 +229,18 @@ private:
 
     void reach(RarePath path) { ++counts_[static_cast<std::size_t>(path)]; }
     Node& node(sim::NodeId id);
-
-    void observe_world(const sim::Step& step);
-    void crashed(const sim::Step& step);
-    void restarted(sim::NodeId id);
-    void dropped(const sim::Dropped& dropped);
-    void lost(const sim::Step& step, sim::OperationKind operation);
-    void disturbed(sim::Disturbed::What what);
     void interrupted(const sim::Step& step, sim::OperationKind operation);
-
-    void observe_front(const sim::Step& step);
-
-    void observe_database(const sim::Step& step);
-    void accepted(const sim::Step& step);
-    void reply_stored(Run& run);
-    void statement_failed(const model::StatementFailed& failed);
-    void database_forgot(sim::Subject subject, const model::DatabaseForgot& forgot);
-
-    void observe_broker(const sim::Step& step);
-    void added(const sim::Step& step);
+    void delivered(const sim::Step& step);
     void claimed(const sim::Step& step, const model::Claimed& claimed);
-    void acknowledged(const sim::Step& step, const model::Acknowledged& acknowledged);
-    void removed(const model::EntryRemoved& removed);
-    void dead_lettered(sim::Subject run);
-    void broker_forgot(sim::Subject run, model::BrokerForgot::What what);
-
-    void observe_worker(const sim::Step& step);
-    void kept_out(model::KeptOut::By by);
-    void work_started(const sim::Step& step);
-    void work_finished(const sim::Step& step, const model::WorkFinished& finished);
 
     std::array<std::uint32_t, rare_path_count> counts_{};
     Servers servers_;
     RunTable<Run> runs_;
     RunTable<Message> intentions_;
-    std::vector<Node> nodes_;
+    ByNumber<Node> nodes_;
     Messages messages_;
     SessionOrder order_;
-    StreamsInSight streams_{Terms{}};
+    StreamsInSight streams_;
 };
 
 }  // namespace redeliver::properties

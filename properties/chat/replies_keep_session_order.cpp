@@ -9,7 +9,6 @@ namespace {
 constexpr PromiseCard replies_keep_session_order_card = {
     .name = "replies_keep_session_order",
     .sentence = "The replies of a session come in the order in which its runs were accepted.",
-    .observes = sim::kinds_of<model::Accepted, model::ReplyStored>,
     .broken_by =
         "a reply that comes after the reply to a later run of its session; a missing one breaks "
         "nothing"};
@@ -17,16 +16,23 @@ constexpr PromiseCard replies_keep_session_order_card = {
 }  // namespace
 
 RepliesKeepSessionOrder::RepliesKeepSessionOrder(const Terms& terms)
-    : Promise(replies_keep_session_order_card, terms) {}
+    : Fold(replies_keep_session_order_card, terms) {}
 
-void RepliesKeepSessionOrder::observe(const sim::Step& step) {
-    note_loss(step);
-    const sim::Subject overtaker = order_.observe(step);
+void RepliesKeepSessionOrder::on(const sim::Step& step, const model::Accepted& accepted) {
+    order_.accept(step.subject, accepted.session);
+}
+
+void RepliesKeepSessionOrder::on(const sim::Step& step, const model::ReplyStored&) {
+    const sim::Subject overtaker = order_.reply(step.subject);
     if (order_.has_compared()) matters();
     if (overtaker == sim::Subject::none) return;
     breach(step, step.subject, [&] {
         return fmt::format("was answered after {}, which came later", run_text(overtaker));
     });
+}
+
+void RepliesKeepSessionOrder::on(const sim::Step& step, const model::DatabaseForgot& forgot) {
+    order_.forget(step.subject, forgot.what);
 }
 
 }  // namespace redeliver::properties

@@ -1,17 +1,20 @@
 #pragma once
 
+#include "properties/chat/fold.h"
 #include "properties/chat/session_order.h"
-#include "properties/checking/promise.h"
 
 namespace redeliver::properties {
 
 /// `replies_keep_session_order`: the promise that a consumer group cannot keep. Broken by the first
 /// reply that comes after the reply to a later run of its session; replies still missing break
 /// nothing.
-class RepliesKeepSessionOrder final : public Promise {
+class RepliesKeepSessionOrder final : public Fold<RepliesKeepSessionOrder> {
 public:
     explicit RepliesKeepSessionOrder(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Accepted& accepted);
+    void on(const sim::Step& step, const model::ReplyStored&);
+    void on(const sim::Step& step, const model::DatabaseForgot& forgot);
 
 private:
     void clear() override { order_.clear(); }

@@ -6,17 +6,6 @@ namespace redeliver::properties {
 
 using sim::Subject;
 
-Subject SessionOrder::observe(const sim::Step& step) {
-    if (const auto* const accepted = step.as<model::Accepted>()) {
-        accept(step.subject, accepted->session);
-    } else if (step.kind == model::ReplyStored::kind) {
-        return reply(step.subject);
-    } else if (const auto* const forgot = step.as<model::DatabaseForgot>()) {
-        forget(step.subject, forgot->what);
-    }
-    return Subject::none;
-}
-
 void SessionOrder::clear() {
     places_.clear();
     fronts_.clear();
@@ -49,17 +38,18 @@ void SessionOrder::forget(Subject run, model::DatabaseForgot::What what) {
     // Its reply may be gone: then the one before it is the last again.
     last = {};
     const std::uint32_t session = place.session;
-    // A loss forgets many replies, so what is packed is opened and not read for each of them.
-    places_.for_each_run([&](Subject other) {
-        const Place* const answered = places_.find(other);
-        if (answered == nullptr || answered->session != session || answered->replies == 0) return;
-        if (answered->position > last.position) last = {other, answered->position};
+    std::uint32_t last_at = 0;
+    places_.for_each_value([&](std::uint32_t at, const Place& other) {
+        if (other.session != session || other.replies == 0 || other.position <= last.position)
+            return;
+        last.position = other.position;
+        last_at = at;
     });
+    if (last.position != 0) last.run = places_.run_at(last_at);
 }
 
 SessionOrder::Front& SessionOrder::front(std::uint32_t session) {
     sim::ensure(session <= sim::max_subject_number, "sessions are numbered from 0, without gaps");
-    if (session >= fronts_.size()) fronts_.resize(session + 1);
     return fronts_[session];
 }
 

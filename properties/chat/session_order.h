@@ -1,9 +1,9 @@
 #pragma once
 
 #include <cstdint>
-#include <vector>
 
 #include "model/steps.h"
+#include "properties/checking/by_number.h"
 #include "properties/checking/run_table.h"
 #include "sim/step.h"
 
@@ -17,9 +17,11 @@ class SessionOrder {
 public:
     explicit SessionOrder(RunPlaces* places) : places_(places) {}
 
-    /// Follows Accepted, ReplyStored and DatabaseForgot. Returns the run of the same session that
-    /// was accepted later than this step's run but answered before it; none if all is in order.
-    sim::Subject observe(const sim::Step& step);
+    void accept(sim::Subject run, std::uint32_t session);
+    /// Returns the run of the same session that was accepted later than this one but answered
+    /// before it; none if all is in order.
+    sim::Subject reply(sim::Subject run);
+    void forget(sim::Subject run, model::DatabaseForgot::What what);
     void clear();
 
     /// Whether two replies have been compared yet: otherwise no order could break.
@@ -37,13 +39,10 @@ private:
         std::uint32_t position = 0;
     };
 
-    void accept(sim::Subject run, std::uint32_t session);
-    sim::Subject reply(sim::Subject run);
-    void forget(sim::Subject run, model::DatabaseForgot::What what);
     Front& front(std::uint32_t session);
 
     RunTable<Place> places_;
-    std::vector<Front> fronts_;  // By session.
+    ByNumber<Front> fronts_;  // By session.
     std::uint32_t accepted_ = 0;
     bool compared_ = false;
 };

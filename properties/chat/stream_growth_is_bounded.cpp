@@ -9,32 +9,29 @@ namespace {
 constexpr PromiseCard stream_growth_is_bounded_card = {
     .name = "stream_growth_is_bounded",
     .sentence = "The stream never grows beyond its bound.",
-    .observes = sim::kinds_of<model::Added, model::EntryRemoved>,
     .broken_by = "more than stream_bound entries (10,000) left after a command"};
 
 }  // namespace
 
 StreamGrowthIsBounded::StreamGrowthIsBounded(const Terms& terms)
-    : Promise(stream_growth_is_bounded_card, terms) {}
+    : Fold(stream_growth_is_bounded_card, terms) {}
 
-void StreamGrowthIsBounded::observe(const sim::Step& step) {
-    if (const auto* const added = step.as<model::Added>()) {
-        grow(step, added->entry.stream);
-    } else if (const auto* const removed = step.as<model::EntryRemoved>()) {
-        shrink(step, removed->entry.stream);
-    } else if (const auto* const forgot = step.as<model::BrokerForgot>()) {
-        using What = model::BrokerForgot::What;
-        if (forgot->what == What::entry) shrink(step, forgot->entry.stream);
-        if (forgot->what == What::removal) ++stream(forgot->entry.stream).length;
-    }
-}
-
-void StreamGrowthIsBounded::grow(const sim::Step& step, sim::Name name) {
+void StreamGrowthIsBounded::on(const sim::Step& step, const model::Added& added) {
     confirm();
     matters();
-    Stream& in = stream(name);
+    Stream& in = stream(added.entry.stream);
     if (++in.length > terms().stream_bound)
         suspicion_ = Suspicion{.added = step, .length = in.length, .last = step.number};
+}
+
+void StreamGrowthIsBounded::on(const sim::Step& step, const model::EntryRemoved& removed) {
+    shrink(step, removed.entry.stream);
+}
+
+void StreamGrowthIsBounded::on(const sim::Step& step, const model::BrokerForgot& forgot) {
+    using What = model::BrokerForgot::What;
+    if (forgot.what == What::entry) shrink(step, forgot.entry.stream);
+    if (forgot.what == What::removal) ++stream(forgot.entry.stream).length;
 }
 
 void StreamGrowthIsBounded::shrink(const sim::Step& step, sim::Name name) {

@@ -4,17 +4,20 @@
 #include <optional>
 #include <vector>
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
 
 namespace redeliver::properties {
 
 /// `stream_growth_is_bounded`: no stream that workers read ever holds more than Terms::stream_bound
 /// entries. XADD with MAXLEN adds first and trims second, in one command: only what is left after
 /// the command counts. A loss is no excuse.
-class StreamGrowthIsBounded final : public Promise {
+class StreamGrowthIsBounded final : public Fold<StreamGrowthIsBounded> {
 public:
     explicit StreamGrowthIsBounded(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::Added& added);
+    void on(const sim::Step& step, const model::EntryRemoved& removed);
+    void on(const sim::Step& step, const model::BrokerForgot& forgot);
 
 private:
     struct Stream {
@@ -31,7 +34,6 @@ private:
     void settle() override { confirm(); }
     void clear() override;
     Stream& stream(sim::Name name);
-    void grow(const sim::Step& step, sim::Name name);
     void shrink(const sim::Step& step, sim::Name name);
     void confirm();
 

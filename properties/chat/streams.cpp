@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "properties/chat/heeding.h"
 #include "sim/ensure.h"
 
 namespace redeliver::properties {
@@ -14,27 +15,9 @@ using sim::NodeId;
 using sim::Step;
 using sim::Subject;
 
-void Streams::observe(const Step& step) {
-    switch (step.kind) {
-    case model::Added::kind: return add(step.subject, step.as<model::Added>()->entry);
-    case model::Delivered::kind: {
-        const auto& to = *step.as<model::Delivered>();
-        return deliver(step, to.entry, to.group, to.consumer, to.delivery_count);
-    }
-    case model::Reread::kind: {
-        const auto& to = *step.as<model::Reread>();
-        return deliver(step, to.entry, to.group, to.consumer, to.delivery_count);
-    }
-    case model::Claimed::kind: return claim(step, *step.as<model::Claimed>());
-    case model::Acknowledged::kind:
-        return acknowledge(step.subject, *step.as<model::Acknowledged>());
-    case model::EntryRemoved::kind: return remove(step.subject, *step.as<model::EntryRemoved>());
-    case model::PendingDropped::kind: return drop(step.subject, *step.as<model::PendingDropped>());
-    case model::DeadLettered::kind: return bury(step.subject, *step.as<model::DeadLettered>());
-    case BrokerForgot::kind: return forget(step.subject, *step.as<BrokerForgot>());
-    default: return;
-    }
-}
+static_assert(Streams::kinds == JudgedKinds::heeded_by<Streams>);
+
+void Streams::observe(const Step& step) { JudgedKinds::show(*this, step); }
 
 void Streams::clear() {
     heads_.clear();
@@ -43,7 +26,7 @@ void Streams::clear() {
     rows_.clear();
     streams_.clear();
     groups_.clear();
-    nodes_.clear();
+    users_.clear();
     pending_rows_ = unread_ = dead_letters_ = strays_ = 0;
 }
 
@@ -72,15 +55,19 @@ std::uint32_t Streams::delivery_count(Subject run) const {
 }
 
 const Streams::Row* Streams::pending_row(Subject run, const EntryKey& key, Name owner) const {
-    for (std::uint32_t index = head_of(run); index != nothing; index = entries_[index].next)
-        if (entries_[index].key == key) return row_of_owner(entries_[index], owner);
-    return nullptr;
+    const Entry* const entry =
+        find_among(model::is_run(run) ? heads_.find(run) : &without_run_, key);
+    return entry == nullptr ? nullptr : row_of_owner(*entry, owner);
 }
 
-std::uint32_t Streams::head_of(Subject run) const {
-    if (!model::is_run(run)) return without_run_.first;
-    const Head* const head = heads_.find(run);
-    return head == nullptr ? nothing : head->first;
+const Streams::Entry* Streams::find_among(const Head* list, const EntryKey& key) const {
+    if (list == nullptr) return nullptr;
+    for (std::uint32_t index = list->first; index != nothing;) {
+        const Entry& entry = entries_[index];
+        if (entry.key == key) return &entry;
+        index = entry.next;
+    }
+    return nullptr;
 }
 
 Streams::Head& Streams::head(Subject run) {
@@ -94,8 +81,7 @@ Streams::Stream& Streams::stream(Name name) {
 }
 
 Streams::Entry* Streams::find(Subject run, const EntryKey& key) {
-    for (std::uint32_t index = head_of(run); index != nothing; index = entries_[index].next)
-        if (entries_[index].key == key) return &entries_[index];
+    if (const Entry* const entry = find_among(&head(run), key)) return const_cast<Entry*>(entry);
     return model::is_run(run) ? nullptr : find_anywhere(key);
 }
 
@@ -123,18 +109,22 @@ Streams::Entry& Streams::delivered_entry(Subject run, const EntryKey& key) {
 }
 
 Streams::Row* Streams::row(const Entry& entry, Name group) {
-    for (std::uint32_t index = entry.rows; index != nothing; index = rows_[index].next)
-        if (rows_[index].group == group) return &rows_[index];
+    for (std::uint32_t index = entry.rows; index != nothing;) {
+        Row& row = rows_[index];
+        if (row.group == group) return &row;
+        index = row.next;
+    }
     return nullptr;
 }
 
 const Streams::Row* Streams::row_of_owner(const Entry& entry, Name owner) const {
     // Two groups may both have a consumer of this name; which row is meant then cannot be told.
     const Row* any = nullptr;
-    for (std::uint32_t index = entry.rows; index != nothing; index = rows_[index].next) {
-        if (!rows_[index].is_pending) continue;
-        if (rows_[index].owner == owner) return &rows_[index];
-        any = &rows_[index];
+    for (std::uint32_t index = entry.rows; index != nothing;) {
+        const Row& row = rows_[index];
+        if (row.is_pending && row.owner == owner) return &row;
+        if (row.is_pending) any = &row;
+        index = row.next;
     }
     return any;
 }
@@ -156,10 +146,7 @@ Name Streams::group_of(Name stream) const {
     return group == groups_.end() ? Name::none : group->name;
 }
 
-NodeId Streams::node_of(Name consumer) const {
-    const auto number = static_cast<std::size_t>(consumer);
-    return number < nodes_.size() ? nodes_[number] : NodeId::none;
-}
+NodeId Streams::node_of(Name consumer) const { return users_.copy_of(consumer).node; }
 
 // ------------------------------------------------------------------ changing
 
@@ -211,9 +198,9 @@ void Streams::set_settled(Row& row) {
 
 void Streams::first_delivery(Entry& entry, Row& row) {
     row.is_delivered = true;
-    Stream& in = stream(entry.key.stream);
     const Group group{entry.key.stream, row.group};
     if (std::ranges::find(groups_, group) == groups_.end()) {
+        Stream& in = stream(entry.key.stream);
         // The first group is the one that was counted as reading all along.
         if (++in.groups > 1) unread_ += in.length;
         groups_.push_back(group);
@@ -229,15 +216,9 @@ void Streams::hand_over(const Step& step, Row& row, Name consumer, std::uint32_t
     row.since = step.number;
     row.delivery_count = count;
     set_pending(row);
-    const auto number = static_cast<std::size_t>(consumer);
-    sim::ensure(number <= sim::max_subject_number, "names are numbered without gaps");
-    if (number >= nodes_.size()) nodes_.resize(number + 1, NodeId::none);
-    nodes_[number] = step.actor;
-}
-
-void Streams::add(Subject run, const EntryKey& key) {
-    Entry* const known = find(run, key);  // A loss may have made the id free again.
-    appear(known != nullptr ? *known : make(run, key));
+    sim::ensure(static_cast<std::uint32_t>(consumer) <= sim::max_subject_number,
+                "names are numbered without gaps");
+    users_[consumer].node = step.actor;
 }
 
 void Streams::deliver(const Step& step, const EntryKey& key, Name group, Name consumer,
@@ -249,7 +230,21 @@ void Streams::deliver(const Step& step, const EntryKey& key, Name group, Name co
     hand_over(step, row, consumer, count);
 }
 
-void Streams::claim(const Step& step, const model::Claimed& claimed) {
+void Streams::on(const Step& step, const model::Added& added) {
+    Entry* const known =
+        find(step.subject, added.entry);  // A loss may have made the id free again.
+    appear(known != nullptr ? *known : make(step.subject, added.entry));
+}
+
+void Streams::on(const Step& step, const model::Delivered& to) {
+    deliver(step, to.entry, to.group, to.consumer, to.delivery_count);
+}
+
+void Streams::on(const Step& step, const model::Reread& to) {
+    deliver(step, to.entry, to.group, to.consumer, to.delivery_count);
+}
+
+void Streams::on(const Step& step, const model::Claimed& claimed) {
     Entry& entry = delivered_entry(step.subject, claimed.entry);
     Row* row = row_of_owner(entry, claimed.from);
     if (row == nullptr) {  // XCLAIM FORCE makes a row of its own.
@@ -261,35 +256,35 @@ void Streams::claim(const Step& step, const model::Claimed& claimed) {
     hand_over(step, *row, claimed.to, claimed.delivery_count);
 }
 
-void Streams::acknowledge(Subject run, const model::Acknowledged& acknowledged) {
-    Entry* const entry = find(run, acknowledged.entry);
+void Streams::on(const Step& step, const model::Acknowledged& acknowledged) {
+    Entry* const entry = find(step.subject, acknowledged.entry);
     if (entry == nullptr) return;
     Row* const row = this->row(*entry, acknowledged.group);
     if (row != nullptr) set_settled(*row);
 }
 
-void Streams::remove(Subject run, const model::EntryRemoved& removed) {
-    if (Entry* const entry = find(run, removed.entry)) disappear(*entry);
+void Streams::on(const Step& step, const model::EntryRemoved& removed) {
+    if (Entry* const entry = find(step.subject, removed.entry)) disappear(*entry);
 }
 
-void Streams::drop(Subject run, const model::PendingDropped& dropped) {
-    Entry* const entry = find(run, dropped.entry);
+void Streams::on(const Step& step, const model::PendingDropped& dropped) {
+    Entry* const entry = find(step.subject, dropped.entry);
     if (entry == nullptr) return;
     if (Row* const row = row_of_owner(*entry, dropped.owner)) set_settled(*row);
 }
 
-void Streams::bury(Subject run, const model::DeadLettered& dead_lettered) {
-    Entry* const known = find(run, dead_lettered.entry);
-    Entry& entry = known != nullptr ? *known : make(run, dead_lettered.entry);
+void Streams::on(const Step& step, const model::DeadLettered& dead_lettered) {
+    Entry* const known = find(step.subject, dead_lettered.entry);
+    Entry& entry = known != nullptr ? *known : make(step.subject, dead_lettered.entry);
     entry.is_dead_letter = true;
     appear(entry);
 }
 
 // ------------------------------------------------------------------ losses
 
-void Streams::forget(Subject run, const BrokerForgot& forgot) {
+void Streams::on(const Step& step, const model::BrokerForgot& forgot) {
     using What = BrokerForgot::What;
-    Entry* const entry = find(run, forgot.entry);
+    Entry* const entry = find(step.subject, forgot.entry);
     if (entry == nullptr) return;
     switch (forgot.what) {
     case What::entry:

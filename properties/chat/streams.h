@@ -1,11 +1,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "model/steps.h"
+#include "properties/checking/by_number.h"
 #include "properties/checking/property.h"
 #include "properties/checking/run_table.h"
+#include "sim/packed_vector.h"
 #include "sim/recorder.h"
 #include "sim/step.h"
 
@@ -49,7 +52,16 @@ public:
         : heads_(places), entries_(RunPlaces::aged_of(places)), rows_(RunPlaces::aged_of(places)) {}
 
     /// Follows one step; other kinds than those above leave everything as it is.
-    void observe(const sim::Step& step);
+    [[gnu::noinline]] void observe(const sim::Step& step);
+    void on(const sim::Step& step, const model::Added& added);
+    void on(const sim::Step& step, const model::Delivered& to);
+    void on(const sim::Step& step, const model::Reread& to);
+    void on(const sim::Step& step, const model::Claimed& claimed);
+    void on(const sim::Step& step, const model::Acknowledged& acknowledged);
+    void on(const sim::Step& step, const model::EntryRemoved& removed);
+    void on(const sim::Step& step, const model::PendingDropped& dropped);
+    void on(const sim::Step& step, const model::DeadLettered& dead_lettered);
+    void on(const sim::Step& step, const model::BrokerForgot& forgot);
     void clear();
 
     /// Rows on the pending lists of all groups.
@@ -73,8 +85,12 @@ public:
     /// Visits the entries made for a run, gone ones too, the newest first.
     template <class Visit>
     void for_each_entry(sim::Subject run, Visit visit) const {
-        for (std::uint32_t index = head_of(run); index != nothing; index = entries_[index].next)
-            visit(entries_[index]);
+        const Head list = model::is_run(run) ? heads_.copy_of(run) : without_run_;
+        for (std::uint32_t index = list.first; index != nothing;) {
+            const Entry& entry = entries_[index];
+            visit(entry);
+            index = entry.next;
+        }
     }
     /// Visits every run that may have entries, and `Subject::none` for entries without one.
     template <class Visit>
@@ -84,8 +100,11 @@ public:
     }
     template <class Visit>
     void for_each_row(const Entry& entry, Visit visit) const {
-        for (std::uint32_t index = entry.rows; index != nothing; index = rows_[index].next)
-            visit(rows_[index]);
+        for (std::uint32_t index = entry.rows; index != nothing;) {
+            const Row& row = rows_[index];
+            visit(row);
+            index = row.next;
+        }
     }
 
 private:
@@ -99,18 +118,21 @@ private:
         std::uint64_t length = 0;
         std::uint64_t readers() const { return groups == 0 ? 1 : groups; }
     };
+    struct User {
+        sim::NodeId node = sim::NodeId::none;
+    };
     struct Group {
         sim::Name stream{};
         sim::Name name{};
         friend bool operator==(const Group&, const Group&) = default;
     };
 
-    std::uint32_t head_of(sim::Subject run) const;
     Head& head(sim::Subject run);
     Stream& stream(sim::Name name);
+    const Entry* find_among(const Head* list, const model::EntryKey& key) const;
     Entry* find(sim::Subject run, const model::EntryKey& key);
     /// For steps that do not say the run, because the broker no longer knew it.
-    Entry* find_anywhere(const model::EntryKey& key);
+    [[gnu::noinline]] Entry* find_anywhere(const model::EntryKey& key);
     Entry& make(sim::Subject run, const model::EntryKey& key);
     /// The entry that a delivery is of: a stray when it was never added.
     Entry& delivered_entry(sim::Subject run, const model::EntryKey& key);
@@ -128,15 +150,8 @@ private:
     void set_settled(Row& row);
     void hand_over(const sim::Step& step, Row& row, sim::Name consumer, std::uint32_t count);
 
-    void add(sim::Subject run, const model::EntryKey& key);
     void deliver(const sim::Step& step, const model::EntryKey& key, sim::Name group,
                  sim::Name consumer, std::uint32_t count);
-    void claim(const sim::Step& step, const model::Claimed& claimed);
-    void acknowledge(sim::Subject run, const model::Acknowledged& acknowledged);
-    void remove(sim::Subject run, const model::EntryRemoved& removed);
-    void drop(sim::Subject run, const model::PendingDropped& dropped);
-    void bury(sim::Subject run, const model::DeadLettered& dead_lettered);
-    void forget(sim::Subject run, const model::BrokerForgot& forgot);
     void forget_delivery(Entry& entry, sim::Name consumer);
     void forget_rows(Entry& entry);
     void pend_again(const Entry& entry, sim::Name consumer);
@@ -151,28 +166,34 @@ private:
     sim::PackedVector<Row> rows_;
     std::vector<Stream> streams_;
     std::vector<Group> groups_;
-    std::vector<sim::NodeId> nodes_;  // Of consumers, by name: who used it last.
+    ByNumber<User> users_;  // Of the names of consumers: who used each last.
     std::uint64_t pending_rows_ = 0;
     std::uint64_t unread_ = 0;
     std::uint64_t dead_letters_ = 0;
     std::uint64_t strays_ = 0;
 };
 
+template <class P>
+concept OfStreams = sim::contains(Streams::kinds, P::kind);
+
 /// The streams as a promise sees them: those of its terms, or else its own.
 class StreamsInSight {
 public:
-    explicit StreamsInSight(const Terms& terms) : given_(terms.streams), own_(terms.places) {}
+    explicit StreamsInSight(const Terms& terms)
+        : own_(terms.streams == nullptr ? std::make_unique<Streams>(terms.places) : nullptr),
+          seen_(own_ ? own_.get() : terms.streams) {}
 
     void observe(const sim::Step& step) {
-        if (given_ == nullptr) own_.observe(step);
+        if (own_) own_->observe(step);
     }
-    void rely_on(const Streams* given) { given_ = given; }
-    void clear() { own_.clear(); }
-    const Streams* operator->() const { return given_ == nullptr ? &own_ : given_; }
+    void clear() {
+        if (own_) own_->clear();
+    }
+    const Streams* operator->() const { return seen_; }
 
 private:
-    const Streams* given_;
-    Streams own_;
+    std::unique_ptr<Streams> own_;
+    const Streams* seen_;
 };
 
 }  // namespace redeliver::properties

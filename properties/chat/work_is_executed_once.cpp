@@ -9,7 +9,6 @@ namespace {
 constexpr PromiseCard work_is_executed_once_card = {
     .name = "work_is_executed_once",
     .sentence = "The work on every run is begun once and never again.",
-    .observes = sim::kinds_of<model::WorkStarted>,
     .broken_by =
         "a second beginning. At-least-once delivery cannot promise this: it is a cost, and the "
         "evidence counts the excess"};
@@ -17,10 +16,9 @@ constexpr PromiseCard work_is_executed_once_card = {
 }  // namespace
 
 WorkIsExecutedOnce::WorkIsExecutedOnce(const Terms& terms)
-    : Promise(work_is_executed_once_card, terms) {}
+    : Fold(work_is_executed_once_card, terms) {}
 
-void WorkIsExecutedOnce::observe(const sim::Step& step) {
-    if (step.kind != model::WorkStarted::kind) return note_loss(step);
+void WorkIsExecutedOnce::on(const sim::Step& step, const model::WorkStarted&) {
     matters();
     if (++runs_[step.subject].executions == 1) return;
     ++too_many_;

@@ -2,17 +2,18 @@
 
 #include <cstdint>
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
 
 /// `work_is_executed_once`: what at-least-once delivery cannot promise. Broken when work on a run
 /// is begun again, whatever became of the first time; the evidence counts how often in all.
-class WorkIsExecutedOnce final : public Promise {
+class WorkIsExecutedOnce final : public Fold<WorkIsExecutedOnce> {
 public:
     explicit WorkIsExecutedOnce(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const model::WorkStarted&);
 
 private:
     struct Run {

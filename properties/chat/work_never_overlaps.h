@@ -1,9 +1,9 @@
 #pragma once
 
 #include <cstdint>
-#include <vector>
 
-#include "properties/checking/promise.h"
+#include "properties/chat/fold.h"
+#include "properties/checking/by_number.h"
 #include "properties/checking/run_table.h"
 
 namespace redeliver::properties {
@@ -11,10 +11,13 @@ namespace redeliver::properties {
 /// `work_never_overlaps`: what locks and leases are for. Work may be begun again, but not while
 /// somebody is still at work on the same run. A crash ends work; a pause does not, for whoever was
 /// paused goes on with it.
-class WorkNeverOverlaps final : public Promise {
+class WorkNeverOverlaps final : public Fold<WorkNeverOverlaps> {
 public:
     explicit WorkNeverOverlaps(const Terms& terms = {});
-    void observe(const sim::Step& step) override;
+
+    void on(const sim::Step& step, const sim::Crashed&);
+    void on(const sim::Step& step, const model::WorkStarted& started);
+    void on(const sim::Step& step, const model::WorkFinished& finished);
 
 private:
     struct Run {
@@ -25,10 +28,9 @@ private:
     };
 
     void clear() override;
-    std::uint32_t& life_of(sim::NodeId node);
 
     RunTable<Run> runs_{terms().places};
-    std::vector<std::uint32_t> lives_;  ///< How often each node has crashed.
+    ByNumber<std::uint32_t> lives_;  ///< How often each node has crashed.
 };
 
 }  // namespace redeliver::properties

@@ -23,17 +23,21 @@ void Jury::watch(sim::Recorder& recorder) {
 const std::vector<Verdict>& Jury::conclude(sim::Ending ending) {
     sim::ensure(recorder_ != nullptr, "promises are judged by steps");
     verdicts_.clear();
-    for (const auto& property : properties_) {
-        Verdict& verdict = verdicts_.emplace_back(property->conclude(ending));
-        if (verdict.holds != Holds::violated || verdict.breach != Breach::owed) continue;
-        sim::LastStep last;
-        if (model::is_run(verdict.subject)) last = recorder_->last_about(verdict.subject);
-        // Else the step that ended the trial, which is about nobody.
-        if (last.number == sim::no_step) last = recorder_->last_about(sim::Subject::none);
-        verdict.step = last.number;
-        verdict.at = last.at;
-    }
+    for (const auto& property : properties_)
+        verdicts_.push_back(verdict_of(*property, *recorder_, ending));
     return verdicts_;
+}
+
+Verdict verdict_of(Property& property, const sim::Recorder& recorder, sim::Ending ending) {
+    Verdict verdict = property.conclude(ending);
+    if (verdict.holds != Holds::violated || verdict.breach != Breach::owed) return verdict;
+    sim::LastStep last;
+    if (model::is_run(verdict.subject)) last = recorder.last_about(verdict.subject);
+    // Else the step that ended the trial, which is about nobody.
+    if (last.number == sim::no_step) last = recorder.last_about(sim::Subject::none);
+    verdict.step = last.number;
+    verdict.at = last.at;
+    return verdict;
 }
 
 }  // namespace redeliver::properties

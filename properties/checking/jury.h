@@ -32,4 +32,8 @@ private:
     std::vector<Verdict> verdicts_;
 };
 
+/// Concludes a property that was shown the steps of this recorder. What is owed is dated by the
+/// last step about it.
+Verdict verdict_of(Property& property, const sim::Recorder& recorder, sim::Ending ending);
+
 }  // namespace redeliver::properties

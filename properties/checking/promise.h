@@ -7,6 +7,7 @@
 #include "model/steps.h"
 #include "properties/checking/property.h"
 #include "properties/checking/run_table.h"
+#include "sim/ensure.h"
 
 namespace redeliver::properties {
 
@@ -56,7 +57,7 @@ protected:
     /// This step broke the promise about `run`; `evidence` gives the text, and is called only for
     /// the first breach that no loss excuses.
     template <class Evidence>
-    void breach(const sim::Step& step, sim::Subject run, Evidence evidence) {
+    [[gnu::noinline]] void breach(const sim::Step& step, sim::Subject run, Evidence evidence) {
         if (is_excused(run)) return excuse();
         if (violation_.holds == Holds::violated) return;
         violation_ = {.holds = Holds::violated,

@@ -1,84 +1,46 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
+#include <type_traits>
+#include <vector>
 
 #include "model/subjects.h"
-#include "sim/ensure.h"
+#include "properties/checking/run_places.h"
 #include "sim/names.h"
-#include "sim/packed_vector.h"
-#include "sim/subject_places.h"
 
 namespace redeliver::properties {
 
-/// Where the runs of a trial lie in the tables about them. Everybody asks about the same run in
-/// turn, so the last answer is kept.
-class RunPlaces {
-public:
-    std::uint32_t operator[](sim::Subject run) {
-        return static_cast<std::uint64_t>(run) == last_run_ ? last_place_ : look_up(run);
-    }
-    std::uint32_t find(sim::Subject run) const {
-        return static_cast<std::uint64_t>(run) == last_run_ ? last_place_ : all_.find(run);
-    }
-    const sim::SubjectPlaces& all() const { return all_; }
-
-    /// What tables of these runs have to pack; nowhere for null.
-    static sim::PackedRows::Aged* aged_of(RunPlaces* places) {
-        return places == nullptr ? nullptr : &places->aged_;
-    }
-    /// Between two steps, when nobody holds a reference into any of them.
-    void pack_old() {
-        for (; !aged_.empty(); aged_.pop_back()) aged_.back()->pack_old();
-    }
-
-    void clear() {
-        aged_.clear();
-        all_.clear();
-        last_run_ = no_run;
-    }
-
-private:
-    static constexpr std::uint64_t no_run = ~std::uint64_t{0};
-
-    [[gnu::noinline]] std::uint32_t look_up(sim::Subject run) {
-        sim::ensure(model::is_run(run), "a biography is about a run");
-        last_run_ = static_cast<std::uint64_t>(run);
-        return last_place_ = all_[run];
-    }
-
-    std::uint64_t last_run_ = no_run;
-    std::uint32_t last_place_ = 0;
-    sim::SubjectPlaces all_;
-    sim::PackedRows::Aged aged_;
-};
-
-/// Something per run: an access costs no search, and going through all of them is in the order of
-/// their numbers, so that nothing depends on a hash.
+/// Something per run: an access costs no search, and going through all of them is in an order that
+/// depends on no hash.
 template <class T>
 class RunTable {
+    static_assert(std::is_trivially_copyable_v<T> && alignof(T) <= alignof(std::uint64_t));
+
 public:
-    /// Tables of one trial that share their places are packed. They stay where they are, and the
-    /// owner of the places clears these with them.
+    /// Tables of one trial that share their places are packed. All are made before the first run,
+    /// and the owner of the places clears them by clearing these.
     explicit RunTable(RunPlaces* shared = nullptr)
         : own_(shared == nullptr ? std::make_unique<RunPlaces>() : nullptr),
-          places_(shared == nullptr ? own_.get() : shared),
-          rows_(RunPlaces::aged_of(shared)) {}
+          places_(shared == nullptr ? own_.get() : shared) {
+        static constexpr T
+            fresh{};  // Padding is packed like all else, and that of a static is zero.
+        offset_ = places_->add_part(std::as_bytes(std::span(&fresh, 1)), alignof(T));
+    }
 
     /// The run's own value, a fresh one at first use.
-    T& operator[](sim::Subject run) {
-        const std::uint32_t place = (*places_)[run];
-        return place < rows_.size() ? rows_[place] : lengthen(place);
-    }
+    T& operator[](sim::Subject run) { return *reinterpret_cast<T*>((*places_)[run] + offset_); }
 
     /// The run's value; nullptr or a fresh one when it has not been used.
     const T* find(sim::Subject run) const {
-        const std::uint32_t place = places_->find(run);
-        return place < rows_.size() ? &rows_[place] : nullptr;
+        const std::byte* const row = places_->find(run);
+        return row == nullptr ? nullptr : &value_at(row + offset_);
     }
     /// For whoever asks about every run once: it leaves packed what is packed.
-    T copy_of(sim::Subject run) const { return copy_at(places_->find(run)); }
+    T copy_of(sim::Subject run) const { return value_at(places_->peek(run, part())); }
 
     /// No message has more ids with a value than this.
     std::uint32_t handlings() const {
@@ -94,7 +56,7 @@ public:
         return static_cast<std::uint32_t>(most);
     }
 
-    /// Visits every run that may have a value.
+    /// Visits every run that may have a value, in the order of their numbers.
     template <class Visit>
     void for_each_run(Visit visit) const {
         for_each_place([&](sim::Subject run, std::uint32_t) { visit(run); });
@@ -104,9 +66,29 @@ public:
     void for_each(Visit visit) const {
         for_each_place([&](sim::Subject run, std::uint32_t place) { visit(run, copy_at(place)); });
     }
+    /// The same for the few values that are wanted, as a fresh one is not.
+    template <class Wanted, class Visit>
+    void for_each_if(Wanted is_wanted, Visit visit) const {
+        std::vector<std::uint32_t> wanted;
+        for_each_value([&](std::uint32_t place, const T& value) {
+            if (is_wanted(value)) wanted.push_back(place);
+        });
+        if (wanted.empty()) return;
+        for_each_place([&](sim::Subject run, std::uint32_t place) {
+            if (std::ranges::binary_search(wanted, place)) visit(run, copy_at(place));
+        });
+    }
+    /// Visits (place, value) in the order of first use, which is the quickest.
+    template <class Visit>
+    void for_each_value(Visit visit) const {
+        places_->rows().peek_all(part(), [&](std::size_t place, const std::byte* row) {
+            visit(static_cast<std::uint32_t>(place), value_at(row + offset_));
+        });
+    }
+    /// In time proportional to the number of runs.
+    sim::Subject run_at(std::uint32_t place) const { return places_->run_at(place); }
 
     void clear() {
-        rows_.clear();
         if (own_) own_->clear();
     }
 
@@ -120,17 +102,13 @@ private:
                 visit(sim::subject_of(series, number), places[number]);
         }
     }
-    T copy_at(std::uint32_t place) const {
-        return place < rows_.size() ? rows_.copy_of(place) : T{};
-    }
-    [[gnu::noinline]] T& lengthen(std::uint32_t place) {
-        while (rows_.size() <= place) rows_.template grow<8>();
-        return rows_[place];
-    }
+    RunPlaces::Part part() const { return {offset_, sizeof(T)}; }
+    static const T& value_at(const std::byte* bytes) { return *reinterpret_cast<const T*>(bytes); }
+    T copy_at(std::uint32_t place) const { return value_at(places_->peek_at(place, part())); }
 
     std::unique_ptr<RunPlaces> own_;
     RunPlaces* places_;
-    sim::PackedVector<T> rows_;
+    std::size_t offset_ = 0;
 };
 
 }  // namespace redeliver::properties

@@ -3,16 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <optional>
 
 #include "model/operations.h"
 #include "model/subjects.h"
-#include "properties/chat/ledger.h"
+#include "properties/chat/panel.h"
 #include "properties/chat/rare_paths.h"
-#include "properties/checking/jury.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/chat/chat_world.h"
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
+#include "sim/made.h"
 
 namespace redeliver::scenarios {
 
@@ -24,11 +26,19 @@ bool same_terms(const properties::Terms& one, const properties::Terms& other) {
 }
 
 std::vector<Total> totals_of(const properties::Totals& totals) {
-    std::vector<Total> all;
-    all.reserve(properties::named_totals().size());
-    for (const properties::NamedTotal& total : properties::named_totals())
-        all.push_back({total.name, totals.*total.value});
+    const auto named = properties::named_totals();
+    std::vector<Total> all(named.size());
+    for (std::size_t index = 0; index < named.size(); ++index)
+        all[index] = {named[index].name, totals.*named[index].value};
     return all;
+}
+
+std::vector<ReachedPath> paths_of(const properties::RarePaths& paths) {
+    const auto& named = properties::rare_paths();
+    std::array<ReachedPath, properties::rare_path_count> all;
+    for (std::size_t index = 0; index < all.size(); ++index)
+        all[index] = {named[index].name, paths.counts()[index]};
+    return {all.begin(), all.end()};
 }
 
 /// Ends a trial when nothing is left to do, or when nothing has come of waiting.
@@ -39,22 +49,15 @@ public:
         world_ = &deployment.world();
         quiet_ = quiet_of(scenario);
         expect(scenario, plan);
-        places_.clear();
-        ledger_.clear();
-        // Rare paths ask how the streams were before a step, and promises how they are after it.
-        if (judges == Judges::yes) {
-            paths_.start({.broker = broker_node, .database = database_node}, &ledger_.streams());
-            world_->recorder().add_sink(paths_, properties::RarePaths::kinds);
-        }
-        world_->recorder().add_sink(ledger_, properties::Ledger::kinds);
+        seat_panel({.poison_threshold = scenario.system.worker.poison_threshold,
+                    .stream_bound = scenario.stream_bound,
+                    .excuse = scenario.expect.excuse});
         judges_ = judges;
-        if (judges != Judges::yes) return;
-        seat_jury({.poison_threshold = scenario.system.worker.poison_threshold,
-                   .stream_bound = scenario.stream_bound,
-                   .excuse = scenario.expect.excuse,
-                   .streams = &ledger_.streams(),
-                   .places = &places_});
-        jury_.watch(world_->recorder());
+        if (judges == Judges::yes) {
+            panel_->watch(world_->recorder(), {.broker = broker_node, .database = database_node});
+        } else {
+            panel_->keep_ledger(world_->recorder());
+        }
     }
 
     void expect(const Scenario& scenario, const Plan& plan) {
@@ -62,31 +65,35 @@ public:
         last_strike_ = sim::at(faults_until(scenario));
         for (const Message& message : plan.messages)
             last_strike_ = std::max(last_strike_, message.at);
+        earliest_quiet_ = last_strike_ + quiet_;
     }
 
     std::optional<sim::Ending> ending(sim::Instant now) const override {
-        if (ledger_.intentions() < messages_ || ledger_.submissions_under_way() > 0) return {};
+        // It is asked after every event: the usual answers come first.
+        if (ledger().intentions() < messages_) return {};
+        if (now < earliest_quiet_ && ledger().unfinished_runs() > 0) return {};
+        if (ledger().submissions_under_way() > 0) return {};
         // Whoever was paused between its work and its next request has yet to do harm.
-        if (ledger_.is_settled() && world_->network().in_flight_about_subjects() == 0 &&
+        if (ledger().is_settled() && world_->network().in_flight_about_subjects() == 0 &&
             world_->faults().timed_left() == 0 && world_->paused_nodes() == 0)
             return sim::Ending::settled;
-        if (now >= std::max(ledger_.last_progress(), last_strike_) + quiet_)
+        if (now >= std::max(ledger().last_progress(), last_strike_) + quiet_)
             return sim::Ending::quiet;
         return {};
     }
 
-    std::uint64_t submitted() const override { return ledger_.intentions(); }
+    std::uint64_t submitted() const override { return ledger().intentions(); }
 
     Judged judge(const Scenario& scenario, sim::Ending ending) override {
         Judged judged = judge_promises(scenario, ending);
-        judged.totals = totals_of(ledger_.totals());
-        judged.outcomes = ledger_.outcomes();
+        judged.totals = totals_of(ledger().totals());
+        judged.outcomes = ledger().outcomes();
         for (const Check& check : scenario.expect.checks) {
             std::string shared;
-            for (const std::uint64_t share : ledger_.shares({check.first, check.last}))
+            for (const std::uint64_t share : ledger().shares({check.first, check.last}))
                 shared += fmt::format("{}{}", shared.empty() ? "" : " + ", share);
             judged.checks.push_back(
-                {totals_of(ledger_.totals({check.first, check.last})), std::move(shared)});
+                {totals_of(ledger().totals({check.first, check.last})), std::move(shared)});
         }
         return judged;
     }
@@ -94,30 +101,25 @@ public:
     Judged judge_promises(const Scenario&, sim::Ending ending) override {
         Judged judged;
         if (judges_ != Judges::yes) return judged;
-        const auto& verdicts = jury_.conclude(ending);
-        judged.verdicts.reserve(verdicts.size());
-        judged.reached.reserve(properties::rare_path_count);
-        for (std::size_t index = 0; index < verdicts.size(); ++index)
-            judged.verdicts.push_back({jury_[index].name(), verdicts[index]});
-        const auto& paths = properties::rare_paths();
-        for (std::size_t index = 0; index < paths.size(); ++index)
-            judged.reached.push_back({paths[index].name, paths_.counts()[index]});
+        const auto& promises = properties::promises();
+        judged.verdicts.reserve(promises.size());
+        for (std::size_t index = 0; index < promises.size(); ++index)
+            judged.verdicts.emplace_back(sim::Made{[&] {
+                return PromiseVerdict{promises[index].name, panel_->conclude(index, ending)};
+            }});
+        judged.reached = paths_of(panel_->paths());
         return judged;
     }
 
 private:
-    void seat_jury(const properties::Terms& wanted) {
-        if (jury_.size() > 0 && same_terms(wanted, terms_)) return;
+    void seat_panel(const properties::Terms& wanted) {
+        if (panel_ && same_terms(wanted, terms_)) return;
         terms_ = wanted;
-        jury_ = {};
-        for (const properties::PromiseInfo& promise : properties::promises())
-            jury_.add(properties::make_property(promise.name, terms_));
+        panel_.emplace(terms_);
     }
+    const properties::Ledger& ledger() const { return panel_->ledger(); }
 
-    properties::RunPlaces places_;
-    properties::Ledger ledger_{&places_};
-    properties::RarePaths paths_{&places_};
-    properties::Jury jury_;
+    std::optional<properties::Panel> panel_;
     properties::Terms terms_;
     Judges judges_ = Judges::no;
     sim::World* world_ = nullptr;
@@ -125,6 +127,7 @@ private:
     Duration quiet_{};
     /// When the last message was submitted and the last fault was over.
     sim::Instant last_strike_{};
+    sim::Instant earliest_quiet_{};
 };
 
 class PreparedChat final : public PreparedTrial {

@@ -7,9 +7,11 @@ add_layer_tests(properties
         ledger_test.cpp
         no_run_lost_test.cpp
         no_user_gives_up_test.cpp
+        panel_test.cpp
         poison_is_isolated_test.cpp
         rare_paths_test.cpp
         reconcile_test.cpp
+        run_table_test.cpp
         story.cpp
         streams_test.cpp
         work_and_acknowledgement_test.cpp)
