@@ -1,11 +1,11 @@
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <utility>
 
 #include "sim/exchange.h"
 #include "sim/node.h"
+#include "sim/queue.h"
 #include "sim/world.h"
 
 namespace redeliver::sim {
@@ -33,11 +33,10 @@ public:
     /// handler should return.
     std::optional<Received> receive(Process& self) {
         while (queue_.empty()) {
-            idle_.push_back(&self);
+            idle_.push(&self);
             if (!self.wait_for_signal()) return {};
         }
-        const ExchangeId id = queue_.front();
-        queue_.pop_front();
+        const ExchangeId id = queue_.pop();
         world_.set_cause(world_.network().sent_step(id));
         return Received{id, world_.network().address_of(id), std::move(exchanges_[id].request)};
     }
@@ -51,15 +50,12 @@ public:
     }
 
     void on_request(ExchangeId exchange) override {
-        queue_.push_back(exchange);
-        if (idle_.empty()) return;
-        Process& receiver = *idle_.front();
-        idle_.pop_front();
-        world_.signal(receiver);
+        queue_.push(exchange);
+        if (!idle_.empty()) world_.signal(*idle_.pop());
     }
 
     void on_disconnect(SessionNumber) override {
-        std::erase_if(queue_, [this](ExchangeId id) { return !world_.network().is_owed(id); });
+        queue_.erase_if([this](ExchangeId id) { return !world_.network().is_owed(id); });
     }
 
     void on_crash(CrashOf) override {
@@ -71,8 +67,8 @@ private:
     World& world_;
     Hash hash_;
     Exchanges<Request, Reply> exchanges_;
-    std::deque<ExchangeId> queue_;
-    std::deque<Process*> idle_;
+    Queue<ExchangeId> queue_;
+    Queue<Process*> idle_;
 };
 
 }  // namespace redeliver::sim

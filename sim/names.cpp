@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+#include <array>
 
 #include "sim/choices.h"
 #include "sim/ensure.h"
@@ -11,15 +11,51 @@
 
 namespace redeliver::sim {
 
+namespace {
+
+/// In one piece, for appending to a string costs more than all the digits.
+std::string with_number(std::string_view prefix, std::uint32_t number, std::string_view suffix) {
+    constexpr std::size_t most_digits = 10;
+    std::array<char, 32> room;
+    if (prefix.size() + most_digits + suffix.size() > room.size())
+        return std::string(prefix).append(std::to_string(number)).append(suffix);
+    char* const end = room.data() + room.size();
+    char* first = end;
+    for (auto letter = suffix.rbegin(); letter != suffix.rend(); ++letter) *--first = *letter;
+    do *--first = static_cast<char>('0' + number % 10);
+    while ((number /= 10) != 0);
+    for (auto letter = prefix.rbegin(); letter != prefix.rend(); ++letter) *--first = *letter;
+    return {first, end};
+}
+
+/// 0 unless these digits are how a subject's number is written, which is in one way only.
+std::uint32_t number_in(std::string_view digits) {
+    static_assert(max_subject_number < 1'000'000'000);
+    if (digits.size() > 9 || digits.front() == '0') return 0;
+    std::uint32_t number = 0;
+    for (const char letter : digits) {
+        const auto digit = static_cast<std::uint32_t>(letter - '0');
+        if (digit > 9) return 0;
+        number = number * 10 + digit;
+    }
+    return number <= max_subject_number ? number : 0;
+}
+
+}  // namespace
+
 Name Names::intern(std::string_view text) {
-    if (texts_.size() <= 16)  // So few are found sooner without the tree.
-        for (std::uint32_t index = 0; index < texts_.size(); ++index)
-            if (same_text(*texts_[index], text)) return Name{index + 1};
-    if (const auto known = by_text_.find(text); known != by_text_.end()) return known->second;
-    const Name name{static_cast<std::uint32_t>(texts_.size() + 1)};
-    const auto [added, is_new] = by_text_.emplace(text, name);
-    ensure(is_new, "a name is interned once");
-    texts_.push_back(&added->first);
+    const std::size_t listed = std::min(texts_.size(), few);
+    for (std::uint32_t index = 0; index < listed; ++index)
+        if (same_text(texts_[index], text)) return Name{index + 1};
+    const auto known = by_text_.find(text);
+    return known != by_text_.end() ? known->second : add(text);
+}
+
+Name Names::add(std::string_view text) {
+    if (texts_.empty()) texts_.reserve(few);
+    const std::string_view kept = texts_.emplace_back(kept_.emplace_front(text));
+    const Name name{static_cast<std::uint32_t>(texts_.size())};
+    if (texts_.size() > few) ensure(by_text_.emplace(kept, name).second, "a name is interned once");
     return name;
 }
 
@@ -27,7 +63,7 @@ std::string_view Names::text(Name name) const {
     if (name == Name::none) return {};
     const auto index = static_cast<std::size_t>(name) - 1;
     ensure(index < texts_.size(), "a name belongs to the world that interned it");
-    return *texts_[index];
+    return texts_[index];
 }
 
 std::string readable_key(std::string_view text) {
@@ -48,10 +84,7 @@ std::optional<std::string> subject_text(const std::vector<Series>& series, Subje
         if (number == 0 || number > names.texts.size()) return {};
         return names.texts[number - 1];
     }
-    const fmt::format_int number(number_of(subject));
-    std::string text = names.prefix;
-    text.append(number.data(), number.size());
-    return text += names.suffix;
+    return with_number(names.prefix, number_of(subject), names.suffix);
 }
 
 std::optional<Subject> parse_subject(const std::vector<Series>& series, std::string_view text) {
@@ -63,16 +96,12 @@ std::optional<Subject> parse_subject(const std::vector<Series>& series, std::str
             return subject_of(first_free_series + static_cast<std::uint32_t>(which),
                               static_cast<std::uint32_t>(found - texts.begin()) + 1);
         }
-        if (!text.starts_with(prefix) || !text.ends_with(suffix)) continue;
         if (text.size() <= prefix.size() + suffix.size()) continue;
-        const std::string_view digits =
-            text.substr(prefix.size(), text.size() - prefix.size() - suffix.size());
-        if (digits.front() == '0') continue;  // A subject is written in one way only.
-        std::uint32_t number = 0;
-        const auto [end, error] =
-            std::from_chars(digits.data(), digits.data() + digits.size(), number);
-        if (error != std::errc{} || end != digits.data() + digits.size()) continue;
-        if (number > max_subject_number) continue;
+        const std::string_view digits(text.data() + prefix.size(),
+                                      text.size() - prefix.size() - suffix.size());
+        if (!same_text({text.data(), prefix.size()}, prefix) || !text.ends_with(suffix)) continue;
+        const std::uint32_t number = number_in(digits);
+        if (number == 0) continue;
         return subject_of(first_free_series + static_cast<std::uint32_t>(which), number);
     }
     return {};

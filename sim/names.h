@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <forward_list>
 #include <map>
 #include <optional>
 #include <string>
@@ -65,8 +66,14 @@ public:
     std::size_t size() const { return texts_.size(); }
 
 private:
-    std::map<std::string, Name, std::less<>> by_text_;
-    std::vector<const std::string*> texts_;
+    /// So few are found sooner without the tree.
+    static constexpr std::size_t few = 16;
+
+    Name add(std::string_view text);
+
+    std::forward_list<std::string> kept_;
+    std::vector<std::string_view> texts_;
+    std::map<std::string_view, Name> by_text_;  // Of those after the first few.
 };
 
 /// Something a reader can refer to, made of any text: what is empty or very long is written so that

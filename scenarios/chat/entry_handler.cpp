@@ -129,8 +129,8 @@ bool EntryHandler::does_work(sim::Subject run) {
     sim::World& world = self_.world();
     const auto work = model::number(model::Operation::work);
     execution_ = world.performed(run, work) + 1;
-    const sim::Name consumer = world.intern(memory_.consumer);
-    self_.record(run, model::WorkStarted{.consumer = consumer, .execution = execution_});
+    if (consumer_ == sim::Name::none) consumer_ = world.intern(memory_.consumer);
+    self_.record(run, model::WorkStarted{.consumer = consumer_, .execution = execution_});
     const Duration lasts = message.work_time.value_or(policy_.work_time.sample(
         world.choices().bits(sim::Label{"work time"}, world.key_of(run), work, execution_)));
     const bool kills = message.content == model::Content::killer;
@@ -138,7 +138,7 @@ bool EntryHandler::does_work(sim::Subject run) {
     if (kills) self_.die({.of = sim::CrashOf::process, .restart_after = 1s});
     const bool fails = message.content == model::Content::poison ||
                        (message.content == model::Content::flaky && execution_ <= message.failures);
-    self_.record(run, model::WorkFinished{.consumer = consumer,
+    self_.record(run, model::WorkFinished{.consumer = consumer_,
                                           .execution = execution_,
                                           .result = fails ? model::WorkResult::failed
                                                           : model::WorkResult::succeeded});

@@ -70,8 +70,9 @@ private:
         const Entry* entry;
         sim::Subject run;
     };
-    std::optional<Settled> last_settled_;  // Of the batch at hand.
-    std::uint32_t execution_ = 0;          // Of the work just done, for the reply's own id.
+    std::optional<Settled> last_settled_;   // Of the batch at hand.
+    std::uint32_t execution_ = 0;           // Of the work just done, for the reply's own id.
+    sim::Name consumer_ = sim::Name::none;  // From its first work on.
 };
 
 }  // namespace redeliver::scenarios

@@ -27,7 +27,7 @@ public:
         if (policy_.publish == PublishOrder::outbox) return insert_with_outbox(submission, run);
         if (policy_.publish == PublishOrder::before_insert && !publish(run, submission)) return {};
         // Lost: the row may be there. The user is told nothing and tries again.
-        const auto inserted = database_.insert_run(run, submission.idempotency_key,
+        const auto inserted = database_.insert_run(run, submission.idempotency_key.text(),
                                                    submission.session, submission.intention);
         if (!inserted.arrived() || !inserted->ok()) return {};
         if (inserted->affected == 0) return answer_with_existing(submission);
@@ -43,7 +43,7 @@ private:
     /// The run and the order to publish it are there both or neither.
     SubmissionAnswer insert_with_outbox(const Submission& submission, sim::Subject run) {
         if (!succeeded(database_.begin(submission.intention))) return {};
-        const auto inserted = database_.insert_run(run, submission.idempotency_key,
+        const auto inserted = database_.insert_run(run, submission.idempotency_key.text(),
                                                    submission.session, submission.intention);
         const bool is_new = succeeded(inserted) && inserted->affected == 1;
         if (!is_new || !put_into_outbox(submission, run)) {
@@ -67,7 +67,7 @@ private:
     /// `on conflict do nothing` returns no row, so the id takes a second read.
     SubmissionAnswer answer_with_existing(const Submission& submission) {
         const auto found =
-            database_.find_run_by_key(submission.idempotency_key, submission.intention);
+            database_.find_run_by_key(submission.idempotency_key.text(), submission.intention);
         if (!found.arrived() || !found.value()) return {};
         return {model::Answer::duplicate, found.value()->run};
     }

@@ -10,6 +10,7 @@
 #include "model/subjects.h"
 #include "scenarios/chat/chat_database.h"
 #include "scenarios/chat/connection_pool.h"
+#include "scenarios/chat/idempotency_key.h"
 #include "scenarios/services/redis_service.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/policies.h"
@@ -24,7 +25,7 @@ namespace redeliver::scenarios {
 struct Submission {
     sim::Subject intention = sim::Subject::none;
     std::uint32_t session = 0;
-    std::string idempotency_key;
+    IdempotencyKey idempotency_key;
 };
 
 /// The gateway's answer: the run's id, unless it was rejected.

@@ -1,8 +1,5 @@
-#include <fmt/format.h>
-
 #include "model/operations.h"
 #include "scenarios/chat/stage.h"
-#include "scenarios/story/node_names.h"
 
 namespace redeliver::scenarios {
 
@@ -46,7 +43,9 @@ private:
                           .operation = model::number(model::Operation::submit),
                           .subject = intention,
                           .timeout = stage_.system().users.timeout},
-                         Submission{intention, message.session, key_of(message, attempt)});
+                         [&](Submission& slot) {
+                             slot = {intention, message.session, key_of(message, attempt)};
+                         });
         if (!outcome.arrived()) return false;  // It may have been taken all the same.
         self_.record(intention, model::Answered{.run = outcome.value().run,
                                                 .attempt = attempt,
@@ -57,10 +56,10 @@ private:
     }
 
     /// Names the intention, unless the policy is to name the attempt.
-    std::string key_of(const Message& message, std::uint32_t attempt) const {
+    IdempotencyKey key_of(const Message& message, std::uint32_t attempt) const {
         if (stage_.system().users.retry_key == RetryKey::same)
-            return numbered("key", message.number);
-        return fmt::format("key-{}-{}", message.number, attempt);
+            return IdempotencyKey(message.number);
+        return {message.number, attempt};
     }
 
     void give_up(const Message& message, std::uint32_t attempts) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "scenarios/chat/broker_client.h"
+#include "scenarios/chat/idempotency_key.h"
 #include "tests/explore/trial_worlds.h"
 
 namespace redeliver::scenarios {
@@ -187,6 +188,12 @@ TEST(UniqueReplyKey, AbsentStoresTheSecondReply) {
     EXPECT_EQ(trial.total("replies"), 2u);
     EXPECT_EQ(trial.total("duplicated"), 1u);
     EXPECT_TRUE(trial.breaks("exactly_one_reply"));
+}
+
+TEST(IdempotencyKeys, NameAMessageOrAnAttempt) {
+    EXPECT_EQ(IdempotencyKey(6).text(), "key-6");
+    EXPECT_EQ(IdempotencyKey(60, 2).text(), "key-60-2");
+    EXPECT_EQ(IdempotencyKey(~0u, ~0u).text(), "key-4294967295-4294967295");
 }
 
 }  // namespace cast_front_test

@@ -13,5 +13,6 @@ add_layer_tests(sim
         network_test.cpp
         packed_rows_test.cpp
         process_test.cpp
+        queue_test.cpp
         recorder_test.cpp
         scheduler_test.cpp)

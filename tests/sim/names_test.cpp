@@ -78,5 +78,32 @@ TEST(Names, OfAnotherWorldAreNoticed) {
     EXPECT_THROW(names.text(Name{1}), HarnessError);
 }
 
+TEST(Names, KeepTheirNumbersAndTextsHoweverManyFollow) {
+    Names names;
+    const std::string_view first = names.text(names.intern("1"));
+
+    for (int round = 0; round < 2; ++round)
+        for (std::uint32_t number = 1; number <= 40; ++number)
+            EXPECT_EQ(names.intern(std::to_string(number)), Name{number});
+
+    EXPECT_EQ(names.size(), 40u);
+    EXPECT_EQ(names.text(Name{17}), "17");
+    EXPECT_EQ(names.text(Name{1}).data(), first.data());
+}
+
+TEST(SubjectTexts, AreReadAsTheyAreWrittenWhateverTheirLength) {
+    for (std::size_t letters = 0; letters < 40; ++letters) {
+        const std::vector<Series> one = {{std::string(letters, 'p'), "sx"}};
+        for (const std::uint32_t number : {1u, 10u, max_subject_number}) {
+            const std::string text = one[0].prefix + std::to_string(number) + "sx";
+            EXPECT_EQ(subject_text(one, subject_of(first_free_series, number)), text);
+            EXPECT_EQ(parse_subject(one, text), subject_of(first_free_series, number));
+        }
+        for (const char* const digits :
+             {"", "0", "01", "134217728", "4294967297", "1/", "1:", "-1"})
+            EXPECT_EQ(parse_subject(one, one[0].prefix + digits + "sx"), std::nullopt) << digits;
+    }
+}
+
 }  // namespace names_test
 }  // namespace redeliver::sim
