@@ -12,6 +12,7 @@
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/choices.h"
+#include "sim/made.h"
 
 namespace redeliver::scenarios {
 
@@ -27,11 +28,10 @@ class Draws {
 public:
     Draws(const Choices& choices, std::uint64_t thing) : choices_(choices), thing_(thing) {}
 
-    std::uint64_t bits(Label label) const { return choices_.bits(label, SubjectKey{thing_}); }
-    std::uint64_t below(Label label, std::uint64_t limit) const {
-        return sim::below(limit, bits(label));
+    [[gnu::always_inline]] std::uint64_t below(Label label, std::uint64_t limit) const {
+        return sim::below(limit, choices_.bits(label, SubjectKey{thing_}));
     }
-    Duration up_to(Label label, Duration longest) const {
+    [[gnu::always_inline]] Duration up_to(Label label, Duration longest) const {
         const auto limit = static_cast<std::uint64_t>(longest.count()) + 1;
         return Duration{static_cast<std::int64_t>(below(label, limit))};
     }
@@ -45,20 +45,33 @@ private:
     std::uint64_t thing_;
 };
 
-/// Numbers of the messages that get a special content: `count` different ones, chosen by the least
+struct Ranked {
+    std::uint64_t draw;
+    std::uint32_t number;
+    auto operator<=>(const Ranked&) const = default;
+};
+
+/// The messages that get a special content: `count` different ones, chosen by the least
 /// of a draw each, so that adding a message moves at most one choice.
-std::vector<std::uint32_t> choose(const Choices& choices, Label label, std::uint32_t messages,
-                                  std::uint32_t count) {
-    if (count == 0) return {};
-    std::vector<std::pair<std::uint64_t, std::uint32_t>> ranks;
-    ranks.reserve(messages);
-    for (std::uint32_t number = 1; number <= messages; ++number)
-        ranks.emplace_back(choices.bits(label, SubjectKey{number}), number);
-    std::ranges::partial_sort(ranks, ranks.begin() + std::min(count, messages));
-    std::vector<std::uint32_t> chosen;
-    for (std::size_t index = 0; index < std::min<std::size_t>(count, ranks.size()); ++index)
-        chosen.push_back(ranks[index].second);
-    return chosen;
+std::vector<Ranked> choose(const Choices& choices, Label label, std::uint32_t messages,
+                           std::uint32_t count) {
+    std::vector<Ranked> least(std::min(count, messages));  // A heap, with the greatest on top.
+    if (least.empty()) return least;
+    const auto ranked = [&](std::uint32_t number) {
+        return Ranked{choices.bits(label, SubjectKey{number}), number};
+    };
+    std::uint32_t number = 1;
+    for (Ranked& each : least) each = ranked(number++);
+    std::ranges::make_heap(least);
+    for (; number <= messages; ++number) {
+        const Ranked next = ranked(number);
+        if (next.draw >= least.front().draw) continue;
+        std::ranges::pop_heap(least);
+        least.back() = next;
+        std::ranges::push_heap(least);
+    }
+    std::ranges::sort_heap(least);
+    return least;
 }
 
 }  // namespace
@@ -84,17 +97,21 @@ public:
     };
 
     Drawn draw(const Choices& choices) const {
-        Drawn drawn{.plan = scenario_.faults.pinned, .kinds = {}};
-        drawn.kinds.resize(drawn.plan.size());
+        constexpr std::size_t usual_faults = 12;
+        const sim::FaultPlan& pinned = scenario_.faults.pinned;
+        Drawn drawn;
+        drawn.plan.reserve(pinned.size() + usual_faults);
+        drawn.kinds.reserve(pinned.size() + usual_faults);
+        drawn.plan.assign(pinned.begin(), pinned.end());
+        drawn.kinds.resize(pinned.size());
         for (const auto& [kind, intensity] : scenario_.faults.random) {
             const Draws draws(choices, thing(kind, 0));
             const std::uint64_t count =
                 intensity.least +
                 draws.below(Label{"fault count"}, intensity.most - intensity.least + 1);
             for (std::uint64_t each = 1; each <= count; ++each)
-                for (sim::Fault& fault : draw_all(kind, Draws(choices, thing(kind, each))))
-                    drawn.plan.push_back(std::move(fault));
-            drawn.kinds.resize(drawn.plan.size(), kind);
+                draw_into(drawn.plan, kind, Draws(choices, thing(kind, each)));
+            while (drawn.kinds.size() < drawn.plan.size()) drawn.kinds.emplace_back(kind);
         }
         return drawn;
     }
@@ -111,6 +128,13 @@ public:
     }
 
 private:
+    /// When a fault strikes: at a point of an operation, or at an instant where there is none.
+    struct Moment {
+        const AddressEntry* entry = nullptr;
+        Point point{};
+        sim::Instant at{};
+    };
+
     static bool is_server(Role role) {
         return role == Role::broker || role == Role::database || role == Role::service;
     }
@@ -138,50 +162,68 @@ private:
         return false;
     }
 
-    /// Most kinds are one fault; a deployment is one for each worker.
-    std::vector<sim::Fault> draw_all(FaultKind kind, const Draws& draws) const {
-        if (kind == FaultKind::deploy) return deployment(draws);
-        std::vector<sim::Fault> drawn;
-        const bool is_spread = kind > FaultKind::fail_over_database;
-        if (auto fault = is_spread ? spread(kind, draws) : draw_one(kind, draws))
-            drawn.push_back(*std::move(fault));
-        return drawn;
+    /// Builds it where it will lie: a fault is several strings, and costly to move.
+    template <class Effect>
+    void add(sim::FaultPlan& plan, const Moment& moment, std::string_view target,
+             Effect effect) const {
+        plan.emplace_back(sim::Made{[&] {
+            return sim::Fault{when(moment), effect(), std::string(target)};
+        }});
     }
 
-    std::vector<sim::Fault> deployment(const Draws& draws) const {
-        const Duration down = lasts(draws);
-        const sim::Fault first = at_instant(draws, {}, {});
-        sim::Instant next = std::get<sim::AtInstant>(first.when).at;
-        std::vector<sim::Fault> all;
-        for (std::uint32_t number = 1; number <= scenario_.system.worker.count; ++number) {
-            all.push_back({sim::AtInstant{next},
-                           effect_of(FaultKind::deploy, {.lasts = std::max(down, Duration{1ms})}),
-                           numbered(scenario_.system.worker.name, number)});
-            next += down / 2 + 1ms;
+    /// Most kinds are one fault, or none for want of a place; a deployment is one for each worker.
+    void draw_into(sim::FaultPlan& plan, FaultKind kind, const Draws& draws) const {
+        if (kind == FaultKind::deploy) return deployment(plan, draws);
+        if (kind == FaultKind::partition) return partition(plan, draws);
+        if (kind > FaultKind::fail_over_database) return spread(plan, kind, draws);
+        const FaultKindInfo& info = info_of(kind);
+        const auto what = [&] { return effect_of(kind, measures(kind, draws)); };
+        if (!info.phases.front()) return add(plan, instant(draws), target_of(kind, draws), what);
+        if (info.whom == Whom::broker || info.whom == Whom::database) {
+            const Role server = info.whom == Whom::broker ? Role::broker : Role::database;
+            if (const auto moment = while_serving(kind, draws, server))
+                add(plan, *moment, name(moment->entry->server), what);
+        } else if (info.whom == Whom::anybody) {
+            if (const auto moment = on_the_wire(kind, draws, *info.phases.front()))
+                add(plan, *moment, {}, [] { return sim::What{sim::Drop{}}; });
+        } else {
+            if (const auto moment =
+                    at_step(kind, draws, info.whom == Whom::gateway ? is_gateway : is_worker))
+                add(plan, *moment, {}, what);
         }
-        return all;
+    }
+
+    void deployment(sim::FaultPlan& plan, const Draws& draws) const {
+        const Duration down = lasts(draws);
+        Moment next = instant(draws);
+        for (std::uint32_t number = 1; number <= scenario_.system.worker.count; ++number) {
+            add(plan, next, numbered(scenario_.system.worker.name, number), [&] {
+                return effect_of(FaultKind::deploy, {.lasts = std::max(down, Duration{1ms})});
+            });
+            next.at += down / 2 + 1ms;
+        }
     }
 
     /// Of a kind that is spread over all its places alike, so that none is rare: first the place is
     /// drawn, then the operation.
-    std::optional<sim::Fault> spread(FaultKind kind, const Draws& draws) const {
-        const std::vector<Phase> places = phases_of(kind);
+    void spread(sim::FaultPlan& plan, FaultKind kind, const Draws& draws) const {
+        const auto [known, is_new] = phases_.try_emplace(kind);
+        std::vector<Phase>& places = known->second;
+        if (is_new) places = phases_of(kind);
         const Phase place = places[draws.below(Label{"place"}, places.size())];
         if (!place) {
             const std::string struck = target_of(kind, draws);
-            sim::Fault fault = at_instant(draws, struck, {});
-            fault.what = effect(kind, draws, struck, server(draws));
-            return fault;
+            return add(plan, instant(draws), struck,
+                       [&] { return effect(kind, draws, struck, server(draws)); });
         }
         const AddressEntry* const entry = pick(
             kind, place, draws,
             [&](const AddressEntry& candidate) { return is_drawn_at(kind, *place, candidate); });
-        if (entry == nullptr) return {};
+        if (entry == nullptr) return;
         const bool is_work = entry->server == sim::NodeId::none;
-        const std::string performer(name(entry->node));
-        const std::string asked(is_work ? server(draws) : name(entry->server));
-        return sim::Fault{step(*entry, *place), effect(kind, draws, performer, asked),
-                          info_of(kind).whom == Whom::worker ? std::string{} : asked};
+        const std::string& asked = is_work ? server(draws) : name(entry->server);
+        add(plan, {entry, *place}, info_of(kind).whom == Whom::worker ? std::string_view{} : asked,
+            [&] { return effect(kind, draws, name(entry->node), asked); });
     }
 
     /// Whom a fault at an instant strikes.
@@ -195,10 +237,10 @@ private:
         }
     }
 
-    std::string server(const Draws& draws) const {
+    const std::string& server(const Draws& draws) const {
         return names_[servers_[draws.below(Label{"server"}, servers_.size())]];
     }
-    std::string server_with(Role wanted) const {
+    const std::string& server_with(Role wanted) const {
         const auto found = std::ranges::find(roles_, wanted);
         sim::ensure(found != roles_.end(), "faults are drawn of servers that there are");
         return names_[static_cast<std::size_t>(found - roles_.begin())];
@@ -255,25 +297,11 @@ private:
         return std::max(threshold - 100ms, threshold / 2);
     }
 
-    std::optional<sim::Fault> draw_one(FaultKind kind, const Draws& draws) const {
-        if (kind == FaultKind::partition) return partition(draws);
-        const FaultKindInfo& info = info_of(kind);
-        const sim::What what = effect_of(kind, measures(kind, draws));
-        if (!info.phases.front()) return at_instant(draws, target_of(kind, draws), what);
-        switch (info.whom) {
-        case Whom::broker: return while_serving(kind, draws, Role::broker, what);
-        case Whom::database: return while_serving(kind, draws, Role::database, what);
-        case Whom::gateway: return at_step(kind, draws, is_gateway, what);
-        case Whom::anybody: return message_loss(kind, draws, *info.phases.front());
-        default: return at_step(kind, draws, is_worker, what);
-        }
-    }
-
     Duration lasts(const Draws& draws) const {
         return draws.up_to(Label{"lasts"}, scenario_.faults.longest);
     }
     static bool is_gateway(Role role) { return role == Role::gateway; }
-    std::string worker(const Draws& draws) const {
+    const std::string& worker(const Draws& draws) const {
         return names_[workers_[draws.below(Label{"worker"}, workers_.size())]];
     }
     template <class Actors>
@@ -282,19 +310,18 @@ private:
         return numbered(actors.name, 1 + static_cast<std::uint32_t>(draws.below(label, count)));
     }
 
-    sim::Fault at_instant(const Draws& draws, std::string target, sim::What what) const {
+    Moment instant(const Draws& draws) const {
         // Where arrivals are given they say how long the traffic lasts, and no trial has to.
         const Arrivals& arrivals = scenario_.workload.arrivals;
         const Duration traffic =
             arrivals.are_given() ? end_of(arrivals) : book_.end.time_since_epoch();
         const Duration last = std::min(traffic, faults_until(scenario_));
-        return {sim::AtInstant{sim::at(draws.up_to(Label{"instant"}, last))}, what,
-                std::move(target)};
+        return {.at = sim::at(draws.up_to(Label{"instant"}, last))};
     }
 
     /// At some step of some node of such a role; whoever performs it is the target.
-    std::optional<sim::Fault> at_step(FaultKind kind, const Draws& draws, bool (*is_wanted)(Role),
-                                      sim::What what) const {
+    std::optional<Moment> at_step(FaultKind kind, const Draws& draws,
+                                  bool (*is_wanted)(Role)) const {
         const auto* const entry = pick(kind, {}, draws, [&](const AddressEntry& candidate) {
             return is_wanted(role(candidate.node));
         });
@@ -305,35 +332,32 @@ private:
         static constexpr std::array work = {Point::start, Point::middle, Point::end};
         const Point point =
             is_work ? draws.one_of(Label{"point"}, work) : draws.one_of(Label{"point"}, requests);
-        return sim::Fault{step(*entry, point), what};
+        return Moment{entry, point};
     }
 
-    std::optional<sim::Fault> while_serving(FaultKind kind, const Draws& draws, Role server,
-                                            sim::What what) const {
+    std::optional<Moment> while_serving(FaultKind kind, const Draws& draws, Role server) const {
         const auto* const entry = pick(kind, {}, draws, [&](const AddressEntry& candidate) {
             return role(candidate.server) == server;
         });
         if (entry == nullptr) return {};
         static constexpr std::array points = {Point::before_apply, Point::after_apply};
-        return sim::Fault{step(*entry, draws.one_of(Label{"point"}, points)), what,
-                          std::string{name(entry->server)}};
+        return Moment{entry, draws.one_of(Label{"point"}, points)};
     }
 
-    std::optional<sim::Fault> message_loss(FaultKind kind, const Draws& draws, Point point) const {
+    std::optional<Moment> on_the_wire(FaultKind kind, const Draws& draws, Point point) const {
         const auto* const entry = pick(kind, {}, draws, [](const AddressEntry& candidate) {
             return candidate.server != sim::NodeId::none;
         });
         if (entry == nullptr) return {};
-        return sim::Fault{step(*entry, point), sim::Drop{}};
+        return Moment{entry, point};
     }
 
-    sim::Fault partition(const Draws& draws) const {
-        std::string one = worker(draws);
-        std::string other = server(draws);
-        if (draws.below(Label{"direction"}, 2) == 1) std::swap(one, other);
-        return at_instant(draws, one,
-                          effect_of(FaultKind::partition, measures(FaultKind::partition, draws),
-                                    {.far_end = other}));
+    void partition(sim::FaultPlan& plan, const Draws& draws) const {
+        const bool is_outward = draws.below(Label{"direction"}, 2) == 0;
+        add(plan, instant(draws), is_outward ? worker(draws) : server(draws), [&] {
+            return effect_of(FaultKind::partition, measures(FaultKind::partition, draws),
+                             {.far_end = is_outward ? server(draws) : worker(draws)});
+        });
     }
 
     /// Three of four times among what is about a run: polls are many and alike. Never where the
@@ -355,6 +379,11 @@ private:
         return candidates[draws.below(Label{"address"}, candidates.size())];
     }
 
+    sim::When when(const Moment& moment) const {
+        if (moment.entry == nullptr) return sim::AtInstant{moment.at};
+        return sim::When(std::in_place_type<sim::AtStep>,
+                         sim::Made{[&] { return step(*moment.entry, moment.point); }});
+    }
     sim::AtStep step(const AddressEntry& entry, Point point) const {
         const sim::Subject subject = entry.address.subject;
         return {.operation = book_.operations[entry.address.operation],
@@ -363,7 +392,9 @@ private:
                 .occurrence = entry.address.occurrence,
                 .point = point};
     }
-    std::string_view name(sim::NodeId node) const { return names_[static_cast<std::size_t>(node)]; }
+    const std::string& name(sim::NodeId node) const {
+        return names_[static_cast<std::size_t>(node)];
+    }
     Role role(sim::NodeId node) const {
         const auto index = static_cast<std::size_t>(node);
         return index < roles_.size() ? roles_[index] : Role::nobody;
@@ -382,6 +413,7 @@ private:
         std::vector<const AddressEntry*> about_runs;
     };
     mutable std::map<std::pair<FaultKind, Phase>, Candidates> candidates_;  // As far as asked for.
+    mutable std::map<FaultKind, std::vector<Phase>> phases_;                // These too.
 };
 
 namespace {
@@ -393,7 +425,7 @@ void give_content(std::vector<Message>& messages, const Workload& workload,
         choose(choices, Label{"content"}, static_cast<std::uint32_t>(messages.size()),
                workload.poison + workload.killers + workload.flaky);
     for (std::size_t index = 0; index < chosen.size(); ++index) {
-        Message& message = messages[chosen[index] - 1];
+        Message& message = messages[chosen[index].number - 1];
         if (index < workload.poison) {
             message.content = model::Content::poison;
         } else if (index < workload.poison + workload.killers) {
@@ -428,9 +460,9 @@ std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed)
                          .at = sim::at(draws.up_to(Label{"at"}, workload.span))});
     }
     give_content(drawn, workload, choices);
-    for (const std::uint32_t number :
+    for (const Ranked& chosen :
          choose(choices, Label{"duplicate"}, workload.runs, workload.duplicates))
-        drawn[number - 1].submissions = 2;
+        drawn[chosen.number - 1].submissions = 2;
     if (workload.messages.empty()) return drawn;
     std::vector<Message> messages = workload.messages;
     std::vector<std::uint32_t> taken;
