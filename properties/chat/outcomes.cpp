@@ -1,23 +1,34 @@
 #include "properties/chat/outcomes.h"
 
+#include <algorithm>
 #include <numeric>
 
 namespace redeliver::properties {
 
 void Waits::add(sim::Duration waited) {
     std::int64_t unit = 1;
-    while (waited.count() / unit >= 100) unit *= 10;
-    ++answered_[sim::Duration{(waited.count() + unit - 1) / unit * unit}];
+    for (std::int64_t digits = waited.count(); digits >= 100; digits /= 10) unit *= 10;
+    count(sim::Duration{(waited.count() + unit - 1) / unit * unit}, 1);
 }
 
 void Waits::add(const Waits& others) {
-    for (const auto& [waited, messages] : others.answered_) answered_[waited] += messages;
+    for (const auto& [waited, messages] : others.answered_) count(waited, messages);
     unanswered_ += others.unanswered_;
+}
+
+void Waits::count(sim::Duration rounded, std::uint64_t messages) {
+    if (answered_.empty()) answered_.reserve(16);
+    const auto place = std::ranges::lower_bound(answered_, rounded, {}, &Answered::waited);
+    if (place != answered_.end() && place->waited == rounded) {
+        place->messages += messages;
+    } else {
+        answered_.insert(place, {rounded, messages});
+    }
 }
 
 std::uint64_t Waits::messages() const {
     return std::accumulate(answered_.begin(), answered_.end(), unanswered_,
-                           [](std::uint64_t sum, const auto& each) { return sum + each.second; });
+                           [](std::uint64_t sum, const auto& each) { return sum + each.messages; });
 }
 
 std::optional<sim::Duration> Waits::percentile(std::uint32_t percent) const {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
+#include <vector>
 
 #include "sim/time.h"
 
@@ -24,7 +24,14 @@ public:
     std::optional<sim::Duration> percentile(std::uint32_t percent) const;
 
 private:
-    std::map<sim::Duration, std::uint64_t> answered_;
+    struct Answered {
+        sim::Duration waited;
+        std::uint64_t messages;
+    };
+
+    void count(sim::Duration rounded, std::uint64_t messages);
+
+    std::vector<Answered> answered_;  // The shortest wait first.
     std::uint64_t unanswered_ = 0;
 };
 

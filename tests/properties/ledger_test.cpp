@@ -245,5 +245,20 @@ TEST(LedgerSupervision, IsAsNewOnceCleared) {
         EXPECT_EQ(ledger.totals().*total.value, 0u) << total.name;
 }
 
+TEST(Waits, AreRoundedUpToTwoDigitsAndSummedInAnyOrder) {
+    Waits some;
+    Waits others;
+    for (const int waited : {1'201, 99, 101}) some.add(sim::Duration{waited});
+    for (const int waited : {1'300, 100}) others.add(sim::Duration{waited});
+
+    some.add(others);
+
+    EXPECT_EQ(some.messages(), 5u);
+    EXPECT_EQ(some.percentile(20), sim::Duration{99});
+    EXPECT_EQ(some.percentile(40), sim::Duration{100});
+    EXPECT_EQ(some.percentile(60), sim::Duration{110});
+    EXPECT_EQ(some.percentile(80), sim::Duration{1'300});
+}
+
 }  // namespace ledger_test
 }  // namespace redeliver::properties
