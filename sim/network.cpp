@@ -58,7 +58,7 @@ Network::Exchange& Network::allocate(Connection& connection, const Address& addr
 [[gnu::flatten]] Fate Network::await(Process& self, ExchangeId id, Duration timeout) {
     Exchange& exchange = at(id);
     self.doing_phase_ = CutAt::in_flight;
-    exchange.sent = world_.record(self.node_, exchange.address.subject,
+    exchange.sent = world_.record(*self.actor_, exchange.address.subject,
                                   Sent{.operation = exchange.address.operation,
                                        .server = exchange.server,
                                        .occurrence = exchange.address.occurrence});
@@ -167,7 +167,7 @@ void Network::hand_to_server(Exchange& exchange) {
 }
 
 void Network::record_replied(Exchange& exchange, std::uint64_t content) {
-    exchange.replied = world_.record(exchange.server, exchange.address.subject,
+    exchange.replied = world_.record(*exchange.link->server_node, exchange.address.subject,
                                      Replied{.operation = exchange.address.operation,
                                              .client = exchange.client,
                                              .occurrence = exchange.address.occurrence,
@@ -194,7 +194,7 @@ void Network::hand_to_client(Exchange& exchange) {
     exchange.place = Place::gone;
     exchange.has_arrived = true;
     exchange.waiting->last_step_ =
-        world_.record_because(exchange.replied, exchange.client, exchange.address.subject,
+        world_.record_because(exchange.replied, *exchange.waiting->actor_, exchange.address.subject,
                               Arrived{.operation = exchange.address.operation,
                                       .server = exchange.server,
                                       .occurrence = exchange.address.occurrence});

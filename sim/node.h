@@ -77,12 +77,11 @@ struct NodeSpec {
 };
 
 /// The world's own record of a node.
-struct Node {
+struct Node : Actor {
     NodeSpec spec;
     SubjectKey key{};
     bool is_alive = true;
     bool is_paused = false;
-    std::uint32_t incarnation = 0;
     std::uint32_t slow_percent = 100;
     Instant paused_until{};
     Instant slow_until{};

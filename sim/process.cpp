@@ -46,8 +46,6 @@ Killed::~Killed() noexcept(false) {
 
 std::string_view Process::name() const { return world_.node(node_).spec.name; }
 
-std::uint32_t Process::incarnation() const { return world_.node(node_).incarnation; }
-
 Instant Process::now() const { return world_.now(); }
 
 WallTime Process::wall_now() const { return world_.wall_now(node_); }

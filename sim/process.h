@@ -59,7 +59,7 @@ public:
     /// The name of the node.
     std::string_view name() const;
     /// How often the node has crashed so far.
-    std::uint32_t incarnation() const;
+    std::uint32_t incarnation() const { return actor_->incarnation; }
 
     /// The world's instant: for deadlines and records, not for what production code could read.
     Instant now() const;
@@ -126,6 +126,7 @@ private:
     World& world_;
     std::uint32_t index_;
     NodeId node_ = NodeId::none;
+    const Actor* actor_ = nullptr;  // The same.
     Body body_;
     Fiber fiber_;
     Address doing_{};  // The operation it is in, for the record of a crash; kind 0 is none.

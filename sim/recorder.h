@@ -40,18 +40,25 @@ class Recorder {
 public:
     explicit Recorder(SubjectTable& subjects) : subjects_(subjects) {}
 
-    /// Records a step with this header, whose number and `previous` it finds, and says its number.
+    /// What whoever reports a step knows of it besides its payload.
+    struct Header {
+        Instant at{};
+        StepNumber cause = no_step;
+        Subject subject = Subject::none;
+        Actor actor = {};
+    };
+    /// Says the number of the step.
     template <Payload P>
-    [[gnu::always_inline]] StepNumber record(const Step& header, const P& what) {
+    [[gnu::always_inline]] StepNumber record(const Header& header, const P& what) {
         Step step;
         step.at = header.at;
-        const std::uint32_t deed = pair<std::uint32_t>(header.actor, P::kind);
-        put_word(step, offsetof(Step, actor), pair<std::uint64_t>(deed, header.incarnation));
+        const auto actor = std::bit_cast<std::uint64_t>(header.actor);
+        put_word(step, offsetof(Step, actor), actor | pair<std::uint32_t>(0, P::kind));
         if constexpr (!std::is_empty_v<P>) std::memcpy(step.payload, &what, sizeof(P));
         constexpr std::size_t timeless = is_timeless<P> ? sizeof(P) : 0;
         timeless_bytes_ = timeless;
         if constexpr (!contains(fault_marks, P::kind)) {
-            const auto who = pair<std::uint32_t>(P::kind, header.actor);
+            const auto who = pair<std::uint32_t>(P::kind, actor);
             std::uint64_t behaviour = mix(behaviour_, pair<std::uint64_t>(who, header.subject));
             for (std::size_t at = 0; at < timeless; at += sizeof(std::uint64_t))
                 behaviour = mix(behaviour, word_of(step, offsetof(Step, payload) + at));

@@ -31,6 +31,13 @@ concept Payload = std::is_trivially_copyable_v<P> && sizeof(P) <= payload_size &
 }
 &&(std::is_empty_v<P> || std::has_unique_object_representations_v<P>);
 
+/// A node in one of its lives. It lies as it does in a step, with room for the kind.
+struct alignas(8) Actor {
+    NodeId id = NodeId::none;
+    StepKind spare = 0;
+    std::uint32_t incarnation = 0;
+};
+
 /// One thing that happened in a trial, with its two edges.
 ///
 /// `cause` is the step that made it happen, `previous` the last step before it on the same subject;

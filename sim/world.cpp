@@ -41,6 +41,7 @@ NodeId World::add_node(NodeSpec spec) {
     ensure(nodes_.size() < static_cast<std::size_t>(NodeId::none), "nodes fit 16 bits");
     const NodeId id{static_cast<std::uint16_t>(nodes_.size())};
     Node& node = *nodes_.emplace_back(std::make_unique<Node>());
+    node.id = id;
     node.key = SubjectKey{text_hash(spec.draws_as.empty() ? spec.name : spec.draws_as)};
     recorder_.include(text_hash(spec.name));
     node.spec = std::move(spec);
@@ -211,9 +212,9 @@ SubjectKey World::key_of_text(Subject subject) const {
 std::string World::text(Subject subject) const {
     if (subject == Subject::none) return {};
     if (series_of(subject) == node_series) return nodes_[number_of(subject)]->spec.name;
-    const auto written = subject_text(configuration_.series, subject);
+    auto written = subject_text(configuration_.series, subject);
     ensure(written.has_value(), "every subject belongs to a series of the world");
-    return *written;
+    return *std::move(written);
 }
 
 Name World::intern(std::string_view text) {
@@ -410,6 +411,7 @@ Process& World::spawn(NodeId id, Body body) {
     free_processes_.pop_back();
     ensure(process.is_over_, "only a process that is over is used again");
     process.node_ = id;
+    process.actor_ = &at(id);
     process.body_ = std::move(body);
     process.last_step_ = cause_;
     process.refusals_ = 0;

@@ -156,20 +156,21 @@ public:
 
     /// Records a step of the current context, caused by the last one in it.
     template <Payload P>
-    StepNumber record(NodeId actor, Subject subject, const P& what) {
+    StepNumber record(Actor actor, Subject subject, const P& what) {
         return cause_ = record_because(cause_, actor, subject, what);
+    }
+    template <Payload P>
+    StepNumber record(NodeId actor, Subject subject, const P& what) {
+        return record(actor_of(actor), subject, what);
     }
     /// Records a step with a cause of its own and leaves the context as it was.
     template <Payload P>
+    StepNumber record_because(StepNumber cause, Actor actor, Subject subject, const P& what) {
+        return is_silent_ ? no_step : recorder_.record({now_, cause, subject, actor}, what);
+    }
+    template <Payload P>
     StepNumber record_because(StepNumber cause, NodeId actor, Subject subject, const P& what) {
-        if (is_silent_) return no_step;
-        return recorder_.record(
-            {.at = now_,
-             .cause = cause,
-             .subject = subject,
-             .actor = actor,
-             .incarnation = actor == NodeId::none ? 0 : node(actor).incarnation},
-            what);
+        return record_because(cause, actor_of(actor), subject, what);
     }
     StepNumber cause() const { return cause_; }
     void set_cause(StepNumber cause) { cause_ = cause; }
@@ -307,6 +308,7 @@ private:
     void end_all_processes(Node& node);
     [[gnu::noinline]] void retire(Process& process);
     std::exception_ptr kill(Process& process);
+    Actor actor_of(NodeId id) const { return id == NodeId::none ? Actor{} : Actor(node(id)); }
     Node& at(NodeId id) { return *nodes_[static_cast<std::size_t>(id)]; }
 
     FaultTable::Armed resolve(const Fault& fault, std::uint32_t number) const;
@@ -397,7 +399,7 @@ bool World::lead(Process& self, SeeToEvents see_to_events) {
 
 template <Payload P>
 StepNumber Process::record(Subject subject, const P& what) {
-    return dying_ ? no_step : world_.record(node_, subject, what);
+    return dying_ ? no_step : world_.record(*actor_, subject, what);
 }
 
 }  // namespace redeliver::sim

@@ -15,6 +15,7 @@ namespace recorder_test {
 
 using std::chrono::seconds;
 using testing::ElementsAre;
+using Header = Recorder::Header;
 
 constexpr Subject run_1 = subject_of(first_free_series, 1);
 constexpr Subject run_2 = subject_of(first_free_series, 2);
@@ -31,7 +32,7 @@ struct Digests {
 };
 
 template <Payload P>
-Digests digests_of(Step step, const P& what) {
+Digests digests_of(Header step, const P& what) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
     recorder.record(step, what);
@@ -41,7 +42,7 @@ Digests digests_of(Step step, const P& what) {
 TEST(Recorder, NumbersStepsFromOne) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
-    Step first, second;
+    Header first, second;
     EXPECT_EQ(recorder.record(first, Restarted{}), 1u);
     EXPECT_EQ(recorder.record(second, Restarted{}), 2u);
     EXPECT_EQ(recorder.last(), 2u);
@@ -86,7 +87,7 @@ TEST(Recorder, GivesEachSinkTheKindsItAskedFor) {
     Heard everything, crashes;
     recorder.add_sink(everything);
     recorder.add_sink(crashes, kinds_of<Crashed>);
-    Step step;
+    Header step;
     recorder.record(step, Restarted{});
     recorder.record(step, Crashed{CrashOf::machine});
     EXPECT_EQ(everything.steps.size(), 2u);
@@ -100,20 +101,23 @@ TEST(Recorder, FingerprintDoesNotDependOnWhoListens) {
     Recorder recorder{subjects};
     Heard sink;
     recorder.add_sink(sink);
-    Step step{.subject = run_1};
+    Header step{.subject = run_1};
     recorder.record(step, Restarted{});
-    EXPECT_EQ(recorder.fingerprint(), digests_of(Step{.subject = run_1}, Restarted{}).fingerprint);
+    EXPECT_EQ(recorder.fingerprint(),
+              digests_of(Header{.subject = run_1}, Restarted{}).fingerprint);
 }
 
 TEST(Recorder, FingerprintCoversEveryFieldOfTheHeader) {
-    const std::vector<std::function<void(Step&)>> changes = {
-        [](Step& step) { step.at += Duration{1}; }, [](Step& step) { step.cause = 1; },
-        [](Step& step) { step.subject = run_2; },   [](Step& step) { step.actor = NodeId{1}; },
-        [](Step& step) { step.incarnation = 1; },
+    const std::vector<std::function<void(Header&)>> changes = {
+        [](Header& step) { step.at += Duration{1}; },
+        [](Header& step) { step.cause = 1; },
+        [](Header& step) { step.subject = run_2; },
+        [](Header& step) { step.actor.id = NodeId{1}; },
+        [](Header& step) { step.actor.incarnation = 1; },
     };
-    const Step base{.subject = run_1};
+    const Header base{.subject = run_1};
     for (const auto& change : changes) {
-        Step changed = base;
+        Header changed = base;
         change(changed);
         EXPECT_NE(digests_of(changed, Restarted{}).fingerprint,
                   digests_of(base, Restarted{}).fingerprint);
@@ -139,7 +143,7 @@ Kind kind_of(const char* name) {
                 bytes[which] = value;
                 P what{};
                 std::memcpy(static_cast<void*>(&what), bytes, sizeof(P));
-                return digests_of(Step{.subject = run_1}, what);
+                return digests_of(Header{.subject = run_1}, what);
             }};
 }
 
@@ -188,21 +192,21 @@ TEST(Recorder, BehaviourCoversEveryByteOfPayloadsFreeOfTime) {
 }
 
 TEST(Recorder, BehaviourIgnoresDurations) {
-    const Step step{.subject = run_1};
+    const Header step{.subject = run_1};
     EXPECT_EQ(digests_of(step, Paused{.lasts = 1}).behaviour,
               digests_of(step, Paused{.lasts = 2}).behaviour);
 }
 
 TEST(Recorder, BehaviourIgnoresInstants) {
-    const Step early{.at = at(seconds{1}), .subject = run_1};
-    const Step late{.at = at(seconds{2}), .subject = run_1};
+    const Header early{.at = at(seconds{1}), .subject = run_1};
+    const Header late{.at = at(seconds{2}), .subject = run_1};
     EXPECT_EQ(digests_of(early, Restarted{}).behaviour, digests_of(late, Restarted{}).behaviour);
 }
 
 TEST(Recorder, BehaviourIgnoresTheMarksOfFaults) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
-    Step step{.subject = run_1};
+    Header step{.subject = run_1};
     recorder.record(step, FaultFired{.fault = 3});
     recorder.record(step, Healed{.lapsed = 1});
     EXPECT_EQ(recorder.behaviour(), Recorder{subjects}.behaviour());
@@ -211,7 +215,7 @@ TEST(Recorder, BehaviourIgnoresTheMarksOfFaults) {
 TEST(Recorder, BehaviourKeepsTheOrderOfSteps) {
     SubjectTable subjects{1};
     Recorder forth{subjects}, back{subjects};
-    Step one{.subject = run_1}, two{.subject = run_2};
+    Header one{.subject = run_1}, two{.subject = run_2};
     forth.record(one, Restarted{});
     forth.record(two, Restarted{});
     back.record(two, Restarted{});
