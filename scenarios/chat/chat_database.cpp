@@ -40,7 +40,8 @@ model::Status status_of(database::RowView row) {
 ChatDatabase::ChatDatabase(sim::World& world, database::Schema schema,
                            const database::Configuration& configuration, Replica replica)
     : DatabaseService(world, std::move(schema), configuration, replica),
-      tables_(chat::optional_tables(server().schema())) {}
+      tables_(chat::optional_tables(server().schema())),
+      statements_(server().schema()) {}
 
 void ChatDatabase::report(const database::Event& event) {
     std::visit(sim::overloaded{

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "model/database/rows/chat_schema.h"
+#include "scenarios/chat/chat_statements.h"
 #include "scenarios/services/database_service.h"
 
 namespace redeliver::scenarios {
@@ -13,6 +14,7 @@ public:
 
     /// Where the tables are that not every system has.
     const model::database::chat::OptionalTables& optional_tables() const { return tables_; }
+    ChatStatements& statements() { return statements_; }
 
 private:
     void report(const model::database::Event& event) override;
@@ -23,6 +25,7 @@ private:
     void report_forgotten(const model::database::Forgotten& event);
 
     model::database::chat::OptionalTables tables_;
+    ChatStatements statements_;
 };
 
 }  // namespace redeliver::scenarios

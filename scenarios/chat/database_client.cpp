@@ -97,58 +97,38 @@ bool DatabaseClient::borrow_connection(sim::Subject about) {
     return true;
 }
 
-sim::Outcome<Result> DatabaseClient::send_written(
-    Operation operation, sim::Subject about,
-    const std::function<void(database::Statement&)>& write) {
-    if (shared_ && !is_in_transaction_ && !borrow_connection(about))
-        return Outcome<Result>(Fate::refused);
-    auto outcome =
-        sim::request(self_, service_.exchanges(),
-                     {.connection = connection_,
-                      .operation = model::number(operation),
-                      .subject = about,
-                      .timeout = timeout_,
-                      .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
-                                                       : sim::Network::Continuity::any_session},
-                     std::cref(write));
+void DatabaseClient::follow_transaction(Operation operation, const Outcome<Result>& outcome) {
     if (operation == Operation::begin)
         is_in_transaction_ = succeeded(outcome);
     else if (!outcome.arrived() || ends_transaction(operation))
         is_in_transaction_ = false;
     if (shared_ && !is_in_transaction_) shared_->pool.give_back(connection_);
-    return outcome;
 }
 
 sim::Outcome<Result> DatabaseClient::insert_run(sim::Subject run, std::string_view key,
                                                 std::uint32_t session, sim::Subject about) {
-    return send(Operation::insert_run, about, [&] {
-        return database::Insert{
-            .table = chat::runs,
-            .row = database::terms_of(id_of(run), key, session, chat::RunStatus::pending, nullptr,
-                                      database::now(), nullptr, nullptr),
-            .on_conflict = database::Insert::OnConflict::do_nothing};
-    });
+    return send_prepared(Operation::insert_run, about, service_.statements().insert_run, id_of(run),
+                         key, session);
 }
 
-sim::Outcome<std::optional<DatabaseClient::Run>> DatabaseClient::find(
-    Operation operation, sim::Subject about, database::Condition condition) {
-    const auto outcome = send(operation, about, [&] {
-        return database::Select{
-            .table = chat::runs, .where = database::all_true(std::move(condition)), .limit = 1};
-    });
+sim::Outcome<std::optional<DatabaseClient::Run>> DatabaseClient::first_run(
+    const Outcome<Result>& selected) {
     using Found = std::optional<Run>;
-    if (const Fate fate = fate_of_rows(outcome); fate != Fate::arrived) return Outcome<Found>(fate);
-    const database::Rows& rows = outcome.value().rows;
+    if (const Fate fate = fate_of_rows(selected); fate != Fate::arrived)
+        return Outcome<Found>(fate);
+    const database::Rows& rows = selected->rows;
     return Outcome<Found>(rows.empty() ? Found{} : Found{run_in(rows, 0)});
 }
 
 sim::Outcome<std::optional<DatabaseClient::Run>> DatabaseClient::find_run_by_key(
     std::string_view key, sim::Subject about) {
-    return find(Operation::select_run, about, database::eq(chat::run::idempotency_key, key));
+    return first_run(
+        send_prepared(Operation::select_run, about, service_.statements().find_run_by_key, key));
 }
 
 sim::Outcome<std::optional<DatabaseClient::Run>> DatabaseClient::find_run(sim::Subject run) {
-    return find(Operation::select_run, run, database::eq(chat::run::run_id, id_of(run)));
+    return first_run(
+        send_prepared(Operation::select_run, run, service_.statements().find_run, id_of(run)));
 }
 
 sim::Outcome<std::vector<DatabaseClient::Run>> DatabaseClient::stale_runs(sim::Duration age,
@@ -178,27 +158,27 @@ sim::Outcome<std::vector<DatabaseClient::Run>> DatabaseClient::stale_runs(sim::D
 
 sim::Outcome<Result> DatabaseClient::set_status(sim::Subject run, model::Status status,
                                                 std::string_view reason, StatusChanges changes) {
+    if (reason.empty()) {
+        ChatStatements& statements = service_.statements();
+        return send_prepared(update_of(status), run,
+                             changes == StatusChanges::conditional
+                                 ? statements.set_status_if_unsettled
+                                 : statements.set_status,
+                             id_of(run), column_value(status));
+    }
     return send(update_of(status), run, [&] {
-        database::Update update{
-            .table = chat::runs,
-            .where = database::all_true(database::eq(chat::run::run_id, id_of(run))),
-            .set = {}};
-        if (changes == StatusChanges::conditional) {
-            update.where.push_back(database::ne(chat::run::status, chat::RunStatus::done));
-            update.where.push_back(database::ne(chat::run::status, chat::RunStatus::failed));
-        }
-        update.set.push_back({chat::run::status, column_value(status)});
-        if (!reason.empty()) update.set.push_back({chat::run::reason, reason});
+        database::Update update = status_update(id_of(run), column_value(status), changes);
+        update.set.push_back({chat::run::reason, reason});
         return update;
     });
 }
 
 sim::Outcome<Result> DatabaseClient::begin(sim::Subject about) {
-    return send(Operation::begin, about, [] { return database::Begin{}; });
+    return send_prepared(Operation::begin, about, service_.statements().begin);
 }
 
 sim::Outcome<Result> DatabaseClient::commit(sim::Subject about) {
-    return send(Operation::commit, about, [] { return database::Commit{}; });
+    return send_prepared(Operation::commit, about, service_.statements().commit);
 }
 
 sim::Outcome<Result> DatabaseClient::rollback(sim::Subject about) {
@@ -206,15 +186,12 @@ sim::Outcome<Result> DatabaseClient::rollback(sim::Subject about) {
 }
 
 sim::Outcome<Result> DatabaseClient::insert_reply(const Message& message, OnConflict on_conflict) {
-    using Clause = database::Insert::OnConflict;
+    ChatStatements& statements = service_.statements();
     const std::int64_t message_id = id_of(message.run) | (std::int64_t{message.execution} << 32);
-    return send(Operation::insert_reply, message.run, [&] {
-        return database::Insert{
-            .table = chat::messages,
-            .row = database::terms_of(message_id, id_of(message.run), 1, message.session, "echo"),
-            .on_conflict =
-                on_conflict == OnConflict::do_nothing ? Clause::do_nothing : Clause::fail};
-    });
+    return send_prepared(Operation::insert_reply, message.run,
+                         on_conflict == OnConflict::do_nothing ? statements.insert_reply_or_nothing
+                                                               : statements.insert_reply,
+                         message_id, id_of(message.run), message.session);
 }
 
 sim::Outcome<bool> DatabaseClient::has_reply(sim::Subject run) {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -113,16 +112,38 @@ private:
     /// The statement that `make` returns, which is built where the server will read it.
     template <class Make>
     Outcome<Result> send(model::Operation operation, sim::Subject about, const Make& make) {
-        return send_written(operation, about, [&make](model::database::Statement& slot) {
-            slot.emplace<std::invoke_result_t<Make>>(sim::Made{make});
+        return send_written(operation, about, [&make](DatabaseRequest& slot) {
+            slot.unprepared().emplace<std::invoke_result_t<Make>>(sim::Made{make});
         });
     }
+    template <class... Values>
+    Outcome<Result> send_prepared(model::Operation operation, sim::Subject about,
+                                  model::database::Prepared& prepared, const Values&... values) {
+        return send_written(operation, about,
+                            [&](DatabaseRequest& slot) { slot.execute(prepared, values...); });
+    }
+    template <class Write>
     Outcome<Result> send_written(model::Operation operation, sim::Subject about,
-                                 const std::function<void(model::database::Statement&)>& write);
+                                 const Write& write) {
+        const bool is_connected = !shared_ || is_in_transaction_ || borrow_connection(about);
+        Outcome<Result> outcome = is_connected ? sim::request(self_, service_.exchanges(),
+                                                              addressed(operation, about), write)
+                                               : Outcome<Result>(sim::Fate::refused);
+        if (is_connected) follow_transaction(operation, outcome);
+        return outcome;
+    }
+    sim::RequestTo addressed(model::Operation operation, sim::Subject about) const {
+        return {.connection = connection_,
+                .operation = model::number(operation),
+                .subject = about,
+                .timeout = timeout_,
+                .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
+                                                 : sim::Network::Continuity::any_session};
+    }
+    void follow_transaction(model::Operation operation, const Outcome<Result>& outcome);
     bool borrow_connection(sim::Subject about);
     model::database::TableId outbox() const;
-    Outcome<std::optional<Run>> find(model::Operation operation, sim::Subject about,
-                                     model::database::Condition condition);
+    static Outcome<std::optional<Run>> first_run(const Outcome<Result>& selected);
     static Outcome<bool> has_rows(const Outcome<Result>& selected);
 
     sim::Process& self_;

@@ -45,15 +45,15 @@ public:
             if (!begins) return Outcome<SqlAnswer>(sim::Fate::refused);
         }
         if (const auto message = server_.message_in(query.values)) about_ = *message;
-        auto outcome =
-            sim::request(*sim::Process::current(), server_.exchanges(),
-                         {.connection = connection_,
-                          .operation = server_.operation_of(query.statement),
-                          .subject = about_,
-                          .timeout = timeout_,
-                          .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
-                                                           : sim::Network::Continuity::any_session},
-                         query.statement);
+        auto outcome = sim::request(
+            *sim::Process::current(), server_.exchanges(),
+            {.connection = connection_,
+             .operation = server_.operation_of(query.statement),
+             .subject = about_,
+             .timeout = timeout_,
+             .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
+                                              : sim::Network::Continuity::any_session},
+            [&](scenarios::DatabaseRequest& slot) { slot.unprepared() = query.statement; });
         if (!outcome.arrived()) is_cut_off_ = (begins || is_in_transaction_) && !ends;
         is_in_transaction_ = outcome.arrived() && !ends && (begins || is_in_transaction_);
         if (!is_in_transaction_) about_ = sim::Subject::none;

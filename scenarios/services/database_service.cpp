@@ -19,7 +19,9 @@ constexpr database::SessionId stranger{0};
 
 DatabaseService::DatabaseService(sim::World& world, database::Schema schema,
                                  const database::Configuration& configuration, Replica replica)
-    : world_(world), replica_(replica), server_(std::move(schema), configuration) {}
+    : world_(world), replica_(replica), server_(std::move(schema), configuration) {
+    sessions_.resize(32);
+}
 
 DatabaseService::~DatabaseService() = default;
 
@@ -30,8 +32,15 @@ void DatabaseService::on_request(sim::ExchangeId exchange) {
     client.client = world_.network().client_of(exchange);
     client.about = world_.network().address_of(exchange).subject;
     const sim::WallTime now = world_.wall_now(node_);
-    if (witness_ != nullptr) witness_->submitted(id, exchanges_[exchange].request, now);
-    server_.submit(id, exchanges_[exchange].request, now, out_);
+    const DatabaseRequest& request = exchanges_[exchange].request;
+    if (database::Prepared* const prepared = request.prepared) {
+        prepared->bind({request.values.data(), request.parameters});
+        if (witness_ != nullptr) witness_->submitted(id, prepared->statement(), now);
+        server_.submit(id, *prepared, now, out_);
+    } else {
+        if (witness_ != nullptr) witness_->submitted(id, request.statement, now);
+        server_.submit(id, request.statement, now, out_);
+    }
     deliver();
 }
 
@@ -130,7 +139,9 @@ void DatabaseService::deliver() {
 
 void DatabaseService::arm_timer() {
     const auto deadline = server_.next_deadline();
-    if (!world_.node(node_).is_alive || !deadline) return world_.set_timer(node_, {});
+    if (!deadline && !has_timer_) return;
+    has_timer_ = deadline && world_.node(node_).is_alive;
+    if (!has_timer_) return world_.set_timer(node_, {});
     world_.set_timer(node_, world_.instant_of(node_, *deadline));
 }
 

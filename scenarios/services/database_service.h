@@ -1,11 +1,13 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string_view>
 #include <vector>
 
 #include "model/database/server/output.h"
 #include "model/database/server/server.h"
+#include "model/database/statements/prepared.h"
 #include "model/steps.h"
 #include "sim/exchange.h"
 #include "sim/node.h"
@@ -23,6 +25,28 @@ public:
     virtual void disconnected(model::database::SessionId session, sim::WallTime now) = 0;
     /// The server has restarted or failed over.
     virtual void lost(sim::WallTime now) = 0;
+};
+
+/// What a client sends: a statement, or values for one that the service has prepared.
+struct DatabaseRequest {
+    model::database::Prepared* prepared = nullptr;
+    std::size_t parameters = 0;
+    std::array<model::database::Value, model::database::Prepared::max_parameters> values;
+    model::database::Statement statement;  ///< Unless one is prepared.
+
+    /// To be written to.
+    model::database::Statement& unprepared() {
+        prepared = nullptr;
+        return statement;
+    }
+    template <class... Each>
+    void execute(model::database::Prepared& which, const Each&... each) {
+        static_assert(sizeof...(Each) <= model::database::Prepared::max_parameters);
+        prepared = &which;
+        parameters = sizeof...(Each);
+        [[maybe_unused]] model::database::Value* value = values.data();
+        ((*value++ = model::database::Value(each)), ...);
+    }
 };
 
 /// The database model on a node: feeds it what arrives and sends its results. What a committed
@@ -49,9 +73,7 @@ public:
     }
     sim::NodeId node() const { return node_; }
 
-    sim::Exchanges<model::database::Statement, model::database::Result>& exchanges() {
-        return exchanges_;
-    }
+    sim::Exchanges<DatabaseRequest, model::database::Result>& exchanges() { return exchanges_; }
     const model::database::Server& server() const { return server_; }
 
     void on_request(sim::ExchangeId exchange) override;
@@ -96,13 +118,14 @@ private:
     sim::World& world_;
     Replica replica_;
     sim::NodeId node_ = sim::NodeId::none;
+    bool has_timer_ = false;
     std::uint64_t changes_ = 0;
     Witness* witness_ = nullptr;
     std::uint32_t lock_holders_ = 0;  // Orders that last.
     std::uint32_t takers_ = 0;
     model::database::Server server_;
     model::database::Output out_;
-    sim::Exchanges<model::database::Statement, model::database::Result> exchanges_;
+    sim::Exchanges<DatabaseRequest, model::database::Result> exchanges_;
     std::vector<Session> sessions_;
 };
 

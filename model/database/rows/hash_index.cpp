@@ -8,10 +8,30 @@
 namespace redeliver::model::database {
 
 void HashIndex::add(std::uint32_t hash, RowId row) {
-    sim::ensure(row < most_rows, "an entry leads to a row, of fewer than 2^29");
-    if (!is_large() && used_ * 2 > mask_) grow();
+    make_room_for(row);
     put({.hash = hash, .row = row});
     ++used_;
+}
+
+bool HashIndex::add_as_first(std::uint32_t hash, RowId row) {
+    make_room_for(row);
+    if (is_large()) {
+        const std::uint32_t place = first_in_bucket(hash);
+        if (row_in_bucket(hash, place) != no_row) return false;
+        put_in_bucket({.hash = hash, .row = row}, place);
+    } else {
+        std::uint32_t place = hash & mask();
+        for (; entries_[place].row != no_row; place = (place + 1) & mask())
+            if (entries_[place].hash == hash) return false;
+        entries_[place] = {.hash = hash, .row = row};
+    }
+    ++used_;
+    return true;
+}
+
+void HashIndex::make_room_for(RowId row) {
+    sim::ensure(row < most_rows, "an entry leads to a row, of fewer than 2^29");
+    if (used_ * 2 > mask_ && !is_large()) grow();
 }
 
 void HashIndex::remove(std::uint32_t hash, RowId row) {
@@ -33,17 +53,17 @@ bool HashIndex::contains(std::uint32_t hash, RowId row) const {
 }
 
 void HashIndex::put(Entry entry) {
-    if (is_large()) return put_in_bucket(entry);
+    if (is_large()) return put_in_bucket(entry, first_in_bucket(entry.hash));
     std::uint32_t place = entry.hash & mask();
     while (entries_[place].row != no_row) place = (place + 1) & mask();
     entries_[place] = entry;
 }
 
-void HashIndex::grow() {
+[[gnu::flatten]] void HashIndex::grow() {
     const std::vector<Entry> old = std::move(entries_);
     if (used_ < 2 * bucket_count) {
-        entries_.assign(old.size() * 2, {});
-        mask_ = mask_ * 2 + 1;
+        entries_.assign(old.size() * 4, {});
+        mask_ = mask_ * 4 + 3;
     } else {
         buckets_.resize(bucket_count);
         mask_ = 0;
@@ -78,10 +98,10 @@ RowId HashIndex::row_in_bucket(std::uint32_t hash, std::uint32_t place) const {
     return bucket[place].row;
 }
 
-void HashIndex::put_in_bucket(Entry entry) {
+void HashIndex::put_in_bucket(Entry entry, std::uint32_t place) {
     std::vector<Short>& bucket = buckets_[entry.hash % bucket_count];
     if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 8 + 2);
-    bucket.insert(bucket.begin() + first_in_bucket(entry.hash),
+    bucket.insert(bucket.begin() + place,
                   {(entry.hash / bucket_count) & 0x7'ffff, entry.row & (most_rows - 1)});
 }
 

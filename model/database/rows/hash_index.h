@@ -25,9 +25,11 @@ public:
     HashIndex() : entries_(32) {}
 
     void add(std::uint32_t hash, RowId row);
+    /// The same unless some row has the hash already; whether it was added.
+    bool add_as_first(std::uint32_t hash, RowId row);
 
     /// Removes the pair if it is there.
-    void remove(std::uint32_t hash, RowId row);
+    [[gnu::noinline]] void remove(std::uint32_t hash, RowId row);
 
     bool contains(std::uint32_t hash, RowId row) const;
 
@@ -71,15 +73,16 @@ private:
 
     std::uint32_t mask() const { return mask_; }
     void put(Entry entry);
-    void grow();
+    void make_room_for(RowId row);
+    [[gnu::noinline]] void grow();
     void close_gap(std::uint32_t gap);
 
     bool is_large() const { return mask_ == 0; }
-    std::uint32_t first_in_bucket(std::uint32_t hash) const;
+    [[gnu::noinline]] std::uint32_t first_in_bucket(std::uint32_t hash) const;
     /// `no_row` unless the entry at this place has the hash.
-    RowId row_in_bucket(std::uint32_t hash, std::uint32_t place) const;
-    void put_in_bucket(Entry entry);
-    void remove_from_bucket(Entry entry);
+    [[gnu::noinline]] RowId row_in_bucket(std::uint32_t hash, std::uint32_t place) const;
+    [[gnu::noinline]] void put_in_bucket(Entry entry, std::uint32_t place);
+    [[gnu::noinline]] void remove_from_bucket(Entry entry);
 
     std::vector<Entry> entries_;
     std::vector<std::vector<Short>> buckets_;

@@ -8,7 +8,7 @@
 namespace redeliver::model::database {
 
 /// XXH3 of bytes: the same on every machine, and quick for short keys.
-std::uint64_t hash_bytes(const void* bytes, std::size_t size, std::uint64_t seed);
+[[gnu::noinline]] std::uint64_t hash_bytes(const void* bytes, std::size_t size, std::uint64_t seed);
 
 /// Spreads all 64 bits over all 64 bits, one to one (the finalizer of splitmix64).
 constexpr std::uint64_t mix(std::uint64_t bits) {
@@ -27,10 +27,14 @@ inline std::uint64_t hash(const Value& value, std::uint64_t seed) {
     return hash_bytes(text.data(), text.size(), kind_seed);
 }
 
-/// For indexes, whose order nobody sees: quicker for numbers, and free to change.
-inline std::uint64_t index_hash(const Value& value, std::uint64_t seed) {
-    return value.is_integer() ? mix(seed + static_cast<std::uint64_t>(value.integer()))
-                              : hash(value, seed);
+/// For indexes, whose order nobody sees: quicker, and free to change.
+inline std::uint32_t index_hash(const Value& value, std::uint32_t seed) {
+    constexpr std::uint64_t golden = 0x9e3779b97f4a7c15ULL;
+    std::uint64_t bits = value.words()[0] + (value.words()[1] + seed) * golden;
+    if (value.is_large()) [[unlikely]]
+        bits = hash_bytes(value.text().data(), value.text().size(), seed);
+    bits = (bits ^ (bits >> 32)) * golden;
+    return static_cast<std::uint32_t>(bits ^ (bits >> 32));
 }
 
 }  // namespace redeliver::model::database

@@ -39,10 +39,18 @@ void SortedEntries::pack_old() {
 }
 
 void SortedEntries::add(const SortedEntry& entry) {
+    if (chunks_.empty() || !(last_.back() < entry)) return add_anywhere(entry);
+    std::vector<SortedEntry>& newest = chunks_.back().open;
+    if (newest.empty() || newest.size() == chunk_capacity) return add_anywhere(entry);
+    newest.push_back(entry);
+    last_.back() = entry;
+}
+
+void SortedEntries::add_anywhere(const SortedEntry& entry) {
     const bool at_the_end = chunks_.empty() || last_.back() < entry;
     if (at_the_end &&
         (chunks_.empty() || entries_of(chunks_.size() - 1).size() == chunk_capacity)) {
-        chunks_.emplace_back().open.reserve(8);
+        chunks_.emplace_back().open.reserve(16);
         last_.emplace_back();
         pack_old();
     }
@@ -119,12 +127,19 @@ OrderedIndex::OrderedIndex(const Index& declared, const Table& table) : matched_
     matched_.pop_back();
 }
 
-void OrderedIndex::add(const Value* values, std::uint64_t birth, RowId row) {
+[[gnu::flatten]] void OrderedIndex::add(const Value* values, std::uint64_t birth, RowId row) {
+    bool is_recent = recent_ != no_row;
+    for (std::size_t place = 0; is_recent && place < matched_.size(); ++place)
+        is_recent = buckets_[recent_].matched[place] == values[index(matched_[place])];
+    if (!is_recent) recent_ = bucket_for(values);
+    buckets_[recent_].entries.add(entry_of(values, birth, row));
+}
+
+std::uint32_t OrderedIndex::bucket_for(const Value* values) {
     const Wanted wanted = pick(values, matched_);
     const std::uint32_t hash = hash_of(wanted.data());
-    std::uint32_t bucket = find_bucket(hash, wanted.data());
-    if (bucket == no_row) bucket = make_bucket(hash, wanted.data());
-    buckets_[bucket].entries.add(entry_of(values, birth, row));
+    const std::uint32_t bucket = find_bucket(hash, wanted.data());
+    return bucket == no_row ? make_bucket(hash, wanted.data()) : bucket;
 }
 
 void OrderedIndex::remove(const Value* values, std::uint64_t birth, RowId row) {
@@ -136,6 +151,7 @@ void OrderedIndex::remove(const Value* values, std::uint64_t birth, RowId row) {
     if (!buckets_[bucket].entries.empty()) return;
     bucket_index_.remove(hash, bucket);
     free_buckets_.push_back(bucket);
+    recent_ = no_row;
 }
 
 const SortedEntries* OrderedIndex::find(const Value* const* wanted) const {
@@ -160,10 +176,10 @@ SortedEntry OrderedIndex::entry_of(const Value* values, std::uint64_t birth, Row
 }
 
 std::uint32_t OrderedIndex::hash_of(const Value* const* wanted) const {
-    std::uint64_t digest = 0;
+    std::uint32_t digest = 0;
     for (std::size_t place = 0; place < matched_.size(); ++place)
         digest = index_hash(*wanted[place], digest);
-    return static_cast<std::uint32_t>(digest);
+    return digest;
 }
 
 std::uint32_t OrderedIndex::find_bucket(std::uint32_t hash, const Value* const* wanted) const {

@@ -56,6 +56,7 @@ private:
     };
 
     std::vector<SortedEntry>& entries_of(std::size_t chunk) const;
+    [[gnu::noinline]] void add_anywhere(const SortedEntry& entry);
     void pack_old();
     std::size_t chunk_for(const SortedEntry& entry) const;
     void split(std::size_t chunk);
@@ -95,6 +96,7 @@ private:
 
     std::uint32_t hash_of(const Value* const* wanted) const;
     std::uint32_t find_bucket(std::uint32_t hash, const Value* const* wanted) const;
+    [[gnu::noinline]] std::uint32_t bucket_for(const Value* values);
     std::uint32_t make_bucket(std::uint32_t hash, const Value* const* wanted);
 
     std::vector<ColumnId> matched_;
@@ -103,6 +105,7 @@ private:
     HashIndex bucket_index_;
     std::vector<Bucket> buckets_;
     std::vector<std::uint32_t> free_buckets_;
+    std::uint32_t recent_ = no_row;  // The bucket that was added to last, unless it is free.
 };
 
 }  // namespace redeliver::model::database

@@ -3,6 +3,7 @@
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "model/database/rows/hash_index.h"
@@ -23,11 +24,12 @@ inline constexpr Holder nobody = 0;
 /// 1. A row is held by one transaction at most, and only its holder has changed it.
 /// 2. Everybody else sees the committed values, which lie in place until the holder commits.
 /// 3. Each key has an entry for every image of a row, superseded ones too, until the holder ends:
-/// to
-///    others its outcome is open for all of them. (An insert enters its keys one by one.)
+///    to others its outcome is open for all of them. (An insert enters its keys one by one.)
 /// 4. What a call has removed or replaced keeps its values until `reclaim`, so that events may
-/// refer
-///    to it.
+///    refer to it.
+/// 5. Plain indexes have the same of the first `indexed_` places, and nothing of the others. Most
+///    rows change while they are new, and most indexes are seldom read: so a row is entered when
+///    somebody asks, or else before it is old enough to be packed.
 class Relation {
 public:
     enum class Change : std::uint8_t { none, written, removed };
@@ -50,37 +52,56 @@ public:
     };
 
     explicit Relation(const Table& table);
+    Relation(Relation&&) = default;
+    ~Relation();
 
     const Table& table() const { return table_; }
     std::uint32_t places() const { return rows_.size(); }
-    Row& row(RowId row) { return *rows_[row]; }
-    const Row& row(RowId row) const { return *rows_[row]; }
+    Row& row(RowId row) { return rows_[row]; }
+    const Row& row(RowId row) const { return rows_[row]; }
+    /// They may lack rows until `complete_indexes`.
     const std::vector<OrderedIndex>& indexes() const { return indexes_; }
+    void complete_indexes() { index_up_to(places()); }
 
     /// The values in place: of the committed row, or of one being inserted.
-    Value* values(RowId row) { return values_[row]; }
-    const Value* values(RowId row) const { return values_[row]; }
+    const Value* values(RowId row) const { return values_of(rows_[row]); }
     RowView view(const Value* values) const { return {values, width_}; }
 
     /// What a transaction sees of a row, or nullptr.
-    const Value* visible(RowId row, Holder viewer) const {
-        const Row& state = *rows_[row];
-        const bool changed_by_viewer = state.holder == viewer && state.change != Change::none;
-        if (!changed_by_viewer) return state.committed ? values_[row] : nullptr;
-        return state.change == Change::removed ? nullptr : image(row, state.pending);
+    const Value* visible(RowId row, Holder viewer) const { return visible(rows_[row], viewer); }
+    const Value* visible(const Row& row, Holder viewer) const {
+        const bool changed_by_viewer = row.holder == viewer && row.change != Change::none;
+        if (!changed_by_viewer) return row.committed ? values_of(row) : nullptr;
+        return row.change == Change::removed ? nullptr : image(row, row.pending);
     }
     /// When that was written.
-    std::uint64_t visible_stamp(RowId row, Holder viewer) const;
+    std::uint64_t visible_stamp(const Row& row, Holder viewer) const {
+        const bool rewritten =
+            row.holder == viewer && row.change == Change::written && row.pending != in_place;
+        return rewritten ? images_[row.pending].stamp : row.stamp;
+    }
 
-    /// The row a transaction sees that has these values in a key's columns, or `no_row`.
-    RowId find(KeyId key, const Value* const* wanted, Holder viewer) const;
+    /// The rows that may have a key, by the `index_hash` of its values, one after the other.
+    HashIndex::Probe probe(KeyId key, std::uint32_t hash) const {
+        return keys_[index(key)].rows.probe(hash);
+    }
 
     /// Whether another row than `row` has the values' key, or may have it.
     Conflict find_conflict(KeyId key, const Value* values, Holder viewer, RowId row) const;
 
-    /// A place for a row that nobody sees yet; its values are to be filled in.
-    RowId draft(Holder holder);
-    /// Makes it visible to its holder. Its keys are not entered yet.
+    struct Draft {
+        RowId row;
+        Value* values;  ///< To be `set`.
+    };
+    /// A place for a row that nobody sees yet.
+    Draft draft(Holder holder);
+    /// The one way to write to a draft or a new image.
+    void set(Value& field, const Value& value) {
+        if (value.is_large()) [[unlikely]]
+            has_large_values_ = true;
+        field = value;
+    }
+    /// Makes it visible to its holder, and enters it in the plain indexes but not in the keys.
     void publish(RowId row);
     /// Drops it, unpublished.
     void discard(RowId row);
@@ -89,9 +110,14 @@ public:
     /// columns of `touched` (a bit each).
     Value* rewrite(RowId row, std::uint64_t touched);
     /// Enters the newest image in the plain indexes.
-    void enter_indexes(RowId row);
+    void enter_indexes(RowId row) {
+        if (row < indexed_) enter_newest(row);
+    }
     /// Enters the values in place in all keys, none of which they conflict with.
     void enter_keys(RowId row);
+    /// Enters a draft in all keys if it is plain from their hashes that none conflicts, else in
+    /// none; whether it did.
+    bool enter_keys_if_new(const Draft& draft);
     /// Enters the newest image in one key, which it must not conflict with.
     void enter_key(RowId row, KeyId key);
     /// Whether the newest image, if not the first, differs in a key from the one before it.
@@ -104,6 +130,7 @@ public:
         const Value* before = nullptr;
         const Value* after = nullptr;
         std::uint64_t stamp_before = 0;
+        std::uint64_t birth = 0;
     };
     /// Makes the holder's changes everybody's and lets go of the row.
     Outcome commit(RowId row);
@@ -121,26 +148,21 @@ public:
     void forget(RowId row);
 
     /// A copy of the values that stays until `reclaim`.
-    const Value* keep_copy(const Value* values);
+    [[gnu::noinline]] const Value* keep_copy(const Value* values);
     /// Uses again what was removed or replaced before this call, and packs old rows.
     void reclaim() {
-        if (!retired_places_.empty() || !retired_images_.empty()) reclaim_retired();
+        if (is_untidy_) tidy();
         rows_.pack_old();
-        values_.pack_old();
     }
 
     /// Shows the values of each committed row, for the time of the call.
     template <typename Visit>
     void for_each_committed(Visit visit) const {
         StableArray<Row>::Reader rows(rows_);
-        StableArray<Value>::Reader values(values_);
         for (RowId place = 0; place < places(); ++place)
-            if (rows[place]->committed) visit(view(values[place]));
+            if (const Row& row = rows[place]; row.committed) visit(view(values_of(row)));
     }
 
-    /// The values' hash in a key; nothing if one is null, for then no key has them.
-    std::optional<std::uint32_t> hash_key(KeyId key, const Value* values) const;
-    std::uint64_t key_columns(KeyId key) const { return keys_[index(key)].columns_mask; }
     std::size_t keys() const { return keys_.size(); }
 
 private:
@@ -160,33 +182,54 @@ private:
     static constexpr std::uint32_t in_place = no_image - 1;
     static constexpr std::uint64_t every_column = ~std::uint64_t{0};
 
-    std::uint32_t take_place();
-    std::uint32_t take_image();
-    const Value* image(RowId row, std::uint32_t image) const {
-        return image == in_place ? values_[row] : image_values_[image];
+    /// Plain indexes catch up by so many rows once they lack twice as many.
+    static constexpr std::uint32_t index_batch = 256;
+
+    template <typename Head>
+    static Value* values_of(Head& head) {
+        return StableArray<Head>::values_of(head);
     }
-    Images all_images(RowId row) const;
+    template <typename Head>
+    static const Value* values_of(const Head& head) {
+        return StableArray<Head>::values_of(head);
+    }
+    const Value* image(const Row& row, std::uint32_t image) const {
+        return image == in_place ? values_of(row) : values_of(images_[image]);
+    }
+    /// Nothing if a value is null, for then no key has them.
+    static std::optional<std::uint32_t> hash_key(const Key& key, const Value* values);
+
+    std::pair<RowId, Row&> take_place();
+    std::pair<std::uint32_t, Image&> take_image();
+    void copy_values(const Value* from, Value* to) const;
+    Images all_images(const Row& row) const;
     bool same_key(const Key& key, const Value* left, const Value* right) const;
     bool has_image_with_key(RowId row, const Key& key, const Value* values) const;
     Conflict judge(const Key& key, RowId row, const Value* values, Holder viewer) const;
+    [[gnu::noinline]] Outcome commit_images(RowId row_id, Row& row);
     std::uint64_t touched_columns(const Row& row) const;
     void leave_all(RowId row, const Value* values, const Value* kept, std::uint64_t touched);
-    void leave_superseded(RowId row, const Value* survivor);
+    [[gnu::noinline]] void leave_superseded(RowId row, const Value* survivor);
+    [[gnu::noinline]] void leave_first_keys(const Draft& draft, const Key& end);
     void enter_all(RowId row);
+    [[gnu::noinline]] void enter_newest(RowId row);
+    [[gnu::noinline]] void index_up_to(RowId end);
     void retire_images(Row& row);
-    void reclaim_retired();
     void retire_place(RowId row);
+    [[gnu::noinline]] void tidy();
 
     const Table& table_;
     std::size_t width_;
     std::uint64_t next_stamp_ = 1;
-    StableArray<Row> rows_{1};
-    StableArray<Value> values_;
-    StableArray<Image> images_{1};
-    StableArray<Value> image_values_;
+    bool is_untidy_ = false;         // Something is retired, or the plain indexes lack much.
+    bool has_large_values_ = false;  // Or has had. Until then, values are mere bytes.
+    RowId indexed_ = 0;
+    StableArray<Row> rows_;
+    StableArray<Image> images_;
     std::vector<Key> keys_;
     std::vector<OrderedIndex> indexes_;
-    std::uint64_t indexed_columns_ = 0;  // Of any key or index.
+    std::uint64_t key_columns_ = 0;    // Of any key.
+    std::uint64_t index_columns_ = 0;  // Of any plain index.
     std::vector<RowId> free_places_;
     std::vector<RowId> retired_places_;
     std::vector<std::uint32_t> free_images_;

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <bit>
+#include <cstring>
 
 #include "model/database/rows/relation.h"
 #include "sim/ensure.h"
@@ -7,61 +9,88 @@ namespace redeliver::model::database {
 
 using sim::ensure;
 
-RowId Relation::draft(Holder holder) {
-    const RowId place = take_place();
-    rows_[place]->holder = holder;
-    return place;
+[[gnu::flatten]] Relation::Draft Relation::draft(Holder holder) {
+    const auto [place, row] = take_place();
+    row.holder = holder;
+    return {.row = place, .values = values_of(row)};
 }
 
 void Relation::publish(RowId row_id) {
-    Row& row = *rows_[row_id];
+    Row& row = rows_[row_id];
     ensure(row.birth == 0 && row.holder != nobody, "only a draft is published");
     row.birth = row.stamp = next_stamp_++;
     row.change = Change::written;
     row.pending = in_place;
+    enter_indexes(row_id);
 }
 
 void Relation::discard(RowId row_id) {
-    ensure(rows_[row_id]->birth == 0, "only a draft is discarded");
+    ensure(rows_[row_id].birth == 0, "only a draft is discarded");
     retire_place(row_id);
 }
 
-Value* Relation::rewrite(RowId row_id, std::uint64_t touched) {
-    Row& row = *rows_[row_id];
-    const Value* const seen = visible(row_id, row.holder);
+[[gnu::flatten]] Value* Relation::rewrite(RowId row_id, std::uint64_t touched) {
+    Row& row = rows_[row_id];
+    const Value* const seen = visible(row, row.holder);
     ensure(row.holder != nobody && seen != nullptr, "a row is rewritten by its holder");
-    const std::uint32_t made = take_image();
-    *images_[made] = {.stamp = next_stamp_++,
-                      .touched = touched,
-                      .older = row.change == Change::none ? no_image : row.pending};
-    row.pending = made;
+    const auto [place, made] = take_image();
+    made = {.stamp = next_stamp_++,
+            .touched = touched,
+            .older = row.change == Change::none ? no_image : row.pending};
+    row.pending = place;
     row.change = Change::written;
-    return std::copy_n(seen, width_, image_values_[made]) - width_;
+    copy_values(seen, values_of(made));
+    return values_of(made);
 }
 
-void Relation::enter_indexes(RowId row_id) {
-    const Row& row = *rows_[row_id];
+void Relation::enter_newest(RowId row_id) {
+    const Row& row = rows_[row_id];
     const std::uint64_t touched =
-        row.pending == in_place ? every_column : images_[row.pending]->touched;
-    if ((touched & indexed_columns_) == 0) return;
+        row.pending == in_place ? every_column : images_[row.pending].touched;
     for (OrderedIndex& plain : indexes_)
-        if ((plain.columns() & touched) != 0)
-            plain.add(image(row_id, row.pending), row.birth, row_id);
+        if ((plain.columns() & touched) != 0) plain.add(image(row, row.pending), row.birth, row_id);
+}
+
+void Relation::index_up_to(RowId end) {
+    for (OrderedIndex& plain : indexes_)
+        for (RowId place = indexed_; place < end; ++place) {
+            const Row& row = rows_[place];
+            if (row.change != Change::none) {
+                for (const Value* const each : all_images(row)) plain.add(each, row.birth, place);
+            } else if (row.committed) {
+                plain.add(values_of(row), row.birth, place);
+            }
+        }
+    indexed_ = end;
 }
 
 void Relation::enter_keys(RowId row_id) {
-    for (std::size_t place = 0; place < keys_.size(); ++place) {
-        const auto hash = hash_key(static_cast<KeyId>(place), values_[row_id]);
-        if (hash) keys_[place].rows.add(*hash, row_id);
+    for (Key& key : keys_)
+        if (const auto hash = hash_key(key, values(row_id))) key.rows.add(*hash, row_id);
+}
+
+[[gnu::flatten]] bool Relation::enter_keys_if_new(const Draft& draft) {
+    for (Key& key : keys_) {
+        const auto hash = hash_key(key, draft.values);
+        if (!hash || key.rows.add_as_first(*hash, draft.row)) continue;
+        leave_first_keys(draft, key);
+        return false;
     }
+    return true;
+}
+
+void Relation::leave_first_keys(const Draft& draft, const Key& end) {
+    for (Key* key = keys_.data(); key != &end; ++key)
+        if (const auto hash = hash_key(*key, draft.values)) key->rows.remove(*hash, draft.row);
 }
 
 void Relation::enter_key(RowId row_id, KeyId key_id) {
-    const Value* const values = image(row_id, rows_[row_id]->pending);
-    const auto hash = hash_key(key_id, values);
-    if (!hash) return;
+    const Row& row = rows_[row_id];
     Key& key = keys_[index(key_id)];
-    const Images images = all_images(row_id);
+    const Value* const values = image(row, row.pending);
+    const auto hash = hash_key(key, values);
+    if (!hash) return;
+    const Images images = all_images(row);
     const auto has_entry = [&](const Value* other) {
         return other != values && same_key(key, other, values);
     };
@@ -69,52 +98,64 @@ void Relation::enter_key(RowId row_id, KeyId key_id) {
 }
 
 bool Relation::newest_needs_key(RowId row_id, KeyId key_id) const {
-    const Row& row = *rows_[row_id];
+    const Row& row = rows_[row_id];
     const Key& key = keys_[index(key_id)];
     ensure(row.change == Change::written, "a row has a newest image once it was written");
     if (row.pending == in_place) return true;
-    const Image& newest = *images_[row.pending];
+    const Image& newest = images_[row.pending];
     if ((newest.touched & key.columns_mask) == 0) return false;
     const Value* const before =
-        newest.older == no_image ? values_[row_id] : image(row_id, newest.older);
-    return !same_key(key, before, image_values_[row.pending]);
+        newest.older == no_image ? values_of(row) : image(row, newest.older);
+    return !same_key(key, before, values_of(images_[row.pending]));
 }
 
 void Relation::remove(RowId row_id) {
-    Row& row = *rows_[row_id];
-    ensure(row.holder != nobody && visible(row_id, row.holder) != nullptr,
+    Row& row = rows_[row_id];
+    ensure(row.holder != nobody && visible(row, row.holder) != nullptr,
            "a row is removed by its holder");
     if (row.change == Change::none) row.pending = no_image;
     row.change = Change::removed;
 }
 
 Relation::Outcome Relation::commit(RowId row_id) {
-    Row& row = *rows_[row_id];
-    Outcome outcome;
-    if (row.change != Change::none) {
-        const bool removed = row.change == Change::removed;
-        const std::uint32_t newest = row.pending;
-        const Value* const survivor = removed ? nullptr : image(row_id, newest);
-        leave_superseded(row_id, survivor);
-        if (row.committed) outcome = {.before = values_[row_id], .stamp_before = row.stamp};
-        if (!removed && newest != in_place) {
-            std::swap_ranges(values_[row_id], values_[row_id] + width_, image_values_[newest]);
-            row.stamp = images_[newest]->stamp;
-            if (row.committed) outcome.before = image_values_[newest];
-        }
-        retire_images(row);
-        row.committed = !removed;
-        if (!removed) outcome.after = values_[row_id];
-        if (removed) retire_place(row_id);
-    }
+    Row& row = rows_[row_id];
     row.holder = nobody;
+    if (row.change == Change::none) return {};
+    if (row.change == Change::removed || row.pending != in_place) return commit_images(row_id, row);
+    row.pending = no_image;
+    row.change = Change::none;
+    row.committed = true;
+    return {.after = values_of(row), .birth = row.birth};
+}
+
+// Of a row that was not merely inserted.
+[[gnu::flatten]] Relation::Outcome Relation::commit_images(RowId row_id, Row& row) {
+    Value* const values = values_of(row);
+    Outcome outcome{.birth = row.birth};
+    if (row.committed) outcome = {.before = values, .stamp_before = row.stamp, .birth = row.birth};
+    if (row.change == Change::removed) {
+        leave_superseded(row_id, nullptr);
+        retire_place(row_id);
+    } else {
+        Image& newest = images_[row.pending];
+        std::uint64_t touched = touched_columns(row) & (every_column >> (max_columns - width_));
+        if ((touched & (key_columns_ | (row_id < indexed_ ? index_columns_ : 0))) != 0)
+            leave_superseded(row_id, values_of(newest));
+        for (; touched != 0; touched &= touched - 1)
+            swap(values[std::countr_zero(touched)], values_of(newest)[std::countr_zero(touched)]);
+        row.stamp = newest.stamp;
+        if (row.committed) outcome.before = values_of(newest);
+        outcome.after = values;
+    }
+    retire_images(row);
+    row.committed = outcome.after != nullptr;
     return outcome;
 }
 
 void Relation::roll_back(RowId row_id) {
-    Row& row = *rows_[row_id];
+    Row& row = rows_[row_id];
     if (row.change != Change::none) {
-        leave_superseded(row_id, row.committed ? values_[row_id] : nullptr);
+        leave_superseded(row_id, row.committed ? values_of(row) : nullptr);
         retire_images(row);
         if (!row.committed) retire_place(row_id);
     }
@@ -122,9 +163,8 @@ void Relation::roll_back(RowId row_id) {
 }
 
 RowId Relation::restore(RowView values, std::uint64_t birth, std::uint64_t stamp) {
-    const RowId place = take_place();
-    Row& row = *rows_[place];
-    std::copy(values.begin(), values.end(), values_[place]);
+    const auto [place, row] = take_place();
+    copy_values(values.data(), values_of(row));
     row.birth = birth;
     row.stamp = stamp;
     row.committed = true;
@@ -133,32 +173,43 @@ RowId Relation::restore(RowView values, std::uint64_t birth, std::uint64_t stamp
 }
 
 void Relation::revert(RowId row_id, RowView values, std::uint64_t stamp) {
-    Row& row = *rows_[row_id];
+    Row& row = rows_[row_id];
     ensure(row.committed && row.holder == nobody, "only a committed row is reverted");
-    leave_all(row_id, values_[row_id], nullptr, every_column);
-    std::copy(values.begin(), values.end(), values_[row_id]);
+    leave_all(row_id, values_of(row), nullptr, every_column);
+    copy_values(values.data(), values_of(row));
     row.stamp = stamp;
     enter_all(row_id);
 }
 
 void Relation::forget(RowId row_id) {
-    Row& row = *rows_[row_id];
+    Row& row = rows_[row_id];
     ensure(row.committed && row.holder == nobody, "only a committed row is forgotten");
-    leave_all(row_id, values_[row_id], nullptr, every_column);
+    leave_all(row_id, values_of(row), nullptr, every_column);
     row.committed = false;
     retire_place(row_id);
 }
 
 const Value* Relation::keep_copy(const Value* values) {
-    const std::uint32_t copy = take_image();
-    std::copy_n(values, width_, image_values_[copy]);
-    retired_images_.push_back(copy);
-    return image_values_[copy];
+    const auto [place, copy] = take_image();
+    copy_values(values, values_of(copy));
+    retired_images_.push_back(place);
+    is_untidy_ = true;
+    return values_of(copy);
 }
 
-void Relation::reclaim_retired() {
+// From what is or was a row of this relation.
+void Relation::copy_values(const Value* from, Value* to) const {
+    if (has_large_values_)
+        std::copy_n(from, width_, to);
+    else
+        std::memcpy(static_cast<void*>(to), from, width_ * sizeof(Value));
+}
+
+void Relation::tidy() {
+    is_untidy_ = false;
+    if (places() - indexed_ >= 2 * index_batch) index_up_to(places() - index_batch);
     for (const RowId place : retired_places_) {
-        ensure(rows_[place]->queue == 0, "nobody waits for a row that is gone");
+        ensure(rows_[place].queue == 0, "nobody waits for a row that is gone");
         free_places_.push_back(place);
     }
     retired_places_.clear();
@@ -166,81 +217,82 @@ void Relation::reclaim_retired() {
     retired_images_.clear();
 }
 
-RowId Relation::take_place() {
+std::pair<RowId, Relation::Row&> Relation::take_place() {
     if (free_places_.empty()) {
-        rows_.grow();
-        return values_.grow();
+        const RowId place = places();
+        if (place - indexed_ >= 2 * index_batch) is_untidy_ = true;
+        return {place, rows_.grow()};
     }
     const RowId place = free_places_.back();
     free_places_.pop_back();
-    *rows_[place] = {};
-    return place;
+    return {place, rows_[place] = {}};
 }
 
-std::uint32_t Relation::take_image() {
+std::pair<std::uint32_t, Relation::Image&> Relation::take_image() {
     if (free_images_.empty()) {
-        images_.grow();
-        return image_values_.grow();
+        const std::uint32_t place = images_.size();
+        return {place, images_.grow()};
     }
-    const std::uint32_t image = free_images_.back();
+    const std::uint32_t place = free_images_.back();
     free_images_.pop_back();
-    return image;
+    return {place, images_[place]};
 }
 
 std::uint64_t Relation::touched_columns(const Row& row) const {
     if (!row.committed || row.change == Change::removed) return every_column;
     std::uint64_t touched = 0;
-    for (std::uint32_t next = row.pending; next != no_image; next = images_[next]->older)
-        touched |= images_[next]->touched;
+    for (std::uint32_t next = row.pending; next != no_image; next = images_[next].older)
+        touched |= images_[next].touched;
     return touched;
 }
 
 // Takes every image but the survivor's out of the keys and indexes.
 void Relation::leave_superseded(RowId row_id, const Value* survivor) {
-    const Row& row = *rows_[row_id];
-    if (row.pending == in_place && survivor != nullptr) return;  // It has had no other.
+    const Row& row = rows_[row_id];
     const std::uint64_t touched = touched_columns(row);
-    if ((touched & indexed_columns_) == 0) return;
-    for (const Value* const superseded : all_images(row_id))
+    for (const Value* const superseded : all_images(row))
         if (superseded != survivor) leave_all(row_id, superseded, survivor, touched);
 }
 
 void Relation::leave_all(RowId row_id, const Value* values, const Value* kept,
                          std::uint64_t touched) {
-    for (std::size_t place = 0; place < keys_.size(); ++place) {
-        Key& key = keys_[place];
+    for (Key& key : keys_) {
         if ((key.columns_mask & touched) == 0) continue;
         if (kept != nullptr && same_key(key, values, kept)) continue;
-        const auto hash = hash_key(static_cast<KeyId>(place), values);
+        const auto hash = hash_key(key, values);
         if (hash) key.rows.remove(*hash, row_id);
     }
+    if (row_id >= indexed_) return;
     for (OrderedIndex& plain : indexes_) {
         if ((plain.columns() & touched) == 0) continue;
         if (kept != nullptr && plain.same_entry(values, kept)) continue;
-        plain.remove(values, rows_[row_id]->birth, row_id);
+        plain.remove(values, rows_[row_id].birth, row_id);
     }
 }
 
 void Relation::enter_all(RowId row_id) {
     enter_keys(row_id);
-    for (OrderedIndex& plain : indexes_) plain.add(values_[row_id], rows_[row_id]->birth, row_id);
+    if (row_id >= indexed_) return;
+    for (OrderedIndex& plain : indexes_) plain.add(values(row_id), rows_[row_id].birth, row_id);
 }
 
 void Relation::retire_images(Row& row) {
     std::uint32_t next = row.pending;
     while (next != no_image && next != in_place) {
         retired_images_.push_back(next);
-        next = images_[next]->older;
+        is_untidy_ = true;
+        next = images_[next].older;
     }
     row.pending = no_image;
     row.change = Change::none;
 }
 
 void Relation::retire_place(RowId row_id) {
-    Row& row = *rows_[row_id];
+    Row& row = rows_[row_id];
     row.birth = 0;
     row.holder = nobody;
     retired_places_.push_back(row_id);
+    is_untidy_ = true;
 }
 
 }  // namespace redeliver::model::database

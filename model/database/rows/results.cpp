@@ -1,5 +1,9 @@
 #include "model/database/rows/results.h"
 
+#include <array>
+#include <bit>
+#include <memory>
+
 #include "model/database/rows/hashing.h"
 #include "sim/ensure.h"
 
@@ -28,21 +32,69 @@ StateText text_of(SqlState state) {
     return {};
 }
 
+constexpr std::uint64_t hash_of_head(SqlState state, Tag tag, std::uint64_t violated,
+                                     std::uint64_t affected, std::uint64_t rows) {
+    const std::uint64_t how =
+        static_cast<std::uint64_t>(state) | static_cast<std::uint64_t>(tag) << 8 | violated << 16;
+    return mix(mix(mix(how) ^ affected) ^ rows);
+}
+
+// Of what went well, by tag, by whether a row was affected, and by whether one came back.
+constexpr auto usual_heads = [] {
+    constexpr std::size_t tags = static_cast<std::size_t>(Tag::remove) + 1;
+    std::array<std::array<std::array<std::uint64_t, 2>, 2>, tags> heads{};
+    for (std::size_t tag = 0; tag < tags; ++tag)
+        for (std::size_t affected = 0; affected < 2; ++affected)
+            for (std::size_t rows = 0; rows < 2; ++rows)
+                heads[tag][affected][rows] =
+                    hash_of_head(SqlState::ok, static_cast<Tag>(tag), 0, affected, rows);
+    return heads;
+}();
+
+std::uint64_t hash_of_head(const Result& result) {
+    if (result.ok() && !result.violated && result.affected < 2 && result.rows.size() < 2)
+        return usual_heads[static_cast<std::size_t>(result.tag)][result.affected]
+                          [result.rows.size()];
+    const std::uint64_t violated = result.violated ? index(*result.violated) + 1 : 0;
+    return hash_of_head(result.state, result.tag, violated, result.affected, result.rows.size());
+}
+
+[[gnu::noinline]] std::uint64_t hash_after(std::uint64_t digest, const Rows& rows) {
+    for (std::size_t row = 0; row < rows.size(); ++row) digest = mix(digest ^ hash(rows[row]));
+    return digest;
+}
+
 }  // namespace
 
 std::string_view code(SqlState state) { return text_of(state).code; }
 
 std::string_view name(SqlState state) { return text_of(state).name; }
 
-const Value& Rows::at(std::size_t row, ColumnId column) const {
-    sim::ensure(row < size() && index(column) < width_, "the row and column are in the result");
-    return values_[row * width_ + index(column)];
+Rows::Rows(const Rows& other) : Rows() {
+    for (std::size_t row = 0; row < other.size(); ++row) append(other[row]);
 }
 
 void Rows::append(RowView row) {
-    sim::ensure(empty() || width_ == row.size(), "the rows of a result have one width");
-    width_ = row.size();
-    values_.insert(values_.end(), row.begin(), row.end());
+    if (block_.values == nullptr)
+        block_ = {.values = std::allocator<Value>().allocate(row.size()),
+                  .width = static_cast<std::uint32_t>(row.size())};
+    sim::ensure(block_.width == row.size(), "the rows of a result have one width");
+    if (!empty() && std::has_single_bit(block_.rows)) grow();
+    std::uninitialized_copy(row.begin(), row.end(), block_.values + size() * row.size());
+    ++block_.rows;
+}
+
+void Rows::grow() {
+    const std::size_t values = size() * block_.width;
+    Value* const larger = std::allocator<Value>().allocate(2 * values);
+    std::uninitialized_move_n(block_.values, values, larger);
+    release();
+    block_.values = larger;
+}
+
+void Rows::release() noexcept {
+    std::destroy_n(block_.values, size() * block_.width);
+    std::allocator<Value>().deallocate(block_.values, std::bit_ceil(size()) * block_.width);
 }
 
 std::uint64_t hash(RowView row) {
@@ -52,14 +104,8 @@ std::uint64_t hash(RowView row) {
 }
 
 std::uint64_t hash(const Result& result) {
-    const std::uint64_t violated = result.violated ? index(*result.violated) + 1 : 0;
-    std::uint64_t digest = mix(static_cast<std::uint64_t>(result.state) |
-                               static_cast<std::uint64_t>(result.tag) << 8 | violated << 16);
-    digest = mix(digest ^ result.affected);
-    digest = mix(digest ^ result.rows.size());
-    for (std::size_t row = 0; row < result.rows.size(); ++row)
-        digest = mix(digest ^ hash(result.rows[row]));
-    return digest;
+    const std::uint64_t head = hash_of_head(result);
+    return result.rows.empty() ? head : hash_after(head, result.rows);
 }
 
 }  // namespace redeliver::model::database

@@ -5,10 +5,11 @@
 #include <optional>
 #include <span>
 #include <string_view>
-#include <vector>
+#include <utility>
 
 #include "model/database/rows/schema.h"
 #include "model/database/rows/value.h"
+#include "sim/ensure.h"
 
 namespace redeliver::model::database {
 
@@ -38,19 +39,46 @@ enum class Tag : std::uint8_t { none, begin, commit, rollback, insert, select, u
 /// Somebody else's row, column by column. Valid as long as its owner says.
 using RowView = std::span<const Value>;
 
-/// The rows of a select, end to end.
+/// The rows of a select, end to end. Most answers have none, and then cost next to nothing to hand
+/// on.
 class Rows {
 public:
-    std::size_t size() const { return width_ == 0 ? 0 : values_.size() / width_; }
-    bool empty() const { return values_.empty(); }
-    RowView operator[](std::size_t row) const { return {values_.data() + row * width_, width_}; }
-    const Value& at(std::size_t row, ColumnId column) const;
+    Rows() = default;
+    Rows(const Rows& other);
+    Rows(Rows&& other) noexcept : block_(std::exchange(other.block_, {})) {}
+    Rows& operator=(const Rows& other) { return *this = Rows(other); }
+    Rows& operator=(Rows&& other) noexcept {
+        std::swap(block_, other.block_);
+        return *this;
+    }
+    ~Rows() {
+        if (block_.values != nullptr) release();
+    }
+
+    std::size_t size() const { return block_.rows; }
+    bool empty() const { return block_.rows == 0; }
+    RowView operator[](std::size_t row) const {
+        return {block_.values + row * block_.width, block_.width};
+    }
+    const Value& at(std::size_t row, ColumnId column) const {
+        sim::ensure(row < size() && index(column) < block_.width,
+                    "the row and column are in the result");
+        return (*this)[row][index(column)];
+    }
 
     void append(RowView row);
 
 private:
-    std::vector<Value> values_;
-    std::size_t width_ = 0;
+    struct Block {
+        Value* values = nullptr;  // With room for the next power of two of rows.
+        std::uint32_t rows = 0;
+        std::uint32_t width = 0;
+    };
+
+    [[gnu::noinline]] void grow();
+    [[gnu::noinline]] void release() noexcept;
+
+    Block block_;
 };
 
 /// The answer to one statement.

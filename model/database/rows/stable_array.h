@@ -3,46 +3,45 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
+#include "model/database/rows/value.h"
 #include "sim/ensure.h"
 #include "sim/packed_rows.h"
 
 namespace redeliver::model::database {
 
 /// An array that grows at its end and moves nothing until `pack_old`, so that views stay valid.
-/// Each place holds `width` elements side by side. They are moved as bytes, so none points at
+/// Each place holds a head and after it `width` values. They are moved as bytes, so none points at
 /// itself.
-template <typename Element>
+template <typename Head>
 class StableArray {
+    static_assert(sizeof(Head) % alignof(Value) == 0);
+
 public:
-    explicit StableArray(std::size_t width) : width_(width), places_(width * sizeof(Element)) {}
+    explicit StableArray(std::size_t width) : width_(width), places_(place_bytes()) {}
     StableArray(StableArray&& other) noexcept
         : width_(other.width_), places_(std::exchange(other.places_, sim::PackedRows(0))) {}
     StableArray& operator=(StableArray&&) = delete;
-    ~StableArray() {
-        if constexpr (!std::is_trivially_destructible_v<Element>) {
-            Reader reader(*this);
-            for (std::uint32_t place = 0; place < size(); ++place)
-                std::destroy_n(reader[place], width_);
-        }
-    }
 
-    Element* operator[](std::uint32_t place) { return static_cast<Element*>(places_[place]); }
-    const Element* operator[](std::uint32_t place) const {
-        return static_cast<const Element*>(places_[place]);
+    Head& operator[](std::uint32_t place) { return *static_cast<Head*>(places_[place]); }
+    const Head& operator[](std::uint32_t place) const {
+        return *static_cast<const Head*>(places_[place]);
+    }
+    /// Of a head where it lies.
+    static Value* values_of(Head& head) { return reinterpret_cast<Value*>(&head + 1); }
+    static const Value* values_of(const Head& head) {
+        return reinterpret_cast<const Value*>(&head + 1);
     }
 
     /// For whoever goes through all places once: it leaves packed what is packed.
     class Reader {
     public:
-        explicit Reader(const StableArray& array)
-            : array_(array), room_(array.width_ * sizeof(Element)) {}
+        explicit Reader(const StableArray& array) : array_(array), room_(array.place_bytes()) {}
         /// Valid until the next one is read.
-        const Element* operator[](std::uint32_t place) {
-            return static_cast<const Element*>(array_.places_.peek(place, room_.data()));
+        const Head& operator[](std::uint32_t place) {
+            return *static_cast<const Head*>(array_.places_.peek(place, room_.data()));
         }
 
     private:
@@ -52,17 +51,28 @@ public:
 
     std::uint32_t size() const { return static_cast<std::uint32_t>(places_.size()); }
 
-    /// Adds one place of default elements and names it.
-    std::uint32_t grow() {
+    /// Adds one place of a default head and nulls.
+    Head& grow() {
         sim::ensure(size() < max_size, "an array has fewer than 2^31 places");
-        std::uninitialized_value_construct_n(static_cast<Element*>(places_.grow()), width_);
-        return size() - 1;
+        Head& head = *new (places_.grow()) Head();
+        std::uninitialized_value_construct_n(values_of(head), width_);
+        return head;
+    }
+
+    /// The last thing to do if any value is large. It is left to the owner, who mostly knows that
+    /// none is.
+    void destroy_values() {
+        Reader reader(*this);
+        for (std::uint32_t place = 0; place < size(); ++place)
+            std::destroy_n(values_of(reader[place]), width_);
     }
 
     void pack_old() { places_.pack_old(); }
 
 private:
     static constexpr std::uint32_t max_size = 1u << 31;
+
+    std::size_t place_bytes() const { return sizeof(Head) + width_ * sizeof(Value); }
 
     std::size_t width_;
     sim::PackedRows places_;

@@ -4,14 +4,8 @@
 
 namespace redeliver::model::database {
 
-Value::Value(std::string_view text) {
-    if (text.size() > inline_capacity) {
-        set_large(text);
-        return;
-    }
-    if (!text.empty()) std::memcpy(storage_.bytes, text.data(), text.size());
-    storage_.size = static_cast<std::uint8_t>(text.size());
-    storage_.form = Form::small;
+bool Value::has_text_of(const Value& other) const noexcept {
+    return other.is_text() && raw_text() == other.raw_text();
 }
 
 void Value::set_large(std::string_view text) {
@@ -25,7 +19,7 @@ void Value::set_large(std::string_view text) {
 
 void Value::clone_large() {
     const Large theirs = large();
-    storage_.form = Form::null;  // Should the allocation throw, their bytes are not ours to free.
+    storage_ = {};  // Should the allocation throw, their bytes are not ours to free.
     set_large({theirs.bytes, theirs.size});
 }
 

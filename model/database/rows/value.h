@@ -1,5 +1,7 @@
 #pragma once
 
+#include <array>
+#include <bit>
 #include <compare>
 #include <concepts>
 #include <cstdint>
@@ -36,7 +38,15 @@ public:
     template <typename Enumeration>
     requires std::is_enum_v<Enumeration> Value(Enumeration constant)
     noexcept { set_integer(static_cast<std::int64_t>(constant)); }
-    Value(std::string_view text);
+    Value(std::string_view text) {
+        if (text.size() > inline_capacity) [[unlikely]] {
+            set_large(text);
+            return;
+        }
+        if (!text.empty()) std::memcpy(storage_.bytes, text.data(), text.size());
+        storage_.size = static_cast<std::uint8_t>(text.size());
+        storage_.form = Form::small;
+    }
     Value(const char* text) : Value(std::string_view(text)) {}
     Value(const std::string& text) : Value(std::string_view(text)) {}
 
@@ -44,7 +54,7 @@ public:
         if (storage_.form == Form::large) [[unlikely]]
             clone_large();
     }
-    Value(Value&& other) noexcept : storage_(other.storage_) { other.storage_.form = Form::null; }
+    Value(Value&& other) noexcept : storage_(other.storage_) { other.storage_ = {}; }
     Value& operator=(const Value& other) {
         if (this == &other) return *this;
         release();
@@ -57,7 +67,7 @@ public:
         if (this == &other) return *this;
         release();
         storage_ = other.storage_;
-        other.storage_.form = Form::null;
+        other.storage_ = {};
         return *this;
     }
     ~Value() { release(); }
@@ -73,6 +83,11 @@ public:
     bool is_null() const noexcept { return storage_.form == Form::null; }
     bool is_integer() const noexcept { return storage_.form == Form::integer; }
     bool is_text() const noexcept { return storage_.form >= Form::small; }
+    /// Whether it is a text that has been allocated. Any other value is nothing but its `words`.
+    bool is_large() const noexcept { return storage_.form == Form::large; }
+    std::array<std::uint64_t, 2> words() const noexcept {
+        return std::bit_cast<std::array<std::uint64_t, 2>>(storage_);
+    }
 
     /// The number of a value known to be an integer; another kind is a harness error.
     std::int64_t integer() const {
@@ -88,10 +103,9 @@ public:
 
     /// Sameness, not SQL: null equals null, and values of different kinds differ.
     friend bool operator==(const Value& left, const Value& right) noexcept {
-        if (left.is_integer() && right.is_integer())
-            return left.raw_integer() == right.raw_integer();
-        if (left.is_text() && right.is_text()) return left.raw_text() == right.raw_text();
-        return left.is_null() && right.is_null();
+        if (left.is_large()) [[unlikely]]
+            return left.has_text_of(right);
+        return left.words()[0] == right.words()[0] && left.words()[1] == right.words()[1];
     }
 
 private:
@@ -100,6 +114,7 @@ private:
         char* bytes;
         std::uint32_t size;
     };
+    // What a value does not use of it is zero.
     struct alignas(8) Storage {
         char bytes[inline_capacity];
         std::uint8_t size;
@@ -125,8 +140,9 @@ private:
         const Large found = large();
         return {found.bytes, found.size};
     }
-    void set_large(std::string_view text);
-    void clone_large();
+    [[gnu::noinline]] void set_large(std::string_view text);
+    [[gnu::noinline]] void clone_large();
+    [[gnu::noinline]] bool has_text_of(const Value& other) const noexcept;
     void release() noexcept {
         if (storage_.form == Form::large) [[unlikely]]
             delete[] large().bytes;

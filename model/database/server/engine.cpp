@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "model/database/statements/statement_check.h"
 #include "sim/ensure.h"
 
 namespace redeliver::model::database {
@@ -34,24 +33,24 @@ std::size_t Engine::take_connections() {
     return left;
 }
 
-void Engine::submit(SessionId id, const Statement& statement, sim::WallTime now, Output& out) {
+void Engine::submit(SessionId id, const Statement& statement, const QueryPlan& plan,
+                    sim::WallTime now, Output& out) {
     begin_call(now, out);
-    ensure_fits(schema_, statement);
     Session* session = sessions_.find(id);
-    if (session == nullptr) {
-        const SqlState state = connect(id);
-        if (state != SqlState::ok) {
-            out.replies.push_back({.session = id, .result = {.state = state}});
-            return;
-        }
-        session = sessions_.find(id);
-    }
+    if (session == nullptr) session = connect_or_refuse(id);
+    if (session == nullptr) return;
     if (session->is_waiting()) {
         session->inbox.push_back(statement);
         return;
     }
-    start(*session, statement);
+    start(*session, statement, plan);
     if (!ready_.empty()) drain();
+}
+
+Session* Engine::connect_or_refuse(SessionId id) {
+    const SqlState state = connect(id);
+    if (state != SqlState::ok) out_->replies.push_back({.session = id, .result = {.state = state}});
+    return sessions_.find(id);
 }
 
 void Engine::disconnect(SessionId id, sim::WallTime now, Output& out) {
@@ -86,34 +85,28 @@ void Engine::advance(sim::WallTime now, Output& out) {
     }
 }
 
-std::optional<sim::WallTime> Engine::next_deadline() const {
-    if (waiting_.empty()) return std::nullopt;
+std::optional<sim::WallTime> Engine::first_deadline() const {
     const std::optional<Deadline> deadline = earliest_deadline();
     if (!deadline) return std::nullopt;
     return deadline->at;
 }
 
-void Engine::begin_call(sim::WallTime now, Output& out) {
-    ensure(ready_.empty(), "a call resumes everybody whom it sets free");
-    for (Relation& relation : relations_) relation.reclaim();
-    now_ = now;
-    out_ = &out;
-}
-
 // The answer is built where it will be read; if the statement must wait after all, it is put aside.
-void Engine::start(Session& session, const Statement& statement) {
+void Engine::start(Session& session, const Statement& statement, const QueryPlan& plan) {
     session.run.restart(now_);
     Reply& reply = out_->replies.emplace_back();
     reply.session = session.id;
-    if (execute(session, statement, reply.result) == Progress::done) return finish(session);
+    if (execute(session, statement, plan, reply.result) == Progress::done) return finish(session);
     session.run.statement = statement;
     park(session);
 }
 
 void Engine::resume(Session& session) {
+    const QueryPlan plan = plan_of(schema_, session.run.statement);
     out_->replies.push_back({.session = session.id, .result = std::move(session.run.result)});
     Result& result = out_->replies.back().result;
-    if (execute(session, session.run.statement, result) == Progress::waiting) return park(session);
+    if (execute(session, session.run.statement, plan, result) == Progress::waiting)
+        return park(session);
     finish(session);
 }
 
@@ -136,7 +129,7 @@ void Engine::work_through_inbox(Session& session) {
     while (!session.inbox.empty() && !session.is_waiting()) {
         const Statement next = std::move(session.inbox.front());
         session.inbox.erase(session.inbox.begin());
-        start(session, next);
+        start(session, next, plan_of(schema_, next));
     }
 }
 
@@ -150,15 +143,18 @@ void Engine::finish(Session& session) {
         roll_back(session, RolledBack::Reason::error, state);
     else if (before == State::single)
         commit(session);
-    if (session.client == Session::Client::connected) return;
+    if (session.client == Session::Client::gone) close_orphan(session);
+}
 
+void Engine::close_orphan(Session& session) {
     out_->replies.pop_back();
-    if (session.transaction.state == State::open)
+    if (session.transaction.state == Transaction::State::open)
         roll_back(session, RolledBack::Reason::disconnected, SqlState::ok);
     sessions_.close(session);
 }
 
-Engine::Progress Engine::execute(Session& session, const Statement& statement, Result& result) {
+Engine::Progress Engine::execute(Session& session, const Statement& statement,
+                                 const QueryPlan& plan, Result& result) {
     Transaction& transaction = session.transaction;
     const bool ends =
         std::holds_alternative<Commit>(statement) || std::holds_alternative<Rollback>(statement);
@@ -171,7 +167,8 @@ Engine::Progress Engine::execute(Session& session, const Statement& statement, R
         transaction.state = Transaction::State::single;
         transaction.began = now_;
     }
-    return std::visit([&](const auto& kind) { return execute(session, kind, result); }, statement);
+    return std::visit([&](const auto& kind) { return execute(session, kind, plan, result); },
+                      statement);
 }
 
 }  // namespace redeliver::model::database

@@ -16,7 +16,9 @@
 #include "model/database/server/sessions.h"
 #include "model/database/server/snapshot.h"
 #include "model/database/statements/filter.h"
+#include "model/database/statements/query_plan.h"
 #include "model/database/statements/statements.h"
+#include "sim/ensure.h"
 
 namespace redeliver::model::database {
 
@@ -39,11 +41,14 @@ public:
     void close_taken_connections() { taken_ = 0; }
 
     SqlState connect(SessionId id);
-    void submit(SessionId id, const Statement& statement, sim::WallTime now, Output& out);
+    void submit(SessionId id, const Statement& statement, const QueryPlan& plan, sim::WallTime now,
+                Output& out);
     void disconnect(SessionId id, sim::WallTime now, Output& out);
     void cancel(SessionId id, sim::WallTime now, Output& out);
     void advance(sim::WallTime now, Output& out);
-    std::optional<sim::WallTime> next_deadline() const;
+    std::optional<sim::WallTime> next_deadline() const {
+        return waiting_.empty() ? std::nullopt : first_deadline();
+    }
     void restart(sim::WallTime now, Output& out);
     void fail_over(sim::Duration lag, sim::WallTime now, Output& out);
 
@@ -80,54 +85,75 @@ private:
     using Fates = std::map<std::pair<TableId, std::uint64_t>, Fate>;  // By table and birth.
 
     // Calls (engine.cpp).
-    void begin_call(sim::WallTime now, Output& out);
-    void start(Session& session, const Statement& statement);
+    void begin_call(sim::WallTime now, Output& out) {
+        sim::ensure(ready_.empty(), "a call resumes everybody whom it sets free");
+        for (Relation& each : relations_) each.reclaim();
+        now_ = now;
+        out_ = &out;
+    }
+    [[gnu::noinline]] Session* connect_or_refuse(SessionId id);
+    void start(Session& session, const Statement& statement, const QueryPlan& plan);
     void resume(Session& session);
     void drain();
     void work_through_inbox(Session& session);
     void park(Session& session);
     void finish(Session& session);
-    Progress execute(Session& session, const Statement& statement, Result& result);
+    [[gnu::noinline]] void close_orphan(Session& session);
+    [[gnu::noinline]] std::optional<sim::WallTime> first_deadline() const;
+    Progress execute(Session& session, const Statement& statement, const QueryPlan& plan,
+                     Result& result);
 
     // Statements (execute_*.cpp).
-    Progress execute(Session& session, const Begin& begin, Result& result);
-    Progress execute(Session& session, const Commit& commit, Result& result);
-    Progress execute(Session& session, const Rollback& rollback, Result& result);
-    Progress execute(Session& session, const Insert& insert, Result& result);
-    Progress execute(Session& session, const Select& select, Result& result);
-    Progress execute(Session& session, const Update& update, Result& result);
-    Progress execute(Session& session, const Delete& removal, Result& result);
-    Progress execute_locking(Session& session, const Select& select, Result& result);
-    bool fill_draft(Session& session, const Insert& insert, Result& result);
+    Progress execute(Session& session, const Begin& begin, const QueryPlan& plan, Result& result);
+    Progress execute(Session& session, const Commit& commit, const QueryPlan& plan, Result& result);
+    Progress execute(Session& session, const Rollback& rollback, const QueryPlan& plan,
+                     Result& result);
+    Progress execute(Session& session, const Insert& insert, const QueryPlan& plan, Result& result);
+    Progress execute(Session& session, const Select& select, const QueryPlan& plan, Result& result);
+    Progress execute(Session& session, const Update& update, const QueryPlan& plan, Result& result);
+    Progress execute(Session& session, const Delete& removal, const QueryPlan& plan,
+                     Result& result);
+    [[gnu::noinline]] Progress execute_locking(Session& session, const Select& select,
+                                               const QueryPlan& plan, Result& result);
+    Relation::Draft fill_draft(const Session& session, const Insert& insert);
+    [[gnu::noinline]] Progress insert_with_care(Session& session, const Insert& insert,
+                                                Result& result);
     std::optional<Progress> find_conflicts(Session& session, const Insert& insert, Result& result);
     void absorb(Session& session, TableId table, Relation::Conflict conflict);
     void drop_draft(Session& session);
     void publish(Session& session, TableId table);
-    Progress enter_keys(Session& session, TableId table, Result& result);
-    bool rewrite(Session& session, const Update& update, RowId row, Result& result);
-    static void leave_out_from_first_overflow(Session& session, const Update& update);
-    bool nulls_a_required_column(const Update& update) const;
+    [[gnu::noinline]] Progress enter_keys(Session& session, TableId table, Result& result);
+    bool rewrite(Session& session, const Update& update, const QueryPlan& plan, RowId row,
+                 Result& result);
+    [[gnu::noinline]] static void leave_out_from_first_overflow(Session& session,
+                                                                const Update& update);
     bool next_is_held(const Session& session, TableId table) const;
-    void find_rows_to_change(Session& session, TableId table, const Filter& filter);
+    void find_rows_to_change(Session& session, TableId table, const QueryPlan& plan,
+                             const Filter& filter);
     LockedRow lock_next(Session& session, TableId table, const Filter& filter);
 
     // Transactions (transactions.cpp).
     void commit(Session& session);
     std::uint32_t publish_changes(Session& session);
-    void log_change(Held held, std::uint64_t birth, const Relation::Outcome& outcome);
+    [[gnu::noinline]] void log_change(Held held, const Relation::Outcome& outcome);
     void tell_change(Session& session, TableId table, const Relation::Outcome& outcome);
     void roll_back(Session& session, RolledBack::Reason reason, SqlState error);
     void end_transaction(Session& session, Transaction::State state);
     RowView lasting_view(const Session& session, TableId table, const Value* values);
 
     // Waits (waits.cpp).
-    bool acquire(Session& session, TableId table, const Candidate& candidate);
+    bool acquire(Session& session, TableId table, const Candidate& candidate, Relation::Row& row);
+    [[gnu::noinline]] void wait_for_row(Session& session, TableId table,
+                                        const Candidate& candidate);
     void wait_for_transaction(Session& session, Holder holder);
     void begin_wait(Session& session, Wait::For what, Slot transaction);
     Slot blocker(const Session& session) const;
     void stop_waiting(Session& session);
-    void wake(Session& session);
-    void leave_queue(Session& session);
+    [[gnu::noinline]] void wake(Session& session);
+    void leave_queue(Session& session) {
+        if (session.run.queue != 0) step_out_of_queue(session);
+    }
+    [[gnu::noinline]] void step_out_of_queue(Session& session);
     void interrupt(Session& session, SqlState state);
     bool waits_for_itself(const Session& session) const;
     std::optional<Deadline> earliest_deadline() const;

@@ -7,15 +7,34 @@ namespace redeliver::model::database {
 
 using sim::ensure;
 
+// Not-null constraints come before any key. Source: ExecConstraints, called by ExecInsert.
+[[gnu::flatten]] Engine::Progress Engine::execute(Session& session, const Insert& insert,
+                                                  const QueryPlan& plan, Result& result) {
+    Run& run = session.run;
+    result.tag = Tag::insert;
+    if (run.phase != Run::Phase::fresh) return insert_with_care(session, insert, result);
+    if (plan.nulls_a_required_column) {
+        result.state = SqlState::not_null_violation;
+        return Progress::done;
+    }
+    const Relation::Draft draft = fill_draft(session, insert);
+    run.row = draft.row;
+    if (!relation(insert.table).enter_keys_if_new(draft))
+        return insert_with_care(session, insert, result);
+    publish(session, insert.table);
+    run.row = no_row;
+    result.affected = 1;
+    return Progress::done;
+}
+
+// Of a draft whose keys another row may have.
 // A plain insert puts its row there and then enters its keys one by one, so that while it waits for
 // the second key others already wait for its first. DO NOTHING looks at all keys before.
 // Source: ExecInsert in executor/nodeModifyTable.c.
-Engine::Progress Engine::execute(Session& session, const Insert& insert, Result& result) {
+Engine::Progress Engine::insert_with_care(Session& session, const Insert& insert, Result& result) {
     Run& run = session.run;
-    result.tag = Tag::insert;
     const bool absorbs = insert.on_conflict == Insert::OnConflict::do_nothing;
     if (run.phase == Run::Phase::fresh) {
-        if (!fill_draft(session, insert, result)) return Progress::done;
         run.phase = Run::Phase::finding_conflicts;
         if (!absorbs) publish(session, insert.table);
     }
@@ -31,25 +50,17 @@ Engine::Progress Engine::execute(Session& session, const Insert& insert, Result&
     return progress;
 }
 
-// Not-null constraints come before any key. Source: ExecConstraints, called by ExecInsert.
-bool Engine::fill_draft(Session& session, const Insert& insert, Result& result) {
+Relation::Draft Engine::fill_draft(const Session& session, const Insert& insert) {
     Relation& into = relation(insert.table);
-    const RowId row = into.draft(session.holder());
-    Value* const values = into.values(row);
-    for (std::size_t place = 0; place < insert.row.size(); ++place) {
-        const Term& term = insert.row[place];
+    const Relation::Draft draft = into.draft(session.holder());
+    Value* field = draft.values;
+    for (const Term& term : insert.row) {
         if (term.source == Term::Source::constant)
-            values[place] = term.constant;
+            into.set(*field++, term.constant);
         else
-            values[place] = present_value(term, session.transaction.began);
-        if (values[place].is_null() && into.table().columns[place].nullable == Nullable::no) {
-            into.discard(row);
-            result.state = SqlState::not_null_violation;
-            return false;
-        }
+            into.set(*field++, present_value(term, session.transaction.began));
     }
-    session.run.row = row;
-    return true;
+    return draft;
 }
 
 // Nothing comes back when there is no conflict. After a wait it looks at that key again, goes on,
@@ -107,7 +118,6 @@ void Engine::publish(Session& session, TableId table) {
     Run& run = session.run;
     relation(table).publish(run.row);
     session.transaction.held.push_back({.table = table, .row = run.row});
-    relation(table).enter_indexes(run.row);
     run.phase = Run::Phase::entering_keys;
 }
 

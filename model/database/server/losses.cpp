@@ -53,9 +53,8 @@ void Engine::vanish_all() {
 void Engine::undo_commits_after(sim::WallTime cut) {
     Fates fates;
     while (log_.ends_after(cut)) {
-        const CommitLog::Commit commit = log_.take_newest();
-        for (auto change = commit.changes.rbegin(); change != commit.changes.rend(); ++change)
-            undo(*change, fates[{change->table, change->birth}]);
+        const CommitLog::Change change = log_.take_newest();
+        undo(change, fates[{change.table, change.birth}]);
     }
     for (const auto& [name, fate] : fates) {
         const Relation& of = relation(name.first);
@@ -75,14 +74,14 @@ void Engine::undo(const CommitLog::Change& change, Fate& fate) {
     const bool first = !std::exchange(fate.seen, true);
     if (change.left == CommitLog::Change::Left::nothing) {
         ensure(row == no_row, "a deleted row is gone until its deletion is undone");
-        row = of.restore(change.before, change.birth, change.stamp_before);
+        row = of.restore(change.before[0], change.birth, change.stamp_before);
     } else {
         ensure(row != no_row, "a row is there until its insertion is undone");
         if (first) fate.lost = of.keep_copy(of.values(row));
         if (change.before.empty())
             of.forget(row);
         else
-            of.revert(row, change.before, change.stamp_before);
+            of.revert(row, change.before[0], change.stamp_before);
     }
     fate.kept = change.before.empty() ? nullptr : of.values(row);
 }

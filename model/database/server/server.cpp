@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/database/server/engine.h"
+#include "sim/ensure.h"
 
 namespace redeliver::model::database {
 
@@ -22,7 +23,12 @@ void Server::retain(sim::Duration time) { engine_->retain(time); }
 SqlState Server::connect(SessionId session) { return engine_->connect(session); }
 
 void Server::submit(SessionId session, const Statement& statement, sim::WallTime now, Output& out) {
-    engine_->submit(session, statement, now, out);
+    engine_->submit(session, statement, plan_of(schema(), statement), now, out);
+}
+
+void Server::submit(SessionId session, const Prepared& prepared, sim::WallTime now, Output& out) {
+    sim::ensure(&prepared.schema() == &schema(), "a statement was prepared for its server");
+    engine_->submit(session, prepared.statement(), prepared.plan(), now, out);
 }
 
 void Server::disconnect(SessionId session, sim::WallTime now, Output& out) {

@@ -10,6 +10,7 @@
 #include "model/database/server/output.h"
 #include "model/database/server/session.h"
 #include "model/database/server/snapshot.h"
+#include "model/database/statements/prepared.h"
 #include "model/database/statements/statements.h"
 #include "sim/time.h"
 
@@ -52,6 +53,8 @@ public:
     /// Executes a statement, connecting first where needed (a refusal is then the reply). A session
     /// whose last statement still waits has this one executed after it, as a socket would.
     void submit(SessionId session, const Statement& statement, sim::WallTime now, Output& out);
+    /// The same for one that was prepared for `schema()`, as it is bound now.
+    void submit(SessionId session, const Prepared& prepared, sim::WallTime now, Output& out);
 
     /// Closes a connection, rolling back its open transaction. A statement that is waiting is not
     /// noticed to be orphaned: it goes on waiting, and once done may even commit; only its reply is

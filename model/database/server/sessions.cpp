@@ -6,41 +6,35 @@
 
 namespace redeliver::model::database {
 
-void Run::restart(sim::WallTime now) {
-    sim::ensure(queue == 0, "a new statement stands in no queue");
-    phase = Phase::fresh;
-    waited_in_pass = false;
-    overflows = false;
-    row = no_row;
-    key = 0;
-    next_candidate = 0;
-    candidates.clear();
-    began = now;
+Sessions::Sessions() {
+    constexpr std::size_t usual = 16;
+    slots_.reserve(usual);
+    by_id_.reserve(usual);
 }
 
-Session* Sessions::find(SessionId id) {
-    Session*& recent = recent_of(id);
-    if (recent != nullptr && recent->id == id) return recent;
+Session* Sessions::search(SessionId id) {
     const auto place = place_of(id);
     if (place == by_id_.end() || place->first != id) return nullptr;
-    return recent = slots_[place->second].get();
+    return recent_of(id) = slots_[place->second].get();
 }
 
 Session& Sessions::open(SessionId id) {
     const auto place = place_of(id);
     sim::ensure(place == by_id_.end() || place->first != id, "a session connects once");
+    auto slot = static_cast<Slot>(slots_.size());
     if (free_slots_.empty()) {
-        free_slots_.push_back(static_cast<Slot>(slots_.size()));
-        slots_.push_back(std::make_unique<Session>());
+        slots_.push_back(std::make_unique_for_overwrite<Session>());
+    } else {
+        slot = free_slots_.back();
+        free_slots_.pop_back();
     }
-    const Slot slot = free_slots_.back();
-    free_slots_.pop_back();
     by_id_.insert(place, {id, slot});
     ++size_;
     Session& session = *slots_[slot];
     session.id = id;
     session.slot = slot;
     session.client = Session::Client::connected;
+    recent_of(id) = &session;
     return session;
 }
 
@@ -80,6 +74,7 @@ std::vector<const Session*> Sessions::in_order() const {
 }
 
 std::vector<Sessions::Entry>::iterator Sessions::place_of(SessionId id) {
+    if (by_id_.empty() || by_id_.back().first < id) return by_id_.end();  // Numbers mostly grow.
     return std::lower_bound(
         by_id_.begin(), by_id_.end(), id,
         [](const Entry& entry, SessionId wanted) { return entry.first < wanted; });

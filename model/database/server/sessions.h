@@ -12,6 +12,7 @@
 #include "model/database/server/session.h"
 #include "model/database/statements/scan.h"
 #include "model/database/statements/statements.h"
+#include "sim/ensure.h"
 #include "sim/time.h"
 
 namespace redeliver::model::database {
@@ -45,12 +46,21 @@ struct Run {
     RowId row = no_row;           ///< Being inserted or updated.
     std::size_t key = 0;          ///< The next one to be looked at.
     std::size_t next_candidate = 0;
-    std::vector<Candidate> candidates;
+    std::vector<Candidate> candidates;  ///< Once it has looked for rows.
     sim::WallTime began;
     Statement statement;  ///< Kept only once it has had to wait.
     Result result;        ///< Likewise.
 
-    void restart(sim::WallTime now);
+    void restart(sim::WallTime now) {
+        sim::ensure(queue == 0, "a new statement stands in no queue");
+        phase = Phase::fresh;
+        waited_in_pass = false;
+        overflows = false;
+        row = no_row;
+        key = 0;
+        next_candidate = 0;
+        began = now;
+    }
 };
 
 /// What a session waits for; see Waited.
@@ -66,8 +76,8 @@ struct Session {
     /// An orphan's client has gone while a statement of it was waiting.
     enum class Client : std::uint8_t { connected, gone };
 
-    SessionId id;
-    Slot slot;
+    SessionId id{};
+    Slot slot = no_slot;
     Client client = Client::connected;
     Transaction transaction;
     Run run;
@@ -82,7 +92,12 @@ struct Session {
 /// All sessions of a server.
 class Sessions {
 public:
-    Session* find(SessionId id);
+    Sessions();
+
+    Session* find(SessionId id) {
+        Session* const recent = recent_of(id);
+        return recent != nullptr && recent->id == id ? recent : search(id);
+    }
     Session& operator[](Slot slot) { return *slots_[slot]; }
     const Session& operator[](Slot slot) const { return *slots_[slot]; }
 
@@ -101,6 +116,7 @@ public:
 private:
     using Entry = std::pair<SessionId, Slot>;
 
+    Session* search(SessionId id);
     std::vector<Entry>::iterator place_of(SessionId id);
     Session*& recent_of(SessionId id) {
         return recent_[static_cast<std::size_t>(id) % recent_.size()];

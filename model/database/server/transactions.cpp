@@ -4,7 +4,7 @@ namespace redeliver::model::database {
 
 using State = Transaction::State;
 
-Engine::Progress Engine::execute(Session& session, const Begin&, Result& result) {
+Engine::Progress Engine::execute(Session& session, const Begin&, const QueryPlan&, Result& result) {
     result.tag = Tag::begin;
     if (session.transaction.state == State::open) return Progress::done;  // "already in progress"
     session.transaction.state = State::open;
@@ -12,7 +12,8 @@ Engine::Progress Engine::execute(Session& session, const Begin&, Result& result)
     return Progress::done;
 }
 
-Engine::Progress Engine::execute(Session& session, const Commit&, Result& result) {
+Engine::Progress Engine::execute(Session& session, const Commit&, const QueryPlan&,
+                                 Result& result) {
     result.tag = Tag::commit;
     if (session.transaction.state == State::open) commit(session);
     if (session.transaction.state == State::aborted) {
@@ -22,7 +23,8 @@ Engine::Progress Engine::execute(Session& session, const Commit&, Result& result
     return Progress::done;
 }
 
-Engine::Progress Engine::execute(Session& session, const Rollback&, Result& result) {
+Engine::Progress Engine::execute(Session& session, const Rollback&, const QueryPlan&,
+                                 Result& result) {
     result.tag = Tag::rollback;
     if (session.transaction.state == State::open)
         roll_back(session, RolledBack::Reason::requested, SqlState::ok);
@@ -30,7 +32,7 @@ Engine::Progress Engine::execute(Session& session, const Rollback&, Result& resu
     return Progress::done;
 }
 
-void Engine::commit(Session& session) {
+[[gnu::flatten]] void Engine::commit(Session& session) {
     const std::uint32_t changes = publish_changes(session);
     if (changes > 0 || session.transaction.state == State::open)
         out_->events.push_back(Committed{.session = session.id, .changes = changes});
@@ -41,12 +43,9 @@ std::uint32_t Engine::publish_changes(Session& session) {
     const bool logs = configuration_.retain > sim::Duration::zero();
     std::uint32_t changes = 0;
     for (const Held held : session.transaction.held) {
-        Relation& of = relation(held.table);
-        const std::uint64_t birth = of.row(held.row).birth;
-        const Relation::Outcome outcome = of.commit(held.row);
+        const Relation::Outcome outcome = relation(held.table).commit(held.row);
         if (outcome.before == nullptr && outcome.after == nullptr) continue;
-        if (logs && changes == 0) log_.open(now_);
-        if (logs) log_change(held, birth, outcome);
+        if (logs) log_change(held, outcome);
         tell_change(session, held.table, outcome);
         ++changes;
     }
@@ -54,18 +53,16 @@ std::uint32_t Engine::publish_changes(Session& session) {
     return changes;
 }
 
-void Engine::log_change(Held held, std::uint64_t birth, const Relation::Outcome& outcome) {
-    CommitLog::Change change{.table = held.table,
+void Engine::log_change(Held held, const Relation::Outcome& outcome) {
+    CommitLog::Change change{.at = now_,
+                             .table = held.table,
                              .row = held.row,
-                             .birth = birth,
+                             .birth = outcome.birth,
                              .stamp_before = outcome.stamp_before,
                              .before = {},
                              .left = outcome.after == nullptr ? CommitLog::Change::Left::nothing
                                                               : CommitLog::Change::Left::row};
-    if (outcome.before != nullptr) {
-        const RowView before = relation(held.table).view(outcome.before);
-        change.before.assign(before.begin(), before.end());
-    }
+    if (outcome.before != nullptr) change.before.append(relation(held.table).view(outcome.before));
     log_.add(std::move(change));
 }
 

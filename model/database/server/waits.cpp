@@ -7,24 +7,31 @@ namespace redeliver::model::database {
 
 using sim::ensure;
 
-// Locks a row, or has the session wait for it: the first in the row's queue for the transaction
-// that holds it, the others for their turn. A queue is that of one version of the row: who comes
-// out of it to find a newer version, itself in change, waits for that change outside any queue.
-// Source: heapam_tuple_lock in access/heap/heapam_handler.c, where it follows the row's versions.
-bool Engine::acquire(Session& session, TableId table, const Candidate& candidate) {
-    Relation::Row& row = relation(table).row(candidate.row);
+// Locks a row, or has the session wait for it.
+bool Engine::acquire(Session& session, TableId table, const Candidate& candidate,
+                     Relation::Row& row) {
     if (row.holder == nobody) {
         row.holder = session.holder();
         session.transaction.held.push_back({.table = table, .row = candidate.row});
     }
-    if (row.holder == session.holder()) {
-        leave_queue(session);
-        return true;
+    if (row.holder != session.holder()) {
+        wait_for_row(session, table, candidate);
+        return false;
     }
+    leave_queue(session);
+    return true;
+}
+
+// Of those who want a row, the first in its queue waits for the transaction
+// that holds it, the others for their turn. A queue is that of one version of the row: who comes
+// out of it to find a newer version, itself in change, waits for that change outside any queue.
+// Source: heapam_tuple_lock in access/heap/heapam_handler.c, where it follows the row's versions.
+void Engine::wait_for_row(Session& session, TableId table, const Candidate& candidate) {
+    Relation::Row& row = relation(table).row(candidate.row);
     if (row.stamp != candidate.stamp && row.change != Relation::Change::none) {
         leave_queue(session);
         wait_for_transaction(session, row.holder);
-        return false;
+        return;
     }
     if (session.run.queue == 0) {
         if (row.queue == 0) row.queue = queues_.open(table, candidate.row);
@@ -35,7 +42,6 @@ bool Engine::acquire(Session& session, TableId table, const Candidate& candidate
         wait_for_transaction(session, row.holder);
     else
         begin_wait(session, Wait::For::turn, no_slot);
-    return false;
 }
 
 void Engine::wait_for_transaction(Session& session, Holder holder) {
@@ -71,8 +77,7 @@ void Engine::wake(Session& session) {
     ready_.push_back(session.slot);
 }
 
-void Engine::leave_queue(Session& session) {
-    if (session.run.queue == 0) return;
+void Engine::step_out_of_queue(Session& session) {
     const std::uint32_t left = std::exchange(session.run.queue, 0);
     std::vector<Slot>& members = queues_[left].members;
     const bool was_first = members.front() == session.slot;

@@ -51,38 +51,44 @@ Value present_value(const Term& term, sim::WallTime transaction_began) {
     return *time;
 }
 
-Filter::Filter(const Conditions& conditions, sim::WallTime transaction_began) {
-    for (const Condition& condition : conditions) {
-        Bound& bound = bounds_.emplace_back(condition.column, condition.comparison, Value{},
-                                            &condition.value.constant, &condition.list);
-        if (condition.value.source != Term::Source::constant) {
-            bound.computed = present_value(condition.value, transaction_began);
-            bound.constant = nullptr;
-        }
-        if (condition.comparison == Comparison::eq)
-            fixed_ |= std::uint64_t{1} << index(condition.column);
-    }
-}
-
 bool Filter::matches(const Value* row) const {
-    return std::all_of(bounds_.begin(), bounds_.end(), [row](const Bound& bound) {
-        return holds(bound, row[index(bound.column)]) == Truth::yes;
-    });
+    for (const Condition& condition : conditions_)
+        if (!is_true(condition, row[index(condition.column)])) return false;
+    return true;
 }
 
-const Value& Filter::fixed_value(ColumnId column) const {
-    const auto found = std::find_if(bounds_.begin(), bounds_.end(), [column](const Bound& bound) {
-        return bound.column == column && bound.comparison == Comparison::eq;
+// Statements are checked, so that values which are compared have one type, or are null.
+bool Filter::is_true(const Condition& condition, const Value& value) const {
+    const Value& constant = condition.value.constant;
+    if (condition.value.source == Term::Source::constant) {
+        if (condition.comparison == Comparison::eq) return value == constant && !value.is_null();
+        if (condition.comparison == Comparison::ne)
+            return value != constant && !value.is_null() && !constant.is_null();
+    }
+    return holds(condition, value) == Truth::yes;
+}
+
+std::uint64_t Filter::fixed_columns() const {
+    std::uint64_t fixed = 0;
+    for (const Condition& condition : conditions_)
+        if (condition.comparison == Comparison::eq)
+            fixed |= std::uint64_t{1} << index(condition.column);
+    return fixed;
+}
+
+Value Filter::fixed_value(ColumnId column) const {
+    const auto found = std::ranges::find_if(conditions_, [column](const Condition& condition) {
+        return condition.column == column && condition.comparison == Comparison::eq;
     });
-    sim::ensure(found != bounds_.end(), "a condition fixes the column");
-    return found->value();
+    sim::ensure(found != conditions_.end(), "a condition fixes the column");
+    return value_of(*found);
 }
 
 Filter::Range Filter::range(ColumnId column) const {
     Range range{.least = Numbers::min(), .greatest = Numbers::max(), .bounded = false};
-    for (const Bound& bound : bounds_) {
-        if (bound.column != column || !bound.value().is_integer()) continue;
-        const std::int64_t number = bound.value().integer();
+    for (const Condition& bound : conditions_) {
+        if (bound.column != column || !bound.value.constant.is_integer()) continue;
+        const std::int64_t number = value_of(bound).integer();
         const bool from = bound.comparison == Comparison::gt || bound.comparison == Comparison::ge;
         const bool to = bound.comparison == Comparison::lt || bound.comparison == Comparison::le;
         const bool exactly = bound.comparison == Comparison::eq;
@@ -93,17 +99,18 @@ Filter::Range Filter::range(ColumnId column) const {
     return range;
 }
 
-Truth Filter::holds(const Bound& bound, const Value& value) {
-    switch (bound.comparison) {
-    case Comparison::eq: return equals(value, bound.value());
-    case Comparison::ne: return negation(equals(value, bound.value()));
-    case Comparison::lt: return less_than(value, bound.value());
-    case Comparison::gt: return less_than(bound.value(), value);
-    case Comparison::le: return negation(less_than(bound.value(), value));
-    case Comparison::ge: return negation(less_than(value, bound.value()));
+Truth Filter::holds(const Condition& condition, const Value& value) const {
+    const Value other = value_of(condition);
+    switch (condition.comparison) {
+    case Comparison::eq: return equals(value, other);
+    case Comparison::ne: return negation(equals(value, other));
+    case Comparison::lt: return less_than(value, other);
+    case Comparison::gt: return less_than(other, value);
+    case Comparison::le: return negation(less_than(other, value));
+    case Comparison::ge: return negation(less_than(value, other));
     case Comparison::is_null: return truth(value.is_null());
     case Comparison::is_not_null: return truth(!value.is_null());
-    case Comparison::in: return is_in(value, *bound.list);
+    case Comparison::in: return is_in(value, condition.list);
     }
     sim::ensure(false, "the comparison is one of the enumeration's");
     return Truth::unknown;

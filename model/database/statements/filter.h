@@ -1,8 +1,8 @@
 #pragma once
 
-#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include "model/database/rows/results.h"
 #include "model/database/rows/schema.h"
@@ -16,21 +16,28 @@ namespace redeliver::model::database {
 std::optional<Value> evaluate(const Term& term, const Value* own, sim::WallTime transaction_began);
 
 /// The same for a term that needs no row. A time beyond 64 bits is a harness error.
-Value present_value(const Term& term, sim::WallTime transaction_began);
+[[gnu::noinline]] Value present_value(const Term& term, sim::WallTime transaction_began);
 
 /// The conditions of one statement, ready to be put to many rows. Refers to them, so they must
 /// outlive it.
 class Filter {
 public:
-    Filter(const Conditions& conditions, sim::WallTime transaction_began);
+    Filter(const Conditions& conditions, sim::WallTime transaction_began)
+        : conditions_(conditions.data(), conditions.size()), began_(transaction_began) {
+        // A time beyond 64 bits is noticed whether or not a row is there to be compared.
+        for (const Condition& condition : conditions_)
+            if (condition.value.source != Term::Source::constant) value_of(condition);
+    }
+
+    std::span<const Condition> conditions() const { return conditions_; }
 
     /// Whether every condition is true of a row.
     bool matches(const Value* row) const;
 
     /// The columns that some condition fixes by `eq`, a bit each.
-    std::uint64_t fixed_columns() const { return fixed_; }
+    std::uint64_t fixed_columns() const;
     /// What it fixes such a column to.
-    const Value& fixed_value(ColumnId column) const;
+    Value fixed_value(ColumnId column) const;
 
     /// The numbers a column may have, as far as the conditions bound it: both ends included.
     struct Range {
@@ -41,20 +48,14 @@ public:
     Range range(ColumnId column) const;
 
 private:
-    struct Bound {
-        ColumnId column;
-        Comparison comparison;
-        Value computed;         ///< Of a term that is no constant.
-        const Value* constant;  ///< Else.
-        const std::vector<Value>* list;
+    Value value_of(const Condition& condition) const {
+        return present_value(condition.value, began_);
+    }
+    bool is_true(const Condition& condition, const Value& value) const;
+    [[gnu::noinline]] Truth holds(const Condition& condition, const Value& value) const;
 
-        const Value& value() const { return constant == nullptr ? computed : *constant; }
-    };
-
-    static Truth holds(const Bound& bound, const Value& value);
-
-    boost::container::small_vector<Bound, 4> bounds_;
-    std::uint64_t fixed_ = 0;
+    std::span<const Condition> conditions_;
+    sim::WallTime began_;
 };
 
 }  // namespace redeliver::model::database

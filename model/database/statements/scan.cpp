@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <array>
 
+#include "model/database/rows/hashing.h"
+
 namespace redeliver::model::database {
 
 namespace {
-
-using Wanted = std::array<const Value*, max_key_columns>;
 
 enum class Sorted : std::uint8_t { no, yes };
 
@@ -15,8 +15,20 @@ class Search {
 public:
     Search(const Scan& scan, std::vector<Candidate>& found) : scan_(scan), found_(found) {}
 
+    // Other rows may have the same hash, but only one the key, which the filter asks for.
+    void look_up(const QueryPlan::Lookup& lookup) {
+        std::uint32_t hash = 0;
+        for (std::size_t place = 0; place < lookup.columns; ++place)
+            hash = index_hash(scan_.filter.conditions()[lookup.conditions[place]].value.constant,
+                              hash);
+        HashIndex::Probe probe = scan_.relation.probe(lookup.key, hash);
+        for (RowId row = probe.next(); row != no_row; row = probe.next()) {
+            consider(row);
+            if (!found_.empty()) return;
+        }
+    }
+
     Sorted run() {
-        if (look_up_key()) return Sorted::yes;  // One row at most.
         for (const OrderedIndex& plain : scan_.relation.indexes())
             if (serves(plain)) return walk(plain);
         for (RowId row = 0; row < scan_.relation.places(); ++row)
@@ -29,24 +41,15 @@ private:
         return (scan_.filter.fixed_columns() & columns) == columns;
     }
 
-    Wanted wanted(const std::vector<ColumnId>& columns) const {
-        Wanted wanted{};
-        for (std::size_t place = 0; place < columns.size(); ++place)
-            wanted[place] = &scan_.filter.fixed_value(columns[place]);
-        return wanted;
-    }
-
-    bool look_up_key() {
-        const Relation& relation = scan_.relation;
-        for (std::size_t place = 0; place < relation.keys(); ++place) {
-            const auto key = static_cast<KeyId>(place);
-            if (!fixes(relation.key_columns(key))) continue;
-            const Wanted values = wanted(relation.table().unique_keys[place].columns);
-            const RowId row = relation.find(key, values.data(), scan_.viewer);
-            if (row != no_row) consider(row);
-            return true;
+    const SortedEntries* entries_in(const OrderedIndex& plain) const {
+        std::array<Value, max_key_columns> values;
+        std::array<const Value*, max_key_columns> wanted{};
+        for (std::size_t place = 0; place < plain.matched_columns().size(); ++place) {
+            values[place] = scan_.filter.fixed_value(plain.matched_columns()[place]);
+            wanted[place] = &values[place];
         }
-        return false;
+        scan_.relation.complete_indexes();
+        return plain.find(wanted.data());
     }
 
     bool serves(const OrderedIndex& plain) const {
@@ -63,7 +66,7 @@ private:
 
     Sorted walk(const OrderedIndex& plain) {
         const bool in_order = gives_the_order(plain);
-        const SortedEntries* const entries = plain.find(wanted(plain.matched_columns()).data());
+        const SortedEntries* const entries = entries_in(plain);
         if (entries == nullptr) return Sorted::yes;
         Filter::Range range{.least = std::numeric_limits<std::int64_t>::min(),
                             .greatest = std::numeric_limits<std::int64_t>::max(),
@@ -88,14 +91,14 @@ private:
 
     void consider(RowId row_id) {
         const Relation::Row& row = scan_.relation.row(row_id);
-        const Value* const seen = scan_.relation.visible(row_id, scan_.viewer);
+        const Value* const seen = scan_.relation.visible(row, scan_.viewer);
         if (seen == nullptr || !scan_.filter.matches(seen)) return;
         if (scan_.held_by_others == Scan::HeldByOthers::left_out && row.holder != nobody &&
             row.holder != scan_.viewer)
             return;
         found_.push_back({.row = row_id,
                           .birth = row.birth,
-                          .stamp = scan_.relation.visible_stamp(row_id, scan_.viewer),
+                          .stamp = scan_.relation.visible_stamp(row, scan_.viewer),
                           .seen = seen});
     }
 
@@ -113,10 +116,7 @@ bool comes_first(const Candidate& left, const Candidate& right, std::span<const 
     return order.empty() ? left.stamp < right.stamp : left.birth < right.birth;
 }
 
-}  // namespace
-
-void collect(const Scan& scan, std::vector<Candidate>& found) {
-    found.clear();
+[[gnu::noinline]] void collect_without_key(const Scan& scan, std::vector<Candidate>& found) {
     const Sorted sorted = Search(scan, found).run();
     const std::size_t kept = std::min(scan.limit, found.size());
     if (sorted == Sorted::no) {
@@ -127,6 +127,14 @@ void collect(const Scan& scan, std::vector<Candidate>& found) {
                           found.end(), before);
     }
     found.resize(kept);
+}
+
+}  // namespace
+
+[[gnu::flatten]] void collect(const Scan& scan, std::vector<Candidate>& found) {
+    found.clear();
+    if (!scan.plan.lookup) return collect_without_key(scan, found);
+    if (scan.limit > 0) Search(scan, found).look_up(*scan.plan.lookup);
 }
 
 }  // namespace redeliver::model::database

@@ -6,6 +6,7 @@
 
 #include "model/database/rows/relation.h"
 #include "model/database/statements/filter.h"
+#include "model/database/statements/query_plan.h"
 #include "model/database/statements/statements.h"
 
 namespace redeliver::model::database {
@@ -23,7 +24,8 @@ struct Candidate {
 /// else does anything, so what it finds at once *is* its snapshot.
 struct Scan {
     enum class HeldByOthers : std::uint8_t { included, left_out };
-    const Relation& relation;
+    Relation& relation;  ///< Its plain indexes may be completed.
+    const QueryPlan& plan;
     const Filter& filter;
     Holder viewer = nobody;
     std::span<const Order> order = {};
@@ -31,7 +33,7 @@ struct Scan {
     HeldByOthers held_by_others = HeldByOthers::included;
 };
 
-/// Finds rows by the first unique key whose columns the filter fixes, else by a plain index that
+/// Finds rows by the key that the plan names, else by a plain index that
 /// serves, else by looking at all. The result depends on none of this. See Select for the order.
 void collect(const Scan& scan, std::vector<Candidate>& found);
 

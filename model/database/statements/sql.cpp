@@ -30,8 +30,9 @@ std::string expression(const Term& term, const std::string& own_column) {
     case Term::Source::now:
         return "(extract(epoch from now()) * 1000000)::bigint" + plus(term.constant.integer());
     case Term::Source::own_column: return own_column + plus(term.constant.integer());
+    case Term::Source::parameter: return "$" + literal(term.constant);
     }
-    sim::ensure(false, "a term has one of the three sources");
+    sim::ensure(false, "a term has one of the four sources");
     return {};
 }
 

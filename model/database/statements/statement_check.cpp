@@ -15,6 +15,7 @@ void ensure_type(const Column& column, const Value& value) {
 
 void ensure_fits(const Column& column, const Term& term) {
     if (term.source == Term::Source::constant) return ensure_type(column, term.constant);
+    ensure(term.source != Term::Source::parameter, "only a prepared statement has parameters");
     ensure(column.type == Type::integer, "only a number can be computed");
 }
 

@@ -19,7 +19,7 @@ namespace redeliver::model::database {
 /// What a statement may write where SQL has an expression: a constant, the server's time, or the
 /// column's own value plus a number.
 struct Term {
-    enum class Source : std::uint8_t { constant, now, own_column };
+    enum class Source : std::uint8_t { constant, now, own_column, parameter };
 
     template <typename Constant>
     requires std::convertible_to<Constant, Value> Term(Constant&& value)
@@ -38,6 +38,9 @@ inline Term now(sim::Duration offset = {}) { return {Term::Source::now, offset.c
 
 /// In an assignment, `column = column + amount`; null stays null.
 inline Term plus(std::int64_t amount) { return {Term::Source::own_column, amount}; }
+
+/// `$1`, `$2` and so on, of a statement that is to be prepared: see prepared.h.
+inline Term parameter(std::int64_t number) { return {Term::Source::parameter, number}; }
 
 enum class Comparison : std::uint8_t { eq, ne, lt, le, gt, ge, is_null, is_not_null, in };
 
