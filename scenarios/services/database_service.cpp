@@ -1,6 +1,7 @@
 #include "scenarios/services/database_service.h"
 
 #include <utility>
+#include <variant>
 
 #include "model/database/rows/chat_schema.h"
 #include "scenarios/story/orders.h"
@@ -20,10 +21,12 @@ constexpr database::SessionId stranger{0};
 DatabaseService::DatabaseService(sim::World& world, database::Schema schema,
                                  const database::Configuration& configuration, Replica replica)
     : world_(world), replica_(replica), server_(std::move(schema), configuration) {
-    sessions_.resize(32);
+    make_room_for(0);
 }
 
 DatabaseService::~DatabaseService() = default;
+
+void DatabaseService::make_room_for(std::size_t session) { sessions_.resize(session + 64); }
 
 void DatabaseService::on_request(sim::ExchangeId exchange) {
     const database::SessionId id{world_.network().session_of(exchange)};
@@ -31,17 +34,28 @@ void DatabaseService::on_request(sim::ExchangeId exchange) {
     client.exchange = exchange;
     client.client = world_.network().client_of(exchange);
     client.about = world_.network().address_of(exchange).subject;
-    const sim::WallTime now = world_.wall_now(node_);
-    const DatabaseRequest& request = exchanges_[exchange].request;
-    if (database::Prepared* const prepared = request.prepared) {
-        prepared->bind({request.values.data(), request.parameters});
-        if (witness_ != nullptr) witness_->submitted(id, prepared->statement(), now);
-        server_.submit(id, *prepared, now, out_);
-    } else {
-        if (witness_ != nullptr) witness_->submitted(id, request.statement, now);
-        server_.submit(id, request.statement, now, out_);
+    auto& [request, answer] = exchanges_[exchange];
+    const bool is_answered = submit(id, request, answer);
+    report_events();
+    if (is_answered) {
+        if (!answer.ok()) report_failure(session(id), answer.state);
+        world_.network().reply(exchange, database::hash(answer));
     }
-    deliver();
+    if (!out_.replies.empty()) send_replies();
+    if (may_have_deadline_) arm_timer();
+}
+
+[[gnu::always_inline]] inline bool DatabaseService::submit(database::SessionId id,
+                                                           const DatabaseRequest& request,
+                                                           database::Result& answer) {
+    const sim::WallTime now = world_.wall_now(node_);
+    database::Prepared* const prepared = request.prepared;
+    if (prepared != nullptr) prepared->bind({request.values.data(), request.parameters});
+    if (witness_ != nullptr)
+        witness_->submitted(id, prepared != nullptr ? prepared->statement() : request.statement,
+                            now);
+    return prepared != nullptr ? server_.submit(id, *prepared, now, answer, out_)
+                               : server_.submit(id, request.statement, now, answer, out_);
 }
 
 void DatabaseService::on_disconnect(sim::SessionNumber number) {
@@ -120,28 +134,41 @@ void DatabaseService::submit_for_stranger(const database::Statement& statement) 
 }
 
 void DatabaseService::deliver() {
+    report_events();
+    send_replies();
+    arm_timer();
+}
+
+inline void DatabaseService::report_events() {
     ++changes_;
-    for (const database::Event& event : out_.events) report(event);
+    for (const database::Event& event : out_.events) {
+        may_have_deadline_ |= std::holds_alternative<database::Waited>(event);
+        report(event);
+    }
+    out_.events.clear();
+}
+
+void DatabaseService::report_failure(const Session& client, database::SqlState state) {
+    world_.record(client.client, client.about,
+                  model::StatementFailed{.state = static_cast<std::uint32_t>(state)});
+}
+
+void DatabaseService::send_replies() {
     for (database::Reply& reply : out_.replies) {
         const Session& client = session(reply.session);
-        if (!reply.result.ok())
-            world_.record(
-                client.client, client.about,
-                model::StatementFailed{.state = static_cast<std::uint32_t>(reply.result.state)});
+        if (!reply.result.ok()) report_failure(client, reply.result.state);
         if (reply.session == stranger || !world_.network().is_owed(client.exchange)) continue;
         const std::uint64_t content = database::hash(reply.result);
         exchanges_[client.exchange].reply = std::move(reply.result);
         world_.network().reply(client.exchange, content);
     }
-    out_.clear();
-    arm_timer();
+    out_.replies.clear();
 }
 
 void DatabaseService::arm_timer() {
     const auto deadline = server_.next_deadline();
-    if (!deadline && !has_timer_) return;
-    has_timer_ = deadline && world_.node(node_).is_alive;
-    if (!has_timer_) return world_.set_timer(node_, {});
+    may_have_deadline_ = deadline.has_value();
+    if (!world_.node(node_).is_alive || !deadline) return world_.set_timer(node_, {});
     world_.set_timer(node_, world_.instant_of(node_, *deadline));
 }
 

@@ -102,7 +102,7 @@ protected:
     Session& session(model::database::SessionId id) {
         const auto number = static_cast<std::size_t>(id);
         if (number >= sessions_.size()) [[unlikely]]
-            sessions_.resize(number + 32);
+            make_room_for(number);
         return sessions_[number];
     }
     /// Records what somebody should know of it.
@@ -111,14 +111,20 @@ protected:
 
 private:
     void submit_for_stranger(const model::database::Statement& statement);
+    [[gnu::noinline]] void make_room_for(std::size_t session);
     void forget_strangers() { lock_holders_ = takers_ = 0; }
-    void deliver();
-    void arm_timer();
+    bool submit(model::database::SessionId id, const DatabaseRequest& request,
+                model::database::Result& answer);
+    [[gnu::noinline]] void deliver();
+    void report_events();
+    [[gnu::noinline]] void report_failure(const Session& client, model::database::SqlState state);
+    [[gnu::noinline]] void send_replies();
+    [[gnu::noinline]] void arm_timer();
 
     sim::World& world_;
     Replica replica_;
     sim::NodeId node_ = sim::NodeId::none;
-    bool has_timer_ = false;
+    bool may_have_deadline_ = false;
     std::uint64_t changes_ = 0;
     Witness* witness_ = nullptr;
     std::uint32_t lock_holders_ = 0;  // Orders that last.

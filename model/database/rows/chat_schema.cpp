@@ -21,7 +21,8 @@ Table runs_table(Options::Key unique_idempotency_key) {
                          .columns = {run::run_id},
                          .kind = UniqueKey::Kind::primary}},
         .indexes = {{.name = "runs_status_created_at_idx",
-                     .columns = {run::status, run::created_at}}},
+                     .columns = {run::status, run::created_at},
+                     .least_rows = 32}},
     };
     if (unique_idempotency_key == Options::Key::present)
         table.unique_keys.push_back(

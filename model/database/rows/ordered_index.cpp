@@ -119,7 +119,8 @@ void SortedEntries::split(std::size_t chunk) {
     pack_old();
 }
 
-OrderedIndex::OrderedIndex(const Index& declared, const Table& table) : matched_(declared.columns) {
+OrderedIndex::OrderedIndex(const Index& declared, const Table& table)
+    : matched_(declared.columns), least_rows_(declared.least_rows) {
     for (const ColumnId column : declared.columns) columns_ |= std::uint64_t{1} << index(column);
     const ColumnId last = declared.columns.back();
     if (table.columns[index(last)].type != Type::integer) return;

@@ -75,6 +75,7 @@ public:
     const std::vector<ColumnId>& matched_columns() const { return matched_; }
     std::optional<ColumnId> sorted_column() const { return sorted_; }
     std::uint64_t columns() const { return columns_; }  ///< A bit per column.
+    std::uint32_t least_rows() const { return least_rows_; }
 
     void add(const Value* values, std::uint64_t birth, RowId row);
     /// Removes the entry if it is there.
@@ -102,6 +103,7 @@ private:
     std::vector<ColumnId> matched_;
     std::optional<ColumnId> sorted_;
     std::uint64_t columns_ = 0;
+    std::uint32_t least_rows_;
     HashIndex bucket_index_;
     std::vector<Bucket> buckets_;
     std::vector<std::uint32_t> free_buckets_;

@@ -45,6 +45,8 @@ struct UniqueKey {
 struct Index {
     std::string name;
     std::vector<ColumnId> columns;
+    /// A table that has never had so many rows is read whole, which is quicker.
+    std::uint32_t least_rows = 0;
 };
 
 struct Table {

@@ -23,6 +23,8 @@ void Value::clone_large() {
     set_large({theirs.bytes, theirs.size});
 }
 
+void Value::assign_large(const Value& other) { *this = Value(other); }
+
 Truth less_than(const Value& left, const Value& right) {
     if (left.is_null() || right.is_null()) return Truth::unknown;
     return in_sort_order(left, right) < 0 ? Truth::yes : Truth::no;

@@ -55,12 +55,11 @@ public:
             clone_large();
     }
     Value(Value&& other) noexcept : storage_(other.storage_) { other.storage_ = {}; }
-    Value& operator=(const Value& other) {
-        if (this == &other) return *this;
-        release();
-        storage_ = other.storage_;
-        if (storage_.form == Form::large) [[unlikely]]
-            clone_large();
+    Value& operator=(const Value& other) {  // NOLINT(bugprone-unhandled-self-assignment)
+        if (is_large() || other.is_large()) [[unlikely]]
+            assign_large(other);
+        else
+            storage_ = other.storage_;
         return *this;
     }
     Value& operator=(Value&& other) noexcept {
@@ -142,6 +141,7 @@ private:
     }
     [[gnu::noinline]] void set_large(std::string_view text);
     [[gnu::noinline]] void clone_large();
+    [[gnu::noinline]] void assign_large(const Value& other);
     [[gnu::noinline]] bool has_text_of(const Value& other) const noexcept;
     void release() noexcept {
         if (storage_.form == Form::large) [[unlikely]]

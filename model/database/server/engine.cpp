@@ -33,23 +33,25 @@ std::size_t Engine::take_connections() {
     return left;
 }
 
-void Engine::submit(SessionId id, const Statement& statement, const QueryPlan& plan,
-                    sim::WallTime now, Output& out) {
+[[gnu::flatten]] bool Engine::submit(SessionId id, const Statement& statement,
+                                     const QueryPlan& plan, sim::WallTime now, Result& answer,
+                                     Output& out) {
     begin_call(now, out);
+    answer = {};
     Session* session = sessions_.find(id);
-    if (session == nullptr) session = connect_or_refuse(id);
-    if (session == nullptr) return;
+    if (session == nullptr) session = connect_or_refuse(id, answer);
+    if (session == nullptr) return true;
     if (session->is_waiting()) {
         session->inbox.push_back(statement);
-        return;
+        return false;
     }
-    start(*session, statement, plan);
+    const Progress progress = start(*session, statement, plan, answer);
     if (!ready_.empty()) drain();
+    return progress == Progress::done;
 }
 
-Session* Engine::connect_or_refuse(SessionId id) {
-    const SqlState state = connect(id);
-    if (state != SqlState::ok) out_->replies.push_back({.session = id, .result = {.state = state}});
+Session* Engine::connect_or_refuse(SessionId id, Result& answer) {
+    answer.state = connect(id);
     return sessions_.find(id);
 }
 
@@ -92,28 +94,30 @@ std::optional<sim::WallTime> Engine::first_deadline() const {
 }
 
 // The answer is built where it will be read; if the statement must wait after all, it is put aside.
-void Engine::start(Session& session, const Statement& statement, const QueryPlan& plan) {
+Engine::Progress Engine::start(Session& session, const Statement& statement, const QueryPlan& plan,
+                               Result& result) {
     session.run.restart(now_);
-    Reply& reply = out_->replies.emplace_back();
-    reply.session = session.id;
-    if (execute(session, statement, plan, reply.result) == Progress::done) return finish(session);
+    const Progress progress = execute(session, statement, plan, result);
+    if (progress == Progress::done)
+        finish(session, result.state);
+    else
+        park(session, statement, result);
+    return progress;
+}
+
+void Engine::park(Session& session, const Statement& statement, Result& result) {
+    ensure(session.is_waiting(), "a statement that has not ended waits for something");
     session.run.statement = statement;
-    park(session);
+    session.run.result = std::move(result);
 }
 
 void Engine::resume(Session& session) {
-    const QueryPlan plan = plan_of(schema_, session.run.statement);
-    out_->replies.push_back({.session = session.id, .result = std::move(session.run.result)});
-    Result& result = out_->replies.back().result;
-    if (execute(session, session.run.statement, plan, result) == Progress::waiting)
-        return park(session);
-    finish(session);
-}
-
-void Engine::park(Session& session) {
-    ensure(session.is_waiting(), "a statement that has not ended waits for something");
-    session.run.result = std::move(out_->replies.back().result);
-    out_->replies.pop_back();
+    Run& run = session.run;
+    const QueryPlan plan = plan_of(schema_, run.statement);
+    if (execute(session, run.statement, plan, run.result) == Progress::waiting)
+        return ensure(session.is_waiting(), "a statement that has not ended waits for something");
+    finish(session, run.result.state);
+    reply(session, std::move(run.result));
 }
 
 void Engine::drain() {
@@ -129,13 +133,13 @@ void Engine::work_through_inbox(Session& session) {
     while (!session.inbox.empty() && !session.is_waiting()) {
         const Statement next = std::move(session.inbox.front());
         session.inbox.erase(session.inbox.begin());
-        start(session, next, plan_of(schema_, next));
+        Result result;
+        if (start(session, next, plan_of(schema_, next), result) == Progress::done)
+            reply(session, std::move(result));
     }
 }
 
-// The last reply in the output is the session's.
-void Engine::finish(Session& session) {
-    const SqlState state = out_->replies.back().result.state;
+void Engine::finish(Session& session, SqlState state) {
     ensure(session.run.queue == 0, "a finished statement stands in no queue");
     using State = Transaction::State;
     const State before = session.transaction.state;
@@ -143,11 +147,12 @@ void Engine::finish(Session& session) {
         roll_back(session, RolledBack::Reason::error, state);
     else if (before == State::single)
         commit(session);
-    if (session.client == Session::Client::gone) close_orphan(session);
 }
 
-void Engine::close_orphan(Session& session) {
-    out_->replies.pop_back();
+// Only now is an orphan noticed to be one.
+void Engine::reply(Session& session, Result&& result) {
+    if (session.client == Session::Client::connected)
+        return out_->replies.push_back({.session = session.id, .result = std::move(result)});
     if (session.transaction.state == Transaction::State::open)
         roll_back(session, RolledBack::Reason::disconnected, SqlState::ok);
     sessions_.close(session);

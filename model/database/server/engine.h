@@ -41,8 +41,8 @@ public:
     void close_taken_connections() { taken_ = 0; }
 
     SqlState connect(SessionId id);
-    void submit(SessionId id, const Statement& statement, const QueryPlan& plan, sim::WallTime now,
-                Output& out);
+    bool submit(SessionId id, const Statement& statement, const QueryPlan& plan, sim::WallTime now,
+                Result& answer, Output& out);
     void disconnect(SessionId id, sim::WallTime now, Output& out);
     void cancel(SessionId id, sim::WallTime now, Output& out);
     void advance(sim::WallTime now, Output& out);
@@ -91,14 +91,16 @@ private:
         now_ = now;
         out_ = &out;
     }
-    [[gnu::noinline]] Session* connect_or_refuse(SessionId id);
-    void start(Session& session, const Statement& statement, const QueryPlan& plan);
+    [[gnu::noinline]] Session* connect_or_refuse(SessionId id, Result& answer);
+    Progress start(Session& session, const Statement& statement, const QueryPlan& plan,
+                   Result& result);
+    [[gnu::noinline]] static void park(Session& session, const Statement& statement,
+                                       Result& result);
     void resume(Session& session);
-    void drain();
+    [[gnu::noinline]] void drain();
     void work_through_inbox(Session& session);
-    void park(Session& session);
-    void finish(Session& session);
-    [[gnu::noinline]] void close_orphan(Session& session);
+    void finish(Session& session, SqlState state);
+    void reply(Session& session, Result&& result);
     [[gnu::noinline]] std::optional<sim::WallTime> first_deadline() const;
     Progress execute(Session& session, const Statement& statement, const QueryPlan& plan,
                      Result& result);
@@ -108,11 +110,14 @@ private:
     Progress execute(Session& session, const Commit& commit, const QueryPlan& plan, Result& result);
     Progress execute(Session& session, const Rollback& rollback, const QueryPlan& plan,
                      Result& result);
-    Progress execute(Session& session, const Insert& insert, const QueryPlan& plan, Result& result);
-    Progress execute(Session& session, const Select& select, const QueryPlan& plan, Result& result);
-    Progress execute(Session& session, const Update& update, const QueryPlan& plan, Result& result);
-    Progress execute(Session& session, const Delete& removal, const QueryPlan& plan,
-                     Result& result);
+    [[gnu::noinline]] Progress execute(Session& session, const Insert& insert,
+                                       const QueryPlan& plan, Result& result);
+    [[gnu::noinline]] Progress execute(Session& session, const Select& select,
+                                       const QueryPlan& plan, Result& result);
+    [[gnu::noinline]] Progress execute(Session& session, const Update& update,
+                                       const QueryPlan& plan, Result& result);
+    [[gnu::noinline]] Progress execute(Session& session, const Delete& removal,
+                                       const QueryPlan& plan, Result& result);
     [[gnu::noinline]] Progress execute_locking(Session& session, const Select& select,
                                                const QueryPlan& plan, Result& result);
     Relation::Draft fill_draft(const Session& session, const Insert& insert);
@@ -133,11 +138,11 @@ private:
     LockedRow lock_next(Session& session, TableId table, const Filter& filter);
 
     // Transactions (transactions.cpp).
-    void commit(Session& session);
+    [[gnu::noinline]] void commit(Session& session);
     std::uint32_t publish_changes(Session& session);
     [[gnu::noinline]] void log_change(Held held, const Relation::Outcome& outcome);
     void tell_change(Session& session, TableId table, const Relation::Outcome& outcome);
-    void roll_back(Session& session, RolledBack::Reason reason, SqlState error);
+    [[gnu::noinline]] void roll_back(Session& session, RolledBack::Reason reason, SqlState error);
     void end_transaction(Session& session, Transaction::State state);
     RowView lasting_view(const Session& session, TableId table, const Value* values);
 

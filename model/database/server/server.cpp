@@ -23,12 +23,22 @@ void Server::retain(sim::Duration time) { engine_->retain(time); }
 SqlState Server::connect(SessionId session) { return engine_->connect(session); }
 
 void Server::submit(SessionId session, const Statement& statement, sim::WallTime now, Output& out) {
-    engine_->submit(session, statement, plan_of(schema(), statement), now, out);
+    const auto earlier = std::ssize(out.replies);
+    Result answer;
+    if (submit(session, statement, now, answer, out))
+        out.replies.insert(out.replies.begin() + earlier,
+                           {.session = session, .result = std::move(answer)});
 }
 
-void Server::submit(SessionId session, const Prepared& prepared, sim::WallTime now, Output& out) {
+bool Server::submit(SessionId session, const Statement& statement, sim::WallTime now,
+                    Result& answer, Output& out) {
+    return engine_->submit(session, statement, plan_of(schema(), statement), now, answer, out);
+}
+
+bool Server::submit(SessionId session, const Prepared& prepared, sim::WallTime now, Result& answer,
+                    Output& out) {
     sim::ensure(&prepared.schema() == &schema(), "a statement was prepared for its server");
-    engine_->submit(session, prepared.statement(), prepared.plan(), now, out);
+    return engine_->submit(session, prepared.statement(), prepared.plan(), now, answer, out);
 }
 
 void Server::disconnect(SessionId session, sim::WallTime now, Output& out) {

@@ -53,8 +53,13 @@ public:
     /// Executes a statement, connecting first where needed (a refusal is then the reply). A session
     /// whose last statement still waits has this one executed after it, as a socket would.
     void submit(SessionId session, const Statement& statement, sim::WallTime now, Output& out);
-    /// The same for one that was prepared for `schema()`, as it is bound now.
-    void submit(SessionId session, const Prepared& prepared, sim::WallTime now, Output& out);
+    /// The same, but a reply that comes at once is written to `answer`, and is earlier than those
+    /// that the call adds to `out`. Returns whether it came.
+    bool submit(SessionId session, const Statement& statement, sim::WallTime now, Result& answer,
+                Output& out);
+    /// That for a statement that was prepared for `schema()`, as it is bound now.
+    bool submit(SessionId session, const Prepared& prepared, sim::WallTime now, Result& answer,
+                Output& out);
 
     /// Closes a connection, rolling back its open transaction. A statement that is waiting is not
     /// noticed to be orphaned: it goes on waiting, and once done may even commit; only its reply is
@@ -67,7 +72,8 @@ public:
     /// Fires the deadlines that are due: deadlock checks and timeouts.
     void advance(sim::WallTime now, Output& out);
 
-    /// When `advance` has something to do next, if nothing else happens before.
+    /// When `advance` has something to do next, if nothing else happens before. If it has
+    /// nothing, that stays so until somebody has `Waited`.
     std::optional<sim::WallTime> next_deadline() const;
 
     /// The server dies and comes back: open transactions and all connections are gone, nobody gets

@@ -116,7 +116,7 @@ public:
 private:
     using Entry = std::pair<SessionId, Slot>;
 
-    Session* search(SessionId id);
+    [[gnu::noinline]] Session* search(SessionId id);
     std::vector<Entry>::iterator place_of(SessionId id);
     Session*& recent_of(SessionId id) {
         return recent_[static_cast<std::size_t>(id) % recent_.size()];

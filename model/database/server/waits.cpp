@@ -99,10 +99,8 @@ void Engine::interrupt(Session& session, SqlState state) {
     stop_waiting(session);
     leave_queue(session);
     drop_draft(session);
-    out_->replies.push_back({.session = session.id, .result = std::move(session.run.result)});
-    Result& result = out_->replies.back().result;
-    result = {.state = state, .tag = result.tag};
-    finish(session);
+    finish(session, state);
+    reply(session, {.state = state, .tag = session.run.result.tag});
     work_through_inbox(session);
 }
 

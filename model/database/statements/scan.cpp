@@ -53,6 +53,7 @@ private:
     }
 
     bool serves(const OrderedIndex& plain) const {
+        if (scan_.relation.places() < plain.least_rows()) return false;
         std::uint64_t matched = plain.columns();
         if (plain.sorted_column()) matched &= ~(std::uint64_t{1} << index(*plain.sorted_column()));
         if (!fixes(matched)) return false;

@@ -177,5 +177,60 @@ TEST_F(Autocommit, StopsTheTrialForAStatementThatDoesNotFitTheSchema) {
     EXPECT_THROW(db.ask(alice, item::insert(1, "one", plus(1))), sim::HarnessError);
 }
 
+class PreparedTest : public testing::Test {
+protected:
+    Conversation db{item::schema()};
+    const Schema& schema = db.server.schema();
+    Prepared insert{schema, item::insert(parameter(2), parameter(1), 0)};
+    Prepared set_n{schema, item::set_n({eq(item::name, parameter(1))}, parameter(2))};
+};
+
+TEST_F(PreparedTest, DoesWhatItsValuesSayEachTime) {
+    const std::string long_name(40, 'b');
+    Prepared select(schema, item::select({eq(item::id, parameter(1))}));
+    Prepared remove(schema, item::remove({lt(item::id, parameter(1))}));
+
+    EXPECT_EQ(db.say(alice, insert, {long_name, 2}).value().affected, 1u);
+    EXPECT_EQ(db.say(alice, insert, {"a", 1}).value().affected, 1u);
+    EXPECT_EQ(db.say(alice, insert, {"a", 3}).value().violated, KeyId{1});
+    EXPECT_EQ(db.say(alice, set_n, {long_name, 7}).value().affected, 1u);
+    EXPECT_EQ(db.say(alice, remove, {2}).value().affected, 1u);
+
+    EXPECT_EQ(db.say(alice, select, {1}).value().affected, 0u);
+    EXPECT_THAT(lines(db.say(alice, select, {2}).value()),
+                testing::ElementsAre("(2, '" + long_name + "', 7, null)"));
+}
+
+TEST_F(PreparedTest, KeepsItsValuesWhileItWaitsAndOthersAreBound) {
+    db.ask(alice, item::insert(1, "a"));
+    db.ask(alice, item::insert(2, "b"));
+    db.ask(alice, Begin{});
+    db.ask(alice, item::lock({eq(item::id, 1)}));
+
+    EXPECT_FALSE(db.say(bob, set_n, {"a", 10}));
+    EXPECT_TRUE(db.say(carol, set_n, {"b", 20}));
+    db.ask(alice, Commit{});
+
+    EXPECT_EQ(db.take_answer(bob).value().affected, 1u);
+    EXPECT_THAT(db.rows(item::table),
+                testing::ElementsAre("(1, 'a', 10, null)", "(2, 'b', 20, null)"));
+}
+
+TEST_F(PreparedTest, TakesOnlyValuesThatFit) {
+    EXPECT_THROW(db.say(alice, insert, {"a"}), sim::HarnessError);
+    EXPECT_THROW(db.say(alice, insert, {1, 1}), sim::HarnessError);
+    EXPECT_THROW(db.say(alice, insert, {"a", "a"}), sim::HarnessError);
+    EXPECT_THROW(db.say(alice, insert, {"a", nullptr}), sim::HarnessError);
+}
+
+TEST_F(PreparedTest, IsCheckedLikeAnyStatementAndForItsParameters) {
+    EXPECT_THROW(Prepared(schema, item::insert(parameter(1), 5)), sim::HarnessError);
+    EXPECT_THROW(Prepared(schema, item::insert(parameter(2))), sim::HarnessError);
+    EXPECT_THROW(Prepared(schema, item::insert(parameter(0))), sim::HarnessError);
+    EXPECT_THROW(Prepared(schema, item::insert(parameter(1), parameter(1))), sim::HarnessError);
+    EXPECT_THROW(db.say(alice, item::insert(parameter(1))), sim::HarnessError);
+    EXPECT_THROW(Conversation(item::schema()).say(alice, insert, {"a", 1}), sim::HarnessError);
+}
+
 }  // namespace autocommit_test
 }  // namespace redeliver::model::database

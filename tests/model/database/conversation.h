@@ -72,6 +72,17 @@ public:
         return take_answer(session);
     }
 
+    /// The same for a prepared one with these values.
+    std::optional<Result> say(SessionId session, Prepared& prepared,
+                              const std::vector<Value>& values) {
+        prepared.bind(values);
+        std::optional<Result> answer = Result{.affected = 99};  // What an earlier one may leave.
+        call([&] {
+            if (!server.submit(session, prepared, now, *answer, out_)) answer.reset();
+        });
+        return answer;
+    }
+
     /// The same for a statement that must not have to wait.
     Result ask(SessionId session, const Statement& statement) {
         std::optional<Result> answer = say(session, statement);

@@ -18,4 +18,14 @@ TEST(LargeHashIndex, FindsWhatWasAddedAndNotRemoved) {
     }
 }
 
+TEST(HashIndexOfAnySize, AddsAsFirstOnlyUnderAHashThatNoRowHas) {
+    const auto hash_of = [](RowId row) { return row / 2 * 0x9e37'79b1; };
+    HashIndex index;
+    for (RowId row = 0; row < 50'000; ++row)
+        ASSERT_EQ(index.add_as_first(hash_of(row), row), row % 2 == 0) << row;
+
+    for (RowId row = 0; row < 50'000; ++row)
+        ASSERT_EQ(index.contains(hash_of(row), row), row % 2 == 0) << row;
+}
+
 }  // namespace redeliver::model::database::hash_index_test

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "model/database/rows/hashing.h"
 #include "sim/ensure.h"
 
 namespace redeliver::model::database {
@@ -49,6 +50,38 @@ TEST(Result, HashesByEveryByteOfItsRows) {
 
 TEST(Result, HashesTheSameOnEveryMachine) {
     EXPECT_EQ(hash(with_row({1, "one", nullptr})), 15306222750740788420u);
+}
+
+TEST(Result, HashesByOneRuleHoweverUsualItIs) {
+    const std::vector<Value> row = {7};
+    for (std::uint64_t tag = 0; tag <= static_cast<std::uint64_t>(Tag::remove); ++tag)
+        for (std::uint64_t affected = 0; affected < 3; ++affected)
+            for (std::uint64_t rows = 0; rows < 3; ++rows) {
+                Result result{.tag = static_cast<Tag>(tag), .affected = affected};
+                std::uint64_t expected = mix(mix(mix(tag << 8) ^ affected) ^ rows);
+                while (result.rows.size() < rows) {
+                    result.rows.append(row);
+                    expected = mix(expected ^ hash(RowView(row)));
+                }
+                EXPECT_EQ(hash(result), expected);
+            }
+}
+
+TEST(Rows, KeepTheirValuesAsTheyGrowAndAreCopied) {
+    const auto text_of = [](std::size_t row) { return std::string(row, 'x'); };
+    Rows rows;
+    for (std::size_t row = 0; row < 40; ++row) rows.append(std::vector<Value>{row, text_of(row)});
+
+    Rows copy = with_row({1}).rows;
+    copy = rows;
+    rows = {};
+
+    EXPECT_TRUE(rows.empty());
+    ASSERT_EQ(copy.size(), 40u);
+    for (std::size_t row = 0; row < 40; ++row) {
+        EXPECT_EQ(copy.at(row, ColumnId{0}), Value(row));
+        EXPECT_EQ(copy.at(row, ColumnId{1}).text(), text_of(row));
+    }
 }
 
 TEST(Rows, GiveNoCellOutsideTheirBounds) {

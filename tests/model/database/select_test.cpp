@@ -1,5 +1,8 @@
 #include <gtest/gtest.h>
 
+#include <map>
+
+#include "model/database/rows/hashing.h"
 #include "tests/model/database/conversation.h"
 
 namespace redeliver::model::database {
@@ -110,6 +113,44 @@ TEST_P(SelectTest, FollowsRowsThroughUpdatesOfWhatItSearchesBy) {
 
     EXPECT_THAT(where(eq(item::n, 15)), IsEmpty());
     EXPECT_THAT(where(eq(item::n, 10)), ElementsAre(3, 5));
+}
+
+TEST(SelectByKey, TellsApartRowsWhoseKeysHaveOneHash) {
+    std::map<std::uint32_t, std::int64_t> by_hash;
+    std::int64_t second = 0;
+    while (by_hash.try_emplace(index_hash(second, 0), second).second)
+        second = static_cast<std::int64_t>(mix(by_hash.size()));
+    const std::int64_t first = by_hash.at(index_hash(second, 0));
+    Conversation db(item::schema());
+
+    db.ask(alice, item::insert(first, "first"));
+    EXPECT_EQ(db.ask(alice, item::select({eq(item::id, second)})).affected, 0u);
+    EXPECT_EQ(db.ask(alice, item::insert_or_skip(second, "second")).affected, 1u);
+
+    for (const std::int64_t id : {first, second})
+        EXPECT_EQ(db.ask(alice, item::select({eq(item::id, id)})).rows.at(0, item::id), Value(id));
+}
+
+// A plain index takes rows in when it is read, and unasked when it lacks hundreds.
+TEST(SelectByIndex, FindsWhatAScanFindsHoweverLongItWasNotRead) {
+    Conversation bare(item::schema());
+    Conversation indexed(item::schema({{"n", {item::n}, 32}}));
+    const auto both = [&](SessionId session, const Statement& statement) {
+        EXPECT_EQ(lines(indexed.ask(session, statement)), lines(bare.ask(session, statement)));
+    };
+    for (std::int64_t id = 0; id < 3'000; ++id) {
+        both(alice, item::insert(id, nullptr, id % 10));
+        if (id % 2 == 1) both(alice, item::set_n({eq(item::id, id / 4 * 2 + 1)}, plus(1)));
+        if (id % 14 == 13) both(alice, item::remove({eq(item::id, id - 6)}));
+        // The even rows are Bob's, whose changes stay open while the index catches up.
+        if (id % 700 == 0) both(bob, Begin{});
+        if (id % 4 == 0) both(bob, item::set_n({eq(item::id, id / 8 * 4)}, plus(1)));
+        if (id % 4 == 2) both(bob, item::set_n({eq(item::id, id)}, 3));
+        if (id % 1'400 == 650) both(bob, Rollback{});
+        if (id % 1'400 == 1'350) both(bob, Commit{});
+        if (id % 900 != 20 && id % 900 != 99) continue;
+        for (const SessionId session : {alice, bob}) both(session, item::select({gt(item::n, 2)}));
+    }
 }
 
 }  // namespace select_test

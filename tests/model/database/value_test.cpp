@@ -1,8 +1,10 @@
 #include "model/database/rows/value.h"
 
 #include <gtest/gtest.h>
+
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
+#include <vector>
 
 #include <utility>
 
@@ -23,6 +25,18 @@ TEST(Value, KeepsTextsOfEveryLength) {
         EXPECT_EQ(copy, value);
         EXPECT_EQ(moved.text(), text);
     }
+}
+
+TEST(Value, IsTheSameWhateverItWasBefore) {
+    const std::vector<Value> values = {
+        nullptr, 0, -1, "", "a", "fourteen bytes", "fifteen bytes !", "fifteen bytes ?"};
+    for (const Value& before : values)
+        for (const Value& after : values) {
+            EXPECT_EQ(before == after, &before == &after);
+            Value value = before;
+            value = after;
+            EXPECT_EQ(value, after);
+        }
 }
 
 TEST(Value, MayBeAssignedToItselfAndSwapped) {
