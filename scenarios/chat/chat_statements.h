@@ -6,7 +6,7 @@
 
 namespace redeliver::scenarios {
 
-/// The statements that the chat back end sends for every message, whatever its variant: prepared
+/// The statements that the chat back end sends for every message: prepared
 /// once for all its clients. DatabaseClient says what they do.
 struct ChatStatements {
     using Prepared = model::database::Prepared;

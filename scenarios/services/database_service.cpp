@@ -45,9 +45,8 @@ void DatabaseService::on_request(sim::ExchangeId exchange) {
     if (may_have_deadline_) arm_timer();
 }
 
-[[gnu::always_inline]] inline bool DatabaseService::submit(database::SessionId id,
-                                                           const DatabaseRequest& request,
-                                                           database::Result& answer) {
+inline bool DatabaseService::submit(database::SessionId id, const DatabaseRequest& request,
+                                    database::Result& answer) {
     const sim::WallTime now = world_.wall_now(node_);
     database::Prepared* const prepared = request.prepared;
     if (prepared != nullptr) prepared->bind({request.values.data(), request.parameters});

@@ -124,7 +124,7 @@ private:
     sim::World& world_;
     Replica replica_;
     sim::NodeId node_ = sim::NodeId::none;
-    bool may_have_deadline_ = false;
+    bool may_have_deadline_ = false;  // There was one, or somebody has waited since.
     std::uint64_t changes_ = 0;
     Witness* witness_ = nullptr;
     std::uint32_t lock_holders_ = 0;  // Orders that last.

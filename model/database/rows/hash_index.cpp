@@ -1,11 +1,22 @@
 #include "model/database/rows/hash_index.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "sim/ensure.h"
 
 namespace redeliver::model::database {
+
+namespace {
+
+// Allocators have four sizes to each power of two: to ask for less than one is to waste the rest.
+std::size_t allocated_for(std::size_t bytes) {
+    const std::size_t step = std::max<std::size_t>(16, std::bit_floor(bytes) / 4);
+    return (bytes + step - 1) / step * step;
+}
+
+}  // namespace
 
 void HashIndex::add(std::uint32_t hash, RowId row) {
     make_room_for(row);
@@ -100,7 +111,8 @@ RowId HashIndex::row_in_bucket(std::uint32_t hash, std::uint32_t place) const {
 
 void HashIndex::put_in_bucket(Entry entry, std::uint32_t place) {
     std::vector<Short>& bucket = buckets_[entry.hash % bucket_count];
-    if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 8 + 2);
+    if (bucket.size() == bucket.capacity())
+        bucket.reserve(allocated_for((bucket.size() + 1) * sizeof(Short)) / sizeof(Short));
     bucket.insert(bucket.begin() + place,
                   {(entry.hash / bucket_count) & 0x7'ffff, entry.row & (most_rows - 1)});
 }

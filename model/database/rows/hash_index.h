@@ -63,7 +63,7 @@ public:
     Probe probe(std::uint32_t hash) const { return {*this, hash}; }
 
 private:
-    struct alignas(8) Entry {
+    struct Entry {
         std::uint32_t hash = 0;
         RowId row = no_row;
     };

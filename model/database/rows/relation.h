@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <optional>
@@ -35,13 +36,16 @@ public:
     enum class Change : std::uint8_t { none, written, removed };
 
     struct Row {
-        std::uint64_t birth = 0;  ///< Unique and growing among a table's rows; 0 while unused.
-        std::uint64_t stamp = 0;  ///< When the values in place were written; orders a plain scan.
+        std::uint64_t birth = 0;      ///< Unique and growing among a table's rows; 0 while unused.
+        std::uint64_t rewritten = 0;  ///< Its stamp, or 0 if that is its birth: zeros pack best.
         Holder holder = nobody;
         std::uint32_t pending = 0;  ///< The holder's newest image.
         std::uint32_t queue = 0;    ///< Of sessions that wait for the row; 0 is none.
         bool committed = false;     ///< Are the values in place there for everybody?
         Change change = Change::none;
+
+        /// When the values in place were written; orders a plain scan.
+        std::uint64_t stamp() const { return std::max(birth, rewritten); }
     };
 
     struct Conflict {
@@ -78,7 +82,7 @@ public:
     std::uint64_t visible_stamp(const Row& row, Holder viewer) const {
         const bool rewritten =
             row.holder == viewer && row.change == Change::written && row.pending != in_place;
-        return rewritten ? images_[row.pending].stamp : row.stamp;
+        return rewritten ? images_[row.pending].stamp : row.stamp();
     }
 
     /// The rows that may have a key, by the `index_hash` of its values, one after the other.

@@ -18,7 +18,7 @@ using sim::ensure;
 void Relation::publish(RowId row_id) {
     Row& row = rows_[row_id];
     ensure(row.birth == 0 && row.holder != nobody, "only a draft is published");
-    row.birth = row.stamp = next_stamp_++;
+    row.birth = next_stamp_++;
     row.change = Change::written;
     row.pending = in_place;
     enter_indexes(row_id);
@@ -132,7 +132,8 @@ Relation::Outcome Relation::commit(RowId row_id) {
 [[gnu::flatten]] Relation::Outcome Relation::commit_images(RowId row_id, Row& row) {
     Value* const values = values_of(row);
     Outcome outcome{.birth = row.birth};
-    if (row.committed) outcome = {.before = values, .stamp_before = row.stamp, .birth = row.birth};
+    if (row.committed)
+        outcome = {.before = values, .stamp_before = row.stamp(), .birth = row.birth};
     if (row.change == Change::removed) {
         leave_superseded(row_id, nullptr);
         retire_place(row_id);
@@ -143,7 +144,7 @@ Relation::Outcome Relation::commit(RowId row_id) {
             leave_superseded(row_id, values_of(newest));
         for (; touched != 0; touched &= touched - 1)
             swap(values[std::countr_zero(touched)], values_of(newest)[std::countr_zero(touched)]);
-        row.stamp = newest.stamp;
+        row.rewritten = newest.stamp;
         if (row.committed) outcome.before = values_of(newest);
         outcome.after = values;
     }
@@ -166,7 +167,7 @@ RowId Relation::restore(RowView values, std::uint64_t birth, std::uint64_t stamp
     const auto [place, row] = take_place();
     copy_values(values.data(), values_of(row));
     row.birth = birth;
-    row.stamp = stamp;
+    row.rewritten = stamp;
     row.committed = true;
     enter_all(place);
     return place;
@@ -177,7 +178,7 @@ void Relation::revert(RowId row_id, RowView values, std::uint64_t stamp) {
     ensure(row.committed && row.holder == nobody, "only a committed row is reverted");
     leave_all(row_id, values_of(row), nullptr, every_column);
     copy_values(values.data(), values_of(row));
-    row.stamp = stamp;
+    row.rewritten = stamp;
     enter_all(row_id);
 }
 

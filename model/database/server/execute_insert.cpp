@@ -28,6 +28,7 @@ using sim::ensure;
 }
 
 // Of a draft whose keys another row may have.
+//
 // A plain insert puts its row there and then enters its keys one by one, so that while it waits for
 // the second key others already wait for its first. DO NOTHING looks at all keys before.
 // Source: ExecInsert in executor/nodeModifyTable.c.

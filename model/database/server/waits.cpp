@@ -22,13 +22,13 @@ bool Engine::acquire(Session& session, TableId table, const Candidate& candidate
     return true;
 }
 
-// Of those who want a row, the first in its queue waits for the transaction
-// that holds it, the others for their turn. A queue is that of one version of the row: who comes
-// out of it to find a newer version, itself in change, waits for that change outside any queue.
+// The first in the row's queue waits for the transaction that holds it, the others for their turn.
+// A queue is that of one version of the row: who comes out of it to find a newer version, itself in
+// change, waits for that change outside any queue.
 // Source: heapam_tuple_lock in access/heap/heapam_handler.c, where it follows the row's versions.
 void Engine::wait_for_row(Session& session, TableId table, const Candidate& candidate) {
     Relation::Row& row = relation(table).row(candidate.row);
-    if (row.stamp != candidate.stamp && row.change != Relation::Change::none) {
+    if (row.stamp() != candidate.stamp && row.change != Relation::Change::none) {
         leave_queue(session);
         wait_for_transaction(session, row.holder);
         return;
