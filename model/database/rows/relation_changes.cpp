@@ -203,7 +203,7 @@ void Relation::copy_values(const Value* from, Value* to) const {
     if (has_large_values_)
         std::copy_n(from, width_, to);
     else
-        std::memcpy(static_cast<void*>(to), from, width_ * sizeof(Value));
+        std::memcpy(static_cast<void*>(to), static_cast<const void*>(from), width_ * sizeof(Value));
 }
 
 void Relation::tidy() {

@@ -88,13 +88,14 @@ void Rows::grow() {
     const std::size_t values = size() * block_.width;
     Value* const larger = std::allocator<Value>().allocate(2 * values);
     std::uninitialized_move_n(block_.values, values, larger);
-    release();
+    release(block_);
     block_.values = larger;
 }
 
-void Rows::release() noexcept {
-    std::destroy_n(block_.values, size() * block_.width);
-    std::allocator<Value>().deallocate(block_.values, std::bit_ceil(size()) * block_.width);
+void Rows::release(Block block) noexcept {
+    const std::size_t rows = block.rows;
+    std::destroy_n(block.values, rows * block.width);
+    std::allocator<Value>().deallocate(block.values, std::bit_ceil(rows) * block.width);
 }
 
 std::uint64_t hash(RowView row) {

@@ -52,7 +52,7 @@ public:
         return *this;
     }
     ~Rows() {
-        if (block_.values != nullptr) release();
+        if (block_.values != nullptr) release(block_);
     }
 
     std::size_t size() const { return block_.rows; }
@@ -76,7 +76,7 @@ private:
     };
 
     [[gnu::noinline]] void grow();
-    [[gnu::noinline]] void release() noexcept;
+    [[gnu::noinline]] static void release(Block block) noexcept;
 
     Block block_;
 };
