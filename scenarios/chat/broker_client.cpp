@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <boost/smart_ptr/make_local_shared.hpp>
+#include <type_traits>
 #include <utility>
 
 #include "sim/same_text.h"
@@ -13,6 +13,7 @@ namespace redeliver::scenarios {
 namespace redis = model::redis;
 using model::Operation;
 using redis::Reply;
+using redis::SharedCommand;
 
 namespace {
 
@@ -20,9 +21,18 @@ redis::Milliseconds milliseconds(sim::Duration duration) {
     return std::chrono::duration_cast<redis::Milliseconds>(duration);
 }
 
-template <class Command>
-const Command* command_of(const SharedPoll& poll) {
-    return poll ? std::get_if<Command>(&poll->command()) : nullptr;
+template <class Make>
+[[gnu::noinline]] void renew(SharedCommand& kept, Make make) {
+    kept = SharedCommand(make);
+}
+
+/// The command that is kept, to be changed. Where there is none, or somebody still holds it, what
+/// `make` returns takes its place.
+template <class Make, class Command = std::invoke_result_t<Make>>
+Command& reuse(SharedCommand& kept, Make make) {
+    if (kept.unshared<Command>() == nullptr) [[unlikely]]
+        renew(kept, make);
+    return *kept.unshared<Command>();
 }
 
 }  // namespace
@@ -50,18 +60,32 @@ auto BrokerClient::send(const Sending& how, Make make, Read... read) {
     return sim::request(self_, service_.exchanges(), addressed(how), write, read...);
 }
 
-template <class Read>
-auto BrokerClient::send_poll(const Sending& how, const SharedPoll& poll, Read read) {
+template <class Prepare, class... Read>
+auto BrokerClient::send_shared(const Sending& how, Prepare prepare, Read... read) {
     const auto write = [&](RedisRequest& slot) {
-        slot.commands.clear();
-        slot.poll = poll;
+        if (!slot.commands.empty()) [[unlikely]]
+            slot.commands.clear();
+        slot.shared = *prepare();
     };
-    return sim::request(self_, service_.exchanges(), addressed(how), write, read);
+    return sim::request(self_, service_.exchanges(), addressed(how), write, read...);
+}
+
+template <class Read>
+auto BrokerClient::ask_for_groups(Read read) {
+    const auto prepare = [&] {
+        if (!groups_) renew(groups_, [] { return redis::XinfoGroups{.key = keys::runs}; });
+        return &groups_;
+    };
+    return send_shared({Operation::xinfo, sim::Subject::none}, prepare, [&](Reply& reply) {
+        const auto* const infos = std::get_if<redis::GroupInfos>(&reply);
+        return read(infos == nullptr || infos->groups.empty() ? nullptr : &infos->groups.front());
+    });
 }
 
 sim::Outcome<Reply> BrokerClient::send_all(const Sending& how, std::span<redis::Command> commands) {
     return sim::request(self_, service_.exchanges(), addressed(how), [&](RedisRequest& slot) {
         slot.commands.clear();
+        slot.commands.reserve(commands.size());
         for (redis::Command& command : commands) slot.commands.push_back(std::move(command));
     });
 }
@@ -76,14 +100,14 @@ sim::Outcome<Reply> BrokerClient::create_group() {
 
 sim::Outcome<Reply> BrokerClient::publish(sim::Subject run, std::uint32_t session,
                                           std::optional<redis::Trim> trim) {
-    const std::string run_text = self_.world().text(run);
-    const fmt::format_int session_text(session);
-    return send({Operation::xadd, run}, [&] {
-        return redis::Xadd{.key = keys::runs,
-                           .body = {{"runId", run_text},
-                                    {"sessionId", {session_text.data(), session_text.size()}}},
-                           .trim = trim,
-                           .label = label_of(run)};
+    return send_shared({Operation::xadd, run}, [&] {
+        const std::string run_text = self_.world().text(run);
+        const fmt::format_int session_text(session);
+        redis::Xadd& add = reuse(addition_, [] { return redis::Xadd{.key = keys::runs}; });
+        add.body = {{"runId", run_text}, {"sessionId", {session_text.data(), session_text.size()}}};
+        add.trim = trim;
+        add.label = label_of(run);
+        return &addition_;
     });
 }
 
@@ -102,45 +126,45 @@ sim::Outcome<BrokerClient::Batch> BrokerClient::read(Operation operation,
                                                      const std::string& consumer, EntryId after,
                                                      std::uint32_t count,
                                                      std::optional<sim::Duration> block) {
-    const auto command = [&] {
-        redis::Xreadgroup read{.group = keys::workers, .consumer = consumer, .count = count};
-        read.streams.emplace_back(sim::Made{[&] {
-            return redis::Xreadgroup::Position{keys::runs, after};
-        }});
-        if (block) read.block = milliseconds(*block);
-        return read;
+    // The server goes on sharing a read that blocked, so reads are replaced and never changed.
+    const auto prepare = [&] {
+        SharedCommand& kept = block ? blocking_read_ : read_;
+        const auto* const last = kept.as<redis::Xreadgroup>();
+        if (last != nullptr && last->count == count && last->streams.front().after == after &&
+            (!block || last->block == milliseconds(*block)) &&
+            sim::same_text(last->consumer, consumer))
+            return &kept;
+        renew(kept, [&consumer, count, after, block] {
+            redis::Xreadgroup read{.group = keys::workers, .consumer = consumer, .count = count};
+            read.streams.emplace_back(sim::Made{[&] {
+                return redis::Xreadgroup::Position{keys::runs, after};
+            }});
+            if (block) read.block = milliseconds(*block);
+            return read;
+        });
+        return &kept;
     };
     const Sending how{operation, sim::Subject::none, block.value_or(sim::Duration{})};
-    const auto batch_of = [](Reply& reply) {
+    return send_shared(how, prepare, [](Reply& reply) {
         auto* const read = std::get_if<redis::ReadReply>(&reply);
         if (read == nullptr) return Batch{.entries = {}, .refusal = redis::refusal(reply)};
         return Batch{.entries = std::move(read->streams.front().entries), .refusal = {}};
-    };
-    if (!block) return send(how, command, batch_of);
-    const auto* const last = command_of<redis::Xreadgroup>(last_blocking_read_);
-    if (last == nullptr || last->count != count || last->block != milliseconds(*block) ||
-        last->streams.front().after != after || !sim::same_text(last->consumer, consumer))
-        last_blocking_read_ = boost::make_local_shared<redis::Poll>(command);
-    return send_poll(how, last_blocking_read_, batch_of);
+    });
 }
 
 sim::Outcome<BrokerClient::Claim> BrokerClient::claim(const std::string& consumer,
                                                       sim::Duration min_idle_time, EntryId start,
                                                       std::uint32_t count) {
-    const auto command = [&] {
-        return redis::Xautoclaim{.key = keys::runs,
-                                 .group = keys::workers,
-                                 .consumer = consumer,
-                                 .min_idle_time = milliseconds(min_idle_time),
-                                 .start = {.id = start},
-                                 .count = count};
+    const auto prepare = [&] {
+        redis::Xautoclaim& claim = reuse(
+            claim_, [] { return redis::Xautoclaim{.key = keys::runs, .group = keys::workers}; });
+        if (!sim::same_text(claim.consumer, consumer)) claim.consumer = consumer;
+        claim.min_idle_time = milliseconds(min_idle_time);
+        claim.start.id = start;
+        claim.count = count;
+        return &claim_;
     };
-    const auto* const last = command_of<redis::Xautoclaim>(last_claim_);
-    if (last == nullptr || last->count != count ||
-        last->min_idle_time != milliseconds(min_idle_time) || last->start.id != start ||
-        !sim::same_text(last->consumer, consumer))
-        last_claim_ = boost::make_local_shared<redis::Poll>(command);
-    return send_poll({Operation::xautoclaim, sim::Subject::none}, last_claim_, [](Reply& reply) {
+    return send_shared({Operation::xautoclaim, sim::Subject::none}, prepare, [](Reply& reply) {
         auto* const claimed = std::get_if<redis::Autoclaimed>(&reply);
         if (claimed == nullptr)
             return Claim{.entries = {}, .cursor = {}, .refusal = redis::refusal(reply)};
@@ -150,8 +174,12 @@ sim::Outcome<BrokerClient::Claim> BrokerClient::claim(const std::string& consume
 }
 
 sim::Outcome<Reply> BrokerClient::acknowledge(sim::Subject run, EntryId id) {
-    return send({Operation::xack, run}, [&] {
-        return redis::Xack{.key = keys::runs, .group = keys::workers, .ids = {id}};
+    return send_shared({Operation::xack, run}, [&] {
+        redis::Xack& ack = reuse(acknowledgement_, [] {
+            return redis::Xack{.key = keys::runs, .group = keys::workers, .ids = redis::Ids(1)};
+        });
+        ack.ids.front() = id;
+        return &acknowledgement_;
     });
 }
 
@@ -162,18 +190,19 @@ sim::Outcome<Reply> BrokerClient::acknowledge_all(std::vector<EntryId> ids) {
 }
 
 sim::Outcome<std::optional<redis::PendingRow>> BrokerClient::pending(sim::Subject run, EntryId id) {
-    using Row = std::optional<redis::PendingRow>;
-    auto outcome = send({Operation::xpending, run}, [&] {
-        return redis::XpendingRange{.key = keys::runs,
-                                    .group = keys::workers,
-                                    .start = {.id = id},
-                                    .end = {.id = id},
-                                    .count = 1};
-    });
-    if (!outcome.arrived()) return Outcome<Row>(outcome.fate());
-    auto* const found = std::get_if<redis::PendingRows>(&outcome.value());
-    if (found == nullptr || found->rows.empty()) return Outcome<Row>(Row{});
-    return Outcome<Row>(std::move(found->rows.front()));
+    const auto prepare = [&] {
+        redis::XpendingRange& range = reuse(pending_, [] {
+            return redis::XpendingRange{.key = keys::runs, .group = keys::workers, .count = 1};
+        });
+        range.start.id = range.end.id = id;
+        return &pending_;
+    };
+    return send_shared({Operation::xpending, run}, prepare,
+                       [](Reply& reply) -> std::optional<redis::PendingRow> {
+                           auto* const found = std::get_if<redis::PendingRows>(&reply);
+                           if (found == nullptr || found->rows.empty()) return {};
+                           return std::move(found->rows.front());
+                       });
 }
 
 redis::Xadd BrokerClient::dead_letter_command(const DeadLetter& letter) const {
@@ -193,7 +222,7 @@ sim::Outcome<Reply> BrokerClient::add_dead_letter(const DeadLetter& letter) {
 }
 
 sim::Outcome<Reply> BrokerClient::move_to_dead_letters(const DeadLetter& letter) {
-    const std::string marker = fmt::format("{}:{}", keys::dead, self_.world().text(letter.run));
+    const std::string marker = std::string(keys::dead) + ':' + self_.world().text(letter.run);
     redis::Command look[] = {redis::Watch{.keys = {marker}}, redis::Get{.key = marker}};
     auto looked = send_all({Operation::watch, letter.run}, look);
     if (!looked.arrived()) return looked;
@@ -232,16 +261,10 @@ sim::Outcome<std::vector<redis::ConsumerInfo>> BrokerClient::consumers() {
 }
 
 sim::Outcome<std::optional<std::uint64_t>> BrokerClient::backlog() {
-    using Count = std::optional<std::uint64_t>;
-    auto outcome = send({Operation::xinfo, sim::Subject::none},
-                        [&] { return redis::XinfoGroups{.key = keys::runs}; });
-    if (!outcome.arrived()) return Outcome<Count>(outcome.fate());
-    const auto* const infos = std::get_if<redis::GroupInfos>(&outcome.value());
-    if (infos == nullptr || infos->groups.empty() || !infos->groups.front().lag)
-        return Outcome<Count>(Count{});
-    const redis::GroupInfo& group = infos->groups.front();
-    return Outcome<Count>(group.pending +
-                          static_cast<std::uint64_t>(std::max<std::int64_t>(*group.lag, 0)));
+    return ask_for_groups([](const redis::GroupInfo* group) -> std::optional<std::uint64_t> {
+        if (group == nullptr || !group->lag) return {};
+        return group->pending + static_cast<std::uint64_t>(std::max<std::int64_t>(*group->lag, 0));
+    });
 }
 
 sim::Outcome<bool> BrokerClient::owes_anything() {
@@ -249,15 +272,12 @@ sim::Outcome<bool> BrokerClient::owes_anything() {
                      [&] { return redis::XinfoStream{.key = keys::runs}; });
     if (!seen.arrived()) return Outcome<bool>(seen.fate());
     const auto* const stream = std::get_if<redis::StreamInfo>(&seen.value());
-    auto outcome = send({Operation::xinfo, sim::Subject::none},
-                        [&] { return redis::XinfoGroups{.key = keys::runs}; });
-    if (!outcome.arrived()) return Outcome<bool>(outcome.fate());
-    const auto* const infos = std::get_if<redis::GroupInfos>(&outcome.value());
     const bool is_empty = stream == nullptr || !stream->last_entry;
-    if (infos == nullptr || infos->groups.empty()) return Outcome<bool>(!is_empty);
-    const redis::GroupInfo& group = infos->groups.front();
-    return Outcome<bool>(group.pending > 0 ||
-                         (!is_empty && group.last_delivered_id < stream->last_entry->id));
+    return ask_for_groups([&](const redis::GroupInfo* group) {
+        if (group == nullptr) return !is_empty;
+        return group->pending > 0 ||
+               (!is_empty && group->last_delivered_id < stream->last_entry->id);
+    });
 }
 
 sim::Outcome<Reply> BrokerClient::delete_consumer(const std::string& consumer) {

@@ -98,8 +98,12 @@ private:
     /// it returns what `read` makes of it, or all.
     template <class Make, class... Read>
     auto send(const Sending& how, Make make, Read... read);
+    /// The same for a command that it sends often: `prepare` returns one of those below.
+    template <class Prepare, class... Read>
+    auto send_shared(const Sending& how, Prepare prepare, Read... read);
+    /// XINFO GROUPS
     template <class Read>
-    auto send_poll(const Sending& how, const SharedPoll& poll, Read read);
+    auto ask_for_groups(Read read);
     /// The answer is the last reply.
     Outcome<model::redis::Reply> send_all(const Sending& how,
                                           std::span<model::redis::Command> commands);
@@ -111,8 +115,14 @@ private:
     RedisService& service_;
     sim::ConnectionId connection_;
     sim::Duration timeout_;
-    SharedPoll last_claim_;
-    SharedPoll last_blocking_read_;
+    // The last of each kind, which the next is made of.
+    model::redis::SharedCommand addition_;
+    model::redis::SharedCommand read_;
+    model::redis::SharedCommand blocking_read_;
+    model::redis::SharedCommand claim_;
+    model::redis::SharedCommand acknowledgement_;
+    model::redis::SharedCommand pending_;
+    model::redis::SharedCommand groups_;
 };
 
 }  // namespace redeliver::scenarios

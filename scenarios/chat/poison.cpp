@@ -1,6 +1,6 @@
 // How a worker deals with messages that fail, or that kill whoever works on them.
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include "model/operations.h"
 #include "scenarios/chat/entry_handler.h"
@@ -17,7 +17,7 @@ void record_judgement(sim::Process& self, sim::Subject run, std::uint64_t delive
 }
 
 std::string reason_after(std::uint64_t deliveries) {
-    return fmt::format("poison after {} deliveries", deliveries);
+    return fmt::format(FMT_COMPILE("poison after {} deliveries"), deliveries);
 }
 
 }  // namespace

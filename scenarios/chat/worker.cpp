@@ -108,7 +108,8 @@ void WorkerLoop::claim_abandoned() {
     }
 }
 
-BrokerClient::Outcome<BrokerClient::Claim> WorkerLoop::claim_from(BrokerClient::EntryId cursor) {
+inline BrokerClient::Outcome<BrokerClient::Claim> WorkerLoop::claim_from(
+    BrokerClient::EntryId cursor) {
     const ThresholdUnit unit = policy_.threshold_unit;
     if (unit != ThresholdUnit::milliseconds)
         decide(self_, sim::Subject::none, Policy::threshold_unit, unit);
@@ -118,8 +119,11 @@ BrokerClient::Outcome<BrokerClient::Claim> WorkerLoop::claim_from(BrokerClient::
 /// Whoever works on what it read looks once between two reads. A loop that only hands entries over
 /// comes by for each of them: it looks through all that is pending, and not again before it would
 /// have if nothing had come.
-bool WorkerLoop::look_for_abandoned() {
-    if (policy_.concurrency == 1) return claim_and_handle();
+inline bool WorkerLoop::look_for_abandoned() {
+    return policy_.concurrency == 1 ? claim_and_handle() : look_through_pending();
+}
+
+bool WorkerLoop::look_through_pending() {
     if (self_.now() < next_look_) return false;
     bool has_claimed = false;
     while (taker_.room() > 0 && self_.goes_on()) {
@@ -139,8 +143,9 @@ bool WorkerLoop::claim_and_handle() {
     if (!claim.arrived()) return false;  // If only the answer was lost, the entries are ours.
     claim_cursor_ = claim->cursor;
     create_group_again(claim->refusal);
+    if (claim->entries.empty()) return false;
     taker_.take(claim->entries, Delivery::again);
-    return !claim->entries.empty();
+    return true;
 }
 
 bool WorkerLoop::read_and_handle(std::optional<sim::Duration> block) {
@@ -151,8 +156,9 @@ bool WorkerLoop::read_and_handle(std::optional<sim::Duration> block) {
         return false;
     }
     create_group_again(batch->refusal);
+    if (batch->entries.empty()) return false;
     taker_.take(batch->entries, Delivery::first);
-    return !batch->entries.empty();
+    return true;
 }
 
 /// COUNT of reads and claims: nothing is asked for that nobody could take.

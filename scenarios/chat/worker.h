@@ -28,6 +28,7 @@ private:
     void claim_abandoned();
     BrokerClient::Outcome<BrokerClient::Claim> claim_from(BrokerClient::EntryId cursor);
     bool look_for_abandoned();
+    bool look_through_pending();
     bool claim_and_handle();
     bool read_and_handle(std::optional<sim::Duration> block);
     void create_group_again(std::optional<model::redis::Refusal> refusal);

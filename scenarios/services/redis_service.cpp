@@ -18,6 +18,9 @@ bool is_dead_letter(std::uint64_t label) { return (label >> 32) != 0; }
 
 std::uint32_t count(std::uint64_t deliveries) { return static_cast<std::uint32_t>(deliveries); }
 
+/// No deadline, not even that of never: whichever comes next, the timer is armed anew.
+constexpr sim::WallTime unarmed = sim::WallTime::min();
+
 constexpr std::uint64_t nobody = ~std::uint64_t{0};
 
 /// The session of whoever operates the broker: the network counts from 1.
@@ -26,7 +29,13 @@ constexpr std::uint64_t operator_session = 0;
 }  // namespace
 
 RedisService::RedisService(sim::World& world, const redis::Configuration& configuration)
-    : world_(world), server_(configuration) {}
+    : world_(world), server_(configuration) {
+    // Enough for a small story, whose world is built once for all its trials.
+    sessions_.resize(48);
+    names_.resize(16, sim::Name::none);
+    out_.replies.reserve(4);
+    out_.events.reserve(8);
+}
 
 RedisService::~RedisService() = default;
 
@@ -39,47 +48,58 @@ void RedisService::prepare_to_lose(sim::Duration lag) {
 
 inline RedisService::Session& RedisService::session(std::uint64_t number) {
     if (number >= sessions_.size()) [[unlikely]]
-        sessions_.resize(number + 32);
+        add_sessions(number);
     return sessions_[number];
 }
 
+void RedisService::add_sessions(std::uint64_t number) { sessions_.resize(number + 32); }
+
+inline void RedisService::follow_deadline() {
+    const sim::WallTime deadline = server_.deadline_or_never();
+    if (deadline != armed_for_) arm_timer(deadline);
+}
+
+inline void RedisService::answer_nothing(const Session& client, std::uint64_t content) {
+    if (!std::holds_alternative<redis::NilArray>(*client.answer))
+        client.answer->emplace<redis::NilArray>();
+    world_.network().reply(client.exchange, content);
+}
+
 void RedisService::on_request(sim::ExchangeId exchange) {
-    const sim::SessionNumber number = world_.network().session_of(exchange);
-    auto& [commands, poll] = exchanges_[exchange].request;
-    sim::ensure(!commands.empty() || poll, "a request holds a command");
-    Session& client = session(number);
+    using Submitted = redis::Server::Submitted;
+    const redis::SessionId id{world_.network().session_of(exchange)};
+    auto& [request, reply] = exchanges_[exchange];
+    Session& client = session(static_cast<std::uint64_t>(id));
     client.exchange = exchange;
+    client.answer = &reply;
     client.client = world_.network().client_of(exchange);
     client.asked = requests_++;
     const sim::WallTime now = world_.wall_now(node_);
-    if (commands.empty()) return serve_poll(number, *poll, now);
-    client.replies_to_come = static_cast<std::uint32_t>(commands.size());
-    for (const redis::Command& command : commands) {
-        if (counterpart_) counterpart_->send(redis::SessionId{number}, command, now);
-        server_.submit(redis::SessionId{number}, command, now, out_);
-    }
-    commands.clear();
-    deliver();
+    if (!request.shared || !request.commands.empty() || counterpart_) [[unlikely]]
+        return serve_all(id, request, now);
+
+    const Submitted submitted = server_.submit_shared(id, request.shared, now, out_);
+    request.shared = {};  // Its client may change it for the next request.
+    client.replies_to_come = submitted == Submitted::claims_nothing ? 0 : 1;
+    if (submitted == Submitted::as_usual) return deliver();
+    ++changes_;
+    if (submitted == Submitted::claims_nothing) answer_nothing(client, nothing_claimed_);
+    follow_deadline();
 }
 
-inline void RedisService::serve_poll(std::uint64_t number, redis::Poll& poll, sim::WallTime now) {
-    using Polled = redis::Server::Polled;
-    const redis::SessionId id{number};
-    Session& client = sessions_[number];
-    client.replies_to_come = 1;
-    if (counterpart_) counterpart_->send(id, poll.command(), now);
-    const Polled polled = server_.poll(id, poll, now, out_);
-    if (counterpart_ && polled == Polled::claims_nothing)
-        out_.replies.push_back({id, redis::Autoclaimed{}});
-    if (polled == Polled::executed || counterpart_) return deliver();
-    ++changes_;
-    if (polled == Polled::claims_nothing) {
-        static const std::uint64_t nothing = redis::hash(redis::Autoclaimed{});
-        client.replies_to_come = 0;
-        exchanges_[client.exchange].reply.emplace<redis::Autoclaimed>();
-        world_.network().reply(client.exchange, nothing);
+void RedisService::serve_all(redis::SessionId id, RedisRequest& request, sim::WallTime now) {
+    auto& [commands, shared] = request;
+    if (commands.empty() && shared) commands.push_back(*shared);
+    sim::ensure(!commands.empty(), "a request holds a command");
+    session(static_cast<std::uint64_t>(id)).replies_to_come =
+        static_cast<std::uint32_t>(commands.size());
+    for (const redis::Command& command : commands) {
+        if (counterpart_) counterpart_->send(id, command, now);
+        server_.submit(id, command, now, out_);
     }
-    arm_timer();
+    commands.clear();
+    shared = {};
+    deliver();
 }
 
 std::vector<sim::NodeId> RedisService::waiting() const {
@@ -99,6 +119,7 @@ void RedisService::on_disconnect(sim::SessionNumber number) {
 }
 
 void RedisService::on_timer() {
+    armed_for_ = unarmed;
     server_.advance(world_.wall_now(node_), out_);
     deliver();
 }
@@ -106,6 +127,7 @@ void RedisService::on_timer() {
 void RedisService::on_crash(sim::CrashOf of) {
     // What survives is decided by what had reached the disk when the lights went out.
     const sim::WallTime now = world_.wall_now(node_);
+    armed_for_ = unarmed;
     lift_memory_limit();  // CONFIG SET changes no file.
     if (of == sim::CrashOf::process) {
         server_.restart_after_process_loss(now, out_);
@@ -116,6 +138,7 @@ void RedisService::on_crash(sim::CrashOf of) {
 }
 
 void RedisService::on_failover(sim::Duration lag) {
+    armed_for_ = unarmed;
     lift_memory_limit();
     server_.fail_over(lag, world_.wall_now(node_), out_);
     deliver();
@@ -165,54 +188,62 @@ void RedisService::submit_for_operator(const redis::Command& command) {
     deliver();
 }
 
+inline void RedisService::answer(Session& client, redis::Reply& reply) {
+    if (client.replies_to_come == 0 || --client.replies_to_come > 0) return;
+    if (!world_.network().is_owed(client.exchange)) return;
+    if (std::holds_alternative<redis::NilArray>(reply))
+        return answer_nothing(client, nothing_read_);
+    const std::uint64_t content = redis::hash(reply);
+    *client.answer = std::move(reply);
+    world_.network().reply(client.exchange, content);
+}
+
 void RedisService::deliver() {
     ++changes_;
     const sim::StepNumber cause = world_.cause();
     for (const redis::Event& event : out_.events) report(event);
     for (redis::Sent& sent : out_.replies) {
-        const auto number = static_cast<std::uint64_t>(sent.to);
-        const sim::StepNumber told = std::exchange(session(number).told, sim::no_step);
+        Session& client = session(static_cast<std::uint64_t>(sent.to));
+        const sim::StepNumber told = std::exchange(client.told, sim::no_step);
         world_.set_cause(told != sim::no_step ? told : cause);
-        if (counterpart_)
+        if (counterpart_) [[unlikely]]
             sent.reply = counterpart_->receive(sent.to, world_.wall_now(node_), sent.reply);
-        answer(number, sent.reply);
+        answer(client, sent.reply);
     }
     out_.clear();
-    arm_timer();
+    follow_deadline();
 }
 
-inline void RedisService::answer(std::uint64_t number, redis::Reply& reply) {
-    Session& client = session(number);
-    if (client.replies_to_come == 0 || --client.replies_to_come > 0) return;
-    if (!world_.network().is_owed(client.exchange)) return;
-    const std::uint64_t content = redis::hash(reply);
-    exchanges_[client.exchange].reply = std::move(reply);
-    world_.network().reply(client.exchange, content);
-}
-
-void RedisService::arm_timer() {
-    const sim::WallTime deadline = server_.deadline_or_never();
-    if (!world_.node(node_).is_alive || deadline == sim::WallTime::max())
-        return world_.set_timer(node_, {});
+void RedisService::arm_timer(sim::WallTime deadline) {
+    const bool is_alive = world_.node(node_).is_alive;
+    armed_for_ = is_alive ? deadline : unarmed;
+    if (!is_alive || deadline == sim::WallTime::max()) return world_.set_timer(node_, {});
     world_.set_timer(node_, world_.instant_of(node_, deadline));
 }
 
-sim::Name RedisService::name(redis::Name name) {
+inline sim::Name RedisService::name(redis::Name name) {
     const auto index = static_cast<std::size_t>(name);
-    if (index >= names_.size()) names_.resize(index + 1, sim::Name::none);
-    if (names_[index] == sim::Name::none) names_[index] = world_.intern(server_.text(name));
-    return names_[index];
+    if (index < names_.size() && names_[index] != sim::Name::none) [[likely]]
+        return names_[index];
+    return learn_name(name);
 }
 
-model::EntryKey RedisService::key(const redis::EntryRef& entry) {
+sim::Name RedisService::learn_name(redis::Name name) {
+    const auto index = static_cast<std::size_t>(name);
+    if (index >= names_.size()) names_.resize(index + 1, sim::Name::none);
+    return names_[index] = world_.intern(server_.text(name));
+}
+
+inline model::EntryKey RedisService::key(const redis::EntryRef& entry) {
     return {entry.id.ms, static_cast<std::uint32_t>(entry.id.seq), name(entry.key)};
 }
 
 template <sim::Payload P>
 void RedisService::record(std::uint64_t by, std::uint64_t label, const P& what) {
-    const sim::NodeId actor = by == nobody ? node_ : session(by).client;
-    const sim::StepNumber step = world_.record(actor, run_in(label), what);
-    if (by != nobody) session(by).told = step;
+    Session* const client = by == nobody ? nullptr : &session(by);
+    const sim::StepNumber step =
+        world_.record(client ? client->client : node_, run_in(label), what);
+    if (client) client->told = step;
 }
 
 void RedisService::report(const redis::Event& event) {

@@ -1,12 +1,12 @@
 #pragma once
 
 #include <boost/container/small_vector.hpp>
-#include <boost/smart_ptr/local_shared_ptr.hpp>
 #include <cstdint>
 #include <string_view>
 #include <vector>
 
 #include "model/redis/protocol/output.h"
+#include "model/redis/protocol/shared_command.h"
 #include "model/redis/server/server.h"
 #include "model/steps.h"
 #include "sim/exchange.h"
@@ -15,14 +15,13 @@
 
 namespace redeliver::scenarios {
 
-/// Shared by a client and its request, which may outlive it.
-using SharedPoll = boost::local_shared_ptr<model::redis::Poll>;
-
 /// What a client sends at once: one command, or several down the same connection (MULTI … EXEC),
 /// of which the last reply is the answer.
 struct RedisRequest {
     boost::container::small_vector<model::redis::Command, 1> commands;
-    SharedPoll poll = {};  ///< What is sent where there are no commands.
+    /// What is sent where there are no commands. An XAUTOCLAIM that finds nothing, and has come to
+    /// the end, may then be answered with NilArray.
+    model::redis::SharedCommand shared = {};
 };
 
 /// Labels tie an entry to the run it is about; the harness's own, invisible to actors.
@@ -74,7 +73,7 @@ public:
     void on_disconnect(sim::SessionNumber session) override;
     void on_timer() override;
     void on_crash(sim::CrashOf of) override;
-    void on_clock_step() override { arm_timer(); }
+    void on_clock_step() override { arm_timer(server_.deadline_or_never()); }
     void on_failover(sim::Duration lag) override;
     // What an operator does; see scenarios/story/orders.h.
     bool understands(std::string_view words) const override;
@@ -89,6 +88,7 @@ private:
     /// A client of one connection, and the request that it waits for.
     struct Session {
         sim::ExchangeId exchange;
+        model::redis::Reply* answer = nullptr;  ///< Where the client will look for it.
         sim::NodeId client = sim::NodeId::none;
         std::uint32_t replies_to_come = 0;
         std::uint64_t asked = 0;              ///< How many requests came before.
@@ -96,18 +96,23 @@ private:
     };
 
     Session& session(std::uint64_t number);
+    [[gnu::noinline]] void add_sessions(std::uint64_t number);
     bool limit_memory(std::uint64_t bytes);
     void lift_memory_limit();
     void submit_for_operator(const model::redis::Command& command);
-    void serve_poll(std::uint64_t number, model::redis::Poll& poll, sim::WallTime now);
+    [[gnu::noinline]] void serve_all(model::redis::SessionId id, RedisRequest& request,
+                                     sim::WallTime now);
     void deliver();
     void report(const model::redis::Event& event);
     template <sim::Payload P>
     void record(std::uint64_t by, std::uint64_t label, const P& what);
     void report_forgotten(const model::redis::Forgotten& event);
-    void answer(std::uint64_t number, model::redis::Reply& reply);
-    void arm_timer();
+    void answer(Session& client, model::redis::Reply& reply);
+    void answer_nothing(const Session& client, std::uint64_t content);
+    void follow_deadline();
+    void arm_timer(sim::WallTime deadline);
     sim::Name name(model::redis::Name name);
+    [[gnu::noinline]] sim::Name learn_name(model::redis::Name name);
     model::EntryKey key(const model::redis::EntryRef& entry);
 
     sim::World& world_;
@@ -116,6 +121,11 @@ private:
     std::uint64_t requests_ = 0;
     Counterpart* counterpart_ = nullptr;
     std::uint32_t memory_limits_ = 0;  // Orders that last.
+    /// The deadline that the node's timer stands for.
+    sim::WallTime armed_for_ = sim::WallTime::max();
+    // What most replies hash to.
+    std::uint64_t nothing_read_ = model::redis::hash(model::redis::NilArray{});
+    std::uint64_t nothing_claimed_ = model::redis::hash(model::redis::Autoclaimed{});
     model::redis::Server server_;
     model::redis::Output out_;
     sim::Exchanges<RedisRequest, model::redis::Reply> exchanges_;

@@ -161,6 +161,7 @@ void read_group(PayloadReader& reader, Counted counted, Stream& stream, Names& n
     for (const PendingEntry& row : rows) {
         if (row.owner == nobody) throw BadData{};
         group.pending.insert(row);
+        if (!stream.entries.contains(row.id)) stream.entries.note_gone(row.id);
     }
     if (!stream.groups.emplace(text, std::move(group)).second) throw BadData{};
 }

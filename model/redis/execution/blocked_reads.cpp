@@ -1,111 +1,116 @@
 #include "model/redis/execution/blocked_reads.h"
 
 #include <algorithm>
+#include <iterator>
 
-#include "sim/ensure.h"
+#include "sim/same_text.h"
 
 namespace redeliver::model::redis {
 
-void BlockedReads::add(SessionId session, const Xreadgroup& command,
+inline void BlockedReads::enqueue(Reader& reader) {
+    reader.number = next_number_++;
+    reader.waits = true;
+    ++size_;
+    for (Place& place : reader.places) place.queue->waiting.push_back(place);
+    if (!reader.deadline) return;
+    reader.gives_up_at = *reader.deadline;
+    auto later = by_deadline_.end();
+    while (later != by_deadline_.begin() && reader.gives_up_at < std::prev(later)->gives_up_at)
+        --later;
+    by_deadline_.insert(later, reader);
+}
+
+void BlockedReads::add(SessionId session, const SharedCommand& command,
                        std::optional<sim::WallTime> deadline) {
-    Reader& reader = reader_of(session, deadline);
-    const auto* const last = std::get_if<Xreadgroup>(&reader.read.command);
-    if (last == nullptr || *last != command) remember(reader, command);
-    enqueue(reader);
+    Reader* reader = reader_of(session);
+    sim::ensure(reader == nullptr || !reader->waits, "a session waits in one read at a time");
+    if (reader == nullptr || !reader->command.is(command)) [[unlikely]]
+        reader = &remember(session, command);
+    reader->deadline = deadline;
+    enqueue(*reader);
 }
 
-void BlockedReads::add(SessionId session, Xread command, std::optional<sim::WallTime> deadline) {
-    Reader& reader = reader_of(session, deadline);
-    remember(reader, std::move(command));
-    enqueue(reader);
-}
+void BlockedReads::add_again(BlockedRead& read) { enqueue(static_cast<Reader&>(read)); }
 
-BlockedReads::Reader& BlockedReads::reader_of(SessionId session,
-                                              std::optional<sim::WallTime> deadline) {
-    Reader& reader = readers_[session];
-    sim::ensure(!reader.waits, "a session waits in one read at a time");
-    reader.read.session = session;
-    reader.read.deadline = deadline;
+BlockedReads::Reader& BlockedReads::remember(SessionId session, const SharedCommand& command) {
+    Reader* const known = reader_of(session);
+    Reader& reader = known != nullptr ? *known : bucket_of(session).emplace_front();
+    give_up_places(reader);
+    reader.session = session;
+    reader.command = command;
+    if (const auto* const of_group = command.as<Xreadgroup>())
+        for (const auto& position : of_group->streams) take_place(reader, position.key);
+    else
+        for (const auto& position : std::get<Xread>(*command).streams)
+            take_place(reader, position.key);
     return reader;
 }
 
-template <typename Read>
-void BlockedReads::remember(Reader& reader, Read command) {
-    forget_queues(reader);
-    for (const auto& position : command.streams) {
-        const auto queue = queues_.try_emplace(position.key).first;
-        // A key named twice queues once, as in blockForKeys().
-        if (std::ranges::find(reader.queues, queue) != reader.queues.end()) continue;
-        reader.queues.push_back(queue);
-        ++queue->second.readers;
+void BlockedReads::take_place(Reader& reader, const std::string& key) {
+    const auto [found, is_new] = queues_.try_emplace(key);
+    Queue& queue = found->second;
+    // A key named twice queues once, as in blockForKeys().
+    if (std::ranges::find(reader.places, &queue, &Place::queue) != reader.places.end()) return;
+    const auto* const of_group = reader.command.as<Xreadgroup>();
+    if (is_new) queue.key = found->first;
+    if (is_new && of_group != nullptr) queue.group = of_group->group;
+    Place& place = reader.places.emplace_back();
+    place.read = &reader;
+    place.queue = &queue;
+    place.is_stranger = of_group == nullptr || !sim::same_text(of_group->group, queue.group);
+    ++queue.users;
+    if (place.is_stranger) ++queue.strangers;
+}
+
+void BlockedReads::give_up_places(Reader& reader) {
+    for (const Place& place : reader.places) {
+        if (place.is_stranger) --place.queue->strangers;
+        release(*place.queue);
     }
-    reader.read.command.emplace<Read>(std::move(command));
+    reader.places.clear();
 }
 
-void BlockedReads::forget_queues(Reader& reader) {
-    for (const auto queue : reader.queues)
-        if (--queue->second.readers == 0) queues_.erase(queue);
-    reader.queues.clear();
-}
-
-void BlockedReads::enqueue(Reader& reader) {
-    const BlockedRead* const read = &reader.read;
-    reader.read.number = next_number_++;
-    reader.waits = true;
-    ++size_;
-    for (const auto queue : reader.queues) queue->second.waiting.push_back(read);
-    if (!read->deadline) return;
-    auto place = by_deadline_.end();
-    while (place != by_deadline_.begin() && read->deadline < place[-1]->deadline) --place;
-    by_deadline_.insert(place, read);
-}
-
-void BlockedReads::remove(SessionId session) {
-    Reader& reader = readers_.at(session);
-    sim::ensure(reader.waits, "a session that stops waiting was waiting");
-    reader.waits = false;
-    --size_;
-    // It is mostly near the front: who came first is served, or gives up, first.
-    const auto leave = [&](std::vector<const BlockedRead*>& reads) {
-        reads.erase(std::ranges::find(reads, &reader.read));
-    };
-    for (const auto queue : reader.queues) leave(queue->second.waiting);
-    if (reader.read.deadline) leave(by_deadline_);
+void BlockedReads::release(Queue& queue) {
+    if (--queue.users == 0) queues_.erase(queues_.find(queue.key));
 }
 
 void BlockedReads::forget(SessionId session) {
-    const auto found = readers_.find(session);
-    if (found == readers_.end()) return;
-    if (found->second.waits) remove(session);
-    forget_queues(found->second);
-    readers_.erase(found);
+    Reader* const reader = reader_of(session);
+    if (reader == nullptr) return;
+    if (reader->waits) remove(*reader);
+    give_up_places(*reader);
+    bucket_of(session).remove_if([&](const Reader& each) { return each.session == session; });
+}
+
+void BlockedReads::clear() {
+    signalled_.clear();
+    by_deadline_.clear();
+    queues_.clear();
+    for (auto& bucket : readers_) bucket.clear();
+    size_ = 0;
 }
 
 std::vector<const BlockedRead*> BlockedReads::by_arrival() const {
     std::vector<const BlockedRead*> reads;
-    for (const auto& [session, reader] : readers_)
-        if (reader.waits) reads.push_back(&reader.read);
+    reads.reserve(size_);
+    for (const auto& bucket : readers_)
+        for (const Reader& reader : bucket)
+            if (reader.waits) reads.push_back(&reader);
     std::ranges::sort(reads, {}, &BlockedRead::number);
     return reads;
 }
 
-BlockedReads::Reads BlockedReads::waiting_for(std::string_view key) const {
-    const auto queue = queues_.find(key);
-    if (queue == queues_.end()) return {};
-    return {queue->second.waiting.begin(), queue->second.waiting.end()};
-}
-
 void BlockedReads::signal(std::string_view key) {
     if (empty()) return;
-    const auto queue = queues_.find(key);
-    if (queue == queues_.end() || queue->second.waiting.empty()) return;
-    if (std::ranges::find(signalled_, key) == signalled_.end()) signalled_.emplace_back(key);
-}
-
-std::string BlockedReads::take_signalled() {
-    std::string key = std::move(signalled_.front());
-    signalled_.erase(signalled_.begin());
-    return key;
+    // Mostly one key is waited for.
+    auto found = queues_.begin();
+    if (!sim::same_text(found->first, key)) found = queues_.find(key);
+    if (found == queues_.end()) return;
+    Queue& queue = found->second;
+    if (queue.waiting.empty() || queue.is_signalled) return;
+    queue.is_signalled = true;
+    ++queue.users;
+    signalled_.push_back(&queue);
 }
 
 }  // namespace redeliver::model::redis

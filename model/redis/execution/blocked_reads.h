@@ -1,26 +1,31 @@
 #pragma once
 
+#include <array>
+#include <boost/container/small_vector.hpp>
+#include <boost/intrusive/list.hpp>
 #include <cstdint>
+#include <forward_list>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "model/redis/protocol/commands.h"
+#include "model/redis/protocol/shared_command.h"
 #include "model/redis/values/session.h"
+#include "sim/ensure.h"
 #include "sim/time.h"
 
 namespace redeliver::model::redis {
 
 /// A read that found nothing, and waits.
 struct BlockedRead {
-    SessionId session;
-    /// XREAD positions are resolved: `$` no longer occurs.
-    std::variant<Xread, Xreadgroup> command;
+    SessionId session{};
+    /// XREADGROUP, or XREAD with its positions resolved: `$` no longer occurs.
+    SharedCommand command;
     /// None waits for ever.
     std::optional<sim::WallTime> deadline;
     /// Order of arrival: who ends first when deadlines are equal. This is the one order that is not
@@ -34,71 +39,120 @@ struct BlockedRead {
 /// A worker waits with the same read over and over. So a session's last read stays, with the way to
 /// its queues, until the session waits with another one or is forgotten.
 class BlockedReads {
+    using Link = boost::intrusive::list_base_hook<
+        boost::intrusive::link_mode<boost::intrusive::normal_link>>;
+    template <class Linked>
+    using List = boost::intrusive::list<Linked, boost::intrusive::constant_time_size<false>>;
+
 public:
-    using Reads = boost::container::small_vector<const BlockedRead*, 16>;
+    struct Queue;
+    /// Of one read in one queue.
+    struct Place : Link {
+        BlockedRead* read = nullptr;
+        Queue* queue = nullptr;
+        bool is_stranger = false;
+    };
+    /// Of one key.
+    struct Queue {
+        std::string_view key;
+        List<Place> waiting;
+        /// Mostly all read for one group. Strangers are those who do not, waiting or not.
+        std::string group;
+        std::size_t strangers = 0;
+        /// Who knows the way to it: places, and a signal.
+        std::size_t users = 0;
+        bool is_signalled = false;
+    };
 
     BlockedReads() = default;
-    BlockedReads(BlockedReads&&) = default;
-    BlockedReads& operator=(BlockedReads&&) = default;
+    BlockedReads(const BlockedReads&) = delete;
+    BlockedReads& operator=(const BlockedReads&) = delete;
 
     bool empty() const { return size_ == 0; }
     std::size_t size() const { return size_; }
 
     /// Joins the tail of the queue of each of its keys.
-    void add(SessionId session, const Xreadgroup& command, std::optional<sim::WallTime> deadline);
-    void add(SessionId session, Xread command, std::optional<sim::WallTime> deadline);
-    /// The same with the read that was removed last, and its deadline.
-    void add_again(SessionId session) { enqueue(readers_.at(session)); }
-    /// Leaves every queue; the session must be waiting.
-    void remove(SessionId session);
+    void add(SessionId session, const SharedCommand& command,
+             std::optional<sim::WallTime> deadline);
+    /// The same with a read that was removed, and its deadline.
+    void add_again(BlockedRead& read);
+    /// Leaves every queue; it must be waiting.
+    void remove(BlockedRead& read);
     /// The session is gone, whether it waited or not.
     void forget(SessionId session);
+    /// All sessions are.
+    void clear();
 
     /// Null unless it waits.
-    const BlockedRead* find(SessionId session) const {
-        const auto found = readers_.find(session);
-        return found != readers_.end() && found->second.waits ? &found->second.read : nullptr;
+    BlockedRead* find(SessionId session) {
+        Reader* const reader = reader_of(session);
+        return reader != nullptr && reader->waits ? reader : nullptr;
+    }
+    /// With which the session waits or waited last; null if it never did.
+    const SharedCommand* last_command_of(SessionId session) {
+        const Reader* const reader = reader_of(session);
+        return reader != nullptr ? &reader->command : nullptr;
     }
     /// All of them, first come first.
     std::vector<const BlockedRead*> by_arrival() const;
 
-    /// Who waits for `key` now, in order.
-    Reads waiting_for(std::string_view key) const;
-
-    /// Something happened to `key` that may concern those who wait; kept once until taken.
+    /// Something happened to `key` that may concern those who wait; kept once until served.
     void signal(std::string_view key);
     bool has_signalled() const { return !signalled_.empty(); }
-    std::string take_signalled();
-
-    /// Who gives up first; null if nobody ever does.
-    const BlockedRead* next_to_time_out() const {
-        return by_deadline_.empty() ? nullptr : by_deadline_.front();
+    /// Calls `serve` with the queue of the key that was signalled first.
+    template <class Serve>
+    void serve_signalled(Serve serve) {
+        Queue& queue = *signalled_.front();
+        signalled_.erase(signalled_.begin());
+        queue.is_signalled = false;
+        serve(std::as_const(queue));
+        release(queue);
     }
 
+    /// When the first gives up; the end of time if nobody ever does.
+    sim::WallTime next_timeout() const {
+        return by_deadline_.empty() ? sim::WallTime::max() : by_deadline_.front().gives_up_at;
+    }
+    /// Who that is.
+    BlockedRead& next_to_time_out() { return by_deadline_.front(); }
+
 private:
-    struct Queue {
-        std::vector<const BlockedRead*> waiting;
-        std::size_t readers = 0;  // Who knows the way to it.
-    };
-    using Queues = std::map<std::string, Queue, std::less<>>;
-    struct Reader {
-        BlockedRead read{};
-        std::vector<Queues::iterator> queues;
+    struct Reader : BlockedRead, Link {
+        boost::container::small_vector<Place, 1> places;
+        sim::WallTime gives_up_at{};
         bool waits = false;
     };
 
-    Reader& reader_of(SessionId session, std::optional<sim::WallTime> deadline);
-    template <typename Read>
-    void remember(Reader& reader, Read command);
-    void forget_queues(Reader& reader);
+    std::forward_list<Reader>& bucket_of(SessionId session) {
+        return readers_[static_cast<std::size_t>(session) % readers_.size()];
+    }
+    Reader* reader_of(SessionId session) {
+        for (Reader& reader : bucket_of(session))
+            if (reader.session == session) return &reader;
+        return nullptr;
+    }
+    [[gnu::noinline]] Reader& remember(SessionId session, const SharedCommand& command);
+    void take_place(Reader& reader, const std::string& key);
+    void give_up_places(Reader& reader);
+    void release(Queue& queue);
     void enqueue(Reader& reader);
 
-    std::map<SessionId, Reader> readers_;
-    Queues queues_;
-    std::vector<const BlockedRead*> by_deadline_;
-    std::vector<std::string> signalled_;
+    std::array<std::forward_list<Reader>, 32> readers_;
+    std::map<std::string, Queue, std::less<>> queues_;
+    List<Reader> by_deadline_;
+    std::vector<Queue*> signalled_;
     std::size_t size_ = 0;
     std::uint64_t next_number_ = 0;
 };
+
+inline void BlockedReads::remove(BlockedRead& read) {
+    auto& reader = static_cast<Reader&>(read);
+    sim::ensure(reader.waits, "a session that stops waiting was waiting");
+    reader.waits = false;
+    --size_;
+    for (Place& place : reader.places)
+        place.queue->waiting.erase(List<Place>::s_iterator_to(place));
+    if (reader.deadline) by_deadline_.erase(List<Reader>::s_iterator_to(reader));
+}
 
 }  // namespace redeliver::model::redis

@@ -34,40 +34,28 @@ void tell_all_gone(Call& call, const Stream& stream, KeyRemoved::Cause cause) {
                 dropped(stream, group, group.pending.at(at), PendingDropped::Cause::key_removed));
 }
 
-}  // namespace
-
-FoundStream find_stream(Call& call, std::string_view key) {
-    Value* const value = call.keys.find(key);
-    if (!value) return {};
-    Stream* const stream = value->stream();
-    return {.stream = stream, .is_other_type = stream == nullptr};
-}
-
-[[gnu::flatten]] FoundGroup find_group(Call& call, std::string_view key,
-                                       std::string_view group_name) {
-    const FoundStream found = find_stream(call, key);
-    if (!found.stream) return {.is_other_type = found.is_other_type};
-    ConsumerGroup* const group = found.stream->find_group(group_name);
-    return {.stream = group ? found.stream : nullptr, .group = group};
-}
-
-ConsumerSlot meet_consumer(Call& call, const Stream& stream, ConsumerGroup& group,
-                           std::string_view text) {
-    if (const auto known = group.consumers.find(text)) {
-        group.consumers.at(*known).seen_at = call.now;
-        return *known;
-    }
+[[gnu::noinline]] ConsumerSlot create_consumer(Call& call, const Stream& stream,
+                                               ConsumerGroup& group, std::string_view text) {
     const Name name = call.names.intern(text);
     call.tell(ConsumerCreated{stream.key, group.name, name});
     return group.consumers.create({.name = name, .text = std::string(text), .seen_at = call.now});
 }
 
+}  // namespace
+
+ConsumerSlot meet_consumer(Call& call, const Stream& stream, ConsumerGroup& group,
+                           std::string_view text) {
+    const auto known = group.consumers.find(text);
+    if (!known) return create_consumer(call, stream, group, text);
+    group.consumers.at(*known).seen_at = call.now;
+    return *known;
+}
+
 Stream& create_stream(Call& call, const std::string& key) {
     const Name name = call.names.intern(key);
     call.tell(StreamCreated{name});
-    Value value;
-    value.held.emplace<Stream>().key = name;
-    Stream& stream = *call.keys.add(key, std::move(value)).stream();
+    Stream& stream = call.keys.add_stream(key);
+    stream.key = name;
     call.signal(key);
     return stream;
 }
@@ -102,16 +90,18 @@ void tell_removed(Call& call, const Stream& stream, const std::vector<Entry>& en
 void propagate_row(Call& call, std::string_view key, const ConsumerGroup& group,
                    std::string_view group_name, const PendingEntry& row) {
     if (!call.is_logged()) return;
-    call.propagate(Xclaim{.key = std::string(key),
-                          .group = std::string(group_name),
-                          .consumer = group.consumers.at(row.owner).text,
-                          .min_idle_time = Milliseconds{0},
-                          .ids = {row.id},
-                          .delivered = row.delivered_at,
-                          .delivery_count = static_cast<std::int64_t>(row.delivery_count),
-                          .if_not_pending = Xclaim::IfNotPending::create,
-                          .reply = ClaimReply::ids_only,
-                          .last_delivered_id = group.last_delivered_id});
+    call.propagate_made([&] {
+        return Xclaim{.key = std::string(key),
+                      .group = std::string(group_name),
+                      .consumer = group.consumers.at(row.owner).text,
+                      .min_idle_time = Milliseconds{0},
+                      .ids = {row.id},
+                      .delivered = row.delivered_at,
+                      .delivery_count = static_cast<std::int64_t>(row.delivery_count),
+                      .if_not_pending = Xclaim::IfNotPending::create,
+                      .reply = ClaimReply::ids_only,
+                      .last_delivered_id = group.last_delivered_id};
+    });
 }
 
 void propagate_position(Call& call, std::string_view key, const ConsumerGroup& group,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <concepts>
 #include <optional>
 #include <string_view>
 #include <variant>
@@ -35,7 +36,7 @@ struct Call {
 
     template <typename Happened>
     void tell(const Happened& event) {
-        if (events) events->push_back(event);
+        if (events) events->emplace_back(std::in_place_type<Happened>, event);
     }
     /// Whether to compose what `propagate` takes.
     bool is_logged() const { return log != nullptr; }
@@ -47,6 +48,11 @@ struct Call {
     template <typename Which>
     void propagate(Which&& command) {
         if (log) log->emplace_back(std::forward<Which>(command));
+    }
+    /// The same for the command that `make` returns, which is built in its place.
+    template <std::invocable Make>
+    void propagate_made(Make make) {
+        if (log) log->emplace_back(std::in_place, make);
     }
     /// Breaks the watches on the key.
     void written(std::string_view key) {
@@ -63,7 +69,12 @@ struct FoundStream {
     Stream* stream = nullptr;
     bool is_other_type = false;
 };
-FoundStream find_stream(Call& call, std::string_view key);
+[[gnu::always_inline]] inline FoundStream find_stream(Call& call, std::string_view key) {
+    Value* const value = call.keys.find(key);
+    if (!value) return {};
+    Stream* const stream = value->stream();
+    return {.stream = stream, .is_other_type = stream == nullptr};
+}
 
 /// A stream and one of its groups; both null when either is missing.
 struct FoundGroup {
@@ -71,7 +82,18 @@ struct FoundGroup {
     ConsumerGroup* group = nullptr;
     bool is_other_type = false;
 };
-FoundGroup find_group(Call& call, std::string_view key, std::string_view group);
+[[gnu::always_inline]] inline FoundGroup find_group(Keyspace& keys, std::string_view key,
+                                                    std::string_view name) {
+    Value* const value = keys.find(key);
+    Stream* const stream = value ? value->stream() : nullptr;
+    if (!stream) return {.is_other_type = value != nullptr};
+    ConsumerGroup* const group = stream->find_group(name);
+    return {.stream = group ? stream : nullptr, .group = group};
+}
+[[gnu::always_inline]] inline FoundGroup find_group(Call& call, std::string_view key,
+                                                    std::string_view name) {
+    return find_group(call.keys, key, name);
+}
 
 /// The consumer, created if needed, and seen now.
 ConsumerSlot meet_consumer(Call& call, const Stream& stream, ConsumerGroup& group,
@@ -160,14 +182,22 @@ Reply execute(Call& call, const Echo& command);
 Reply execute(Call& call, const Help& command);
 Reply execute(Call& call, const Flawed& command);
 
-/// Answers a read, or nothing where it has to wait (or to answer NilArray if it may not).
-std::optional<Reply> execute(Call& call, const Xread& command);
-std::optional<Reply> execute(Call& call, const Xreadgroup& command);
+/// NilArray where the read finds nothing: with BLOCK it has to wait then.
+Reply execute(Call& call, const Xread& command);
+Reply execute(Call& call, const Xreadgroup& command);
 
-/// What a waiting read gets now that `key` holds `stream`; nothing when it goes on waiting.
-std::optional<Reply> serve(Call& call, const Xread& waiting, const std::string& key,
-                           Stream& stream);
-std::optional<Reply> serve(Call& call, const Xreadgroup& waiting, const std::string& key,
-                           Stream& stream);
+/// Whether a waiting read ends now that `key` holds `stream`.
+bool wakes(const Xread& waiting, std::string_view key, const Stream& stream);
+bool wakes(const Xreadgroup& waiting, std::string_view key, const Stream& stream);
+/// What it gets then.
+Reply serve(Call& call, const Xread& waiting, std::string_view key, Stream& stream);
+Reply serve(Call& call, const Xreadgroup& waiting, std::string_view key, Stream& stream);
+
+// Short cuts for servers before 7.2. They change nothing, and may say no where they cannot tell.
+
+/// Whether its execution would change nothing, and answer `Autoclaimed{}`.
+bool finds_nothing(Keyspace& keys, const Xautoclaim& command, sim::WallTime now);
+/// Whether its execution would change nothing, and the read then block.
+bool has_to_wait(Keyspace& keys, const Xreadgroup& command);
 
 }  // namespace redeliver::model::redis

@@ -133,18 +133,21 @@ Reply as_reply(const Xclaim& command, std::vector<Entry> claimed) {
     return list;
 }
 
+bool is_too_young(const PendingEntry& row, const Xautoclaim& command, WallMillis now) {
+    return command.min_idle_time > Milliseconds{0} && row.idle_time(now) < command.min_idle_time;
+}
+
 /// One visited row of XAUTOCLAIM. True when it used up one of COUNT.
 bool visit(Call& call, const Xautoclaim& command, Stream& stream, ConsumerGroup& group,
            Claimant& claimant, PendingEntry& row, Autoclaimed& reply) {
     const EntryId id = row.id;
-    const Entry* const entry = stream.entries.find(id);
-    if (!entry && !claims_ghosts(call)) {
+    if (!claims_ghosts(call) && !stream.entries.still_holds(id)) {
         drop_ghost(call, command.key, stream, group, command.group, row);
         reply.deleted.push_back(id);
         return true;
     }
-    const bool checks_idle = command.min_idle_time > Milliseconds{0};
-    if (checks_idle && row.idle_time(call.now) < command.min_idle_time) return false;
+    if (is_too_young(row, command, call.now)) return false;
+    const Entry* const entry = stream.entries.find(id);
     claim(call, stream, group, row, claimant.slot(), group.consumers.at(row.owner).name,
           {call.now, std::nullopt, command.reply});
     propagate_row(call, command.key, group, command.group, row);
@@ -215,6 +218,25 @@ Reply execute(Call& call, const Xautoclaim& command) {
     }
     if (next != pending.end()) reply.cursor = pending.at(next).id;
     return reply;
+}
+
+bool finds_nothing(Keyspace& keys, const Xautoclaim& command, sim::WallTime now) {
+    if (command.count < 1 || command.count > most_memory || command.reply != ClaimReply::entries ||
+        command.start.edge != Bound::Edge::inclusive)
+        return false;
+    const FoundGroup found = find_group(keys, command.key, command.group);
+    if (!found.group) return false;
+    const PendingList& pending = found.group->pending;
+    if (pending.empty()) return true;
+    std::int64_t visits_left = visits_per_claim * command.count;
+    const WallMillis millis = to_millis(now);
+    for (const PendingEntry& row : pending.places_from(command.start.id)) {
+        if (row.owner == nobody) continue;
+        if (visits_left-- == 0 || !is_too_young(row, command, millis) ||
+            !found.stream->entries.still_holds(row.id))
+            return false;
+    }
+    return true;
 }
 
 }  // namespace redeliver::model::redis

@@ -105,8 +105,10 @@ Reply execute(Call& call, const XinfoGroups& command) {
     if (found.is_other_type) return Refused{Refusal::wrong_type};
     if (!found.stream) return Refused{Refusal::no_such_key};
     GroupInfos infos;
-    for (const auto& [name, group] : found.stream->groups)
-        infos.groups.push_back(describe(*found.stream, name, group));
+    infos.groups.reserve(found.stream->groups.size());
+    for (const auto& named : found.stream->groups)
+        infos.groups.emplace_back(
+            sim::Made{[&] { return describe(*found.stream, named.first, named.second); }});
     return infos;
 }
 

@@ -54,7 +54,9 @@ void deliver(Call& call, const Stream& stream, ConsumerGroup& group, ConsumerSlo
     group.last_delivered_id = entry.id;
     Kind kind = Kind::unacknowledged;
     if (acknowledgement == Xreadgroup::Acknowledgement::owed) {
-        if (PendingEntry* const row = group.pending.find(entry.id)) {
+        PendingList& pending = group.pending;
+        if (PendingEntry* const row =
+                pending.ends_below(entry.id) ? nullptr : pending.find(entry.id)) {
             // XGROUP SETID went back, or XCLAIM FORCE was ahead: the row is stolen, its count lost.
             kind = Kind::again;
             group.give(*row, consumer);
@@ -63,11 +65,11 @@ void deliver(Call& call, const Stream& stream, ConsumerGroup& group, ConsumerSlo
             row->label = entry.label;
         } else {
             kind = Kind::first;
-            group.pending.insert({.id = entry.id,
-                                  .label = entry.label,
-                                  .delivered_at = call.now,
-                                  .delivery_count = 1,
-                                  .owner = consumer});
+            pending.insert({.id = entry.id,
+                            .label = entry.label,
+                            .delivered_at = call.now,
+                            .delivery_count = 1,
+                            .owner = consumer});
             ++group.consumers.at(consumer).pending;
         }
         group.consumers.at(consumer).active_at = call.now;
@@ -82,7 +84,7 @@ void deliver(Call& call, const Stream& stream, ConsumerGroup& group, ConsumerSlo
 
 /// The consumer that reads, created if needed. One that reads with NOACK has no row by which the
 /// log would know it.
-ConsumerSlot meet_reader(Call& call, const Xreadgroup& command, const std::string& key,
+ConsumerSlot meet_reader(Call& call, const Xreadgroup& command, std::string_view key,
                          const Stream& stream, ConsumerGroup& group) {
     if (command.acknowledgement == Xreadgroup::Acknowledgement::none &&
         !group.consumers.find(command.consumer))
@@ -91,7 +93,7 @@ ConsumerSlot meet_reader(Call& call, const Xreadgroup& command, const std::strin
 }
 
 /// Everything new, up to `limit`. The consumer is created even if that is nothing.
-std::vector<Entry> read_new(Call& call, const Xreadgroup& command, const std::string& key,
+std::vector<Entry> read_new(Call& call, const Xreadgroup& command, std::string_view key,
                             Stream& stream, ConsumerGroup& group, std::size_t limit) {
     const bool noack = command.acknowledgement == Xreadgroup::Acknowledgement::none;
     const ConsumerSlot consumer = meet_reader(call, command, key, stream, group);
@@ -114,7 +116,7 @@ std::vector<Entry> read_new(Call& call, const Xreadgroup& command, const std::st
 
 /// The consumer's own rows above `after`. Counts as deliveries, but never reaches the log.
 std::vector<Entry> read_history(Call& call, const Xreadgroup& command, EntryId after,
-                                const std::string& key, Stream& stream, ConsumerGroup& group) {
+                                std::string_view key, Stream& stream, ConsumerGroup& group) {
     const ConsumerSlot slot = meet_reader(call, command, key, stream, group);
     const Consumer& consumer = group.consumers.at(slot);
     const std::size_t limit = limit_of(command.count, everything);
@@ -182,15 +184,33 @@ EntryId resolve(const Xread::Position& position, const Stream& stream) {
     return position.after.value_or(stream.last_id);
 }
 
-std::optional<Reply> unless_empty(ReadReply&& reply) {
-    if (reply.streams.empty()) return std::nullopt;
+void add_stream(ReadReply& reply, std::string_view key, std::vector<Entry>&& entries) {
+    reply.streams.emplace_back(sim::Made{[&] {
+        return StreamEntries{std::string(key), std::move(entries)};
+    }});
+}
+
+Reply one_stream(std::string_view key, std::vector<Entry>&& entries) {
+    Reply reply(std::in_place_type<ReadReply>);
+    add_stream(std::get<ReadReply>(reply), key, std::move(entries));
+    return reply;
+}
+
+Reply unless_empty(ReadReply&& reply) {
+    if (reply.streams.empty()) return NilArray{};
     return std::move(reply);
 }
 
-ReadReply one_stream(const std::string& key, std::vector<Entry> entries) {
-    ReadReply reply;
-    reply.streams.emplace_back(sim::Made{[&] { return StreamEntries{key, std::move(entries)}; }});
-    return reply;
+bool has_news(const Stream& stream, const ConsumerGroup& group) {
+    return stream.entries.last_id() > group.last_delivered_id;
+}
+
+/// Above which id a waiting read wants entries of the key.
+EntryId position_of(const Xread& waiting, std::string_view key) {
+    const auto position = std::ranges::find(waiting.streams, key, &Xread::Position::key);
+    sim::ensure(position != waiting.streams.end() && position->after.has_value(),
+                "a waiting read has resolved positions of the keys it waits for");
+    return *position->after;
 }
 
 }  // namespace
@@ -213,7 +233,7 @@ Reply execute(Call& call, const Xrange& command) {
                            : reverse_range(log, *start, *end, limit)};
 }
 
-std::optional<Reply> execute(Call& call, const Xread& command) {
+Reply execute(Call& call, const Xread& command) {
     if (const auto flaw = flaw_of(call, command)) return *flaw;
     ReadReply reply;
     for (const Xread::Position& asked : command.streams) {
@@ -227,7 +247,7 @@ std::optional<Reply> execute(Call& call, const Xread& command) {
     return unless_empty(std::move(reply));
 }
 
-std::optional<Reply> execute(Call& call, const Xreadgroup& command) {
+Reply execute(Call& call, const Xreadgroup& command) {
     FoundGroups groups;
     if (const auto flaw = find_groups(call, command, groups)) return *flaw;
     ReadReply reply;
@@ -236,11 +256,10 @@ std::optional<Reply> execute(Call& call, const Xreadgroup& command) {
         const auto [stream, group, other] = groups[i];
         if (after != undelivered) {
             // One history id makes the whole call return at once, whatever BLOCK says.
-            reply.streams.push_back(
-                {key, read_history(call, command, after, key, *stream, *group)});
-        } else if (stream->entries.last_id() > group->last_delivered_id) {
+            add_stream(reply, key, read_history(call, command, after, key, *stream, *group));
+        } else if (has_news(*stream, *group)) {
             const std::size_t limit = limit_of(command.count, everything);
-            reply.streams.push_back({key, read_new(call, command, key, *stream, *group, limit)});
+            add_stream(reply, key, read_new(call, command, key, *stream, *group, limit));
         } else if (call.imitates(Configuration::Version::v7_2)) {
             meet_reader(call, command, key, *stream, *group);
         }
@@ -248,23 +267,33 @@ std::optional<Reply> execute(Call& call, const Xreadgroup& command) {
     return unless_empty(std::move(reply));
 }
 
-std::optional<Reply> serve(Call&, const Xread& waiting, const std::string& key, Stream& stream) {
-    const auto position =
-        std::find_if(waiting.streams.begin(), waiting.streams.end(),
-                     [&key](const Xread::Position& candidate) { return candidate.key == key; });
-    sim::ensure(position != waiting.streams.end() && position->after.has_value(),
-                "a waiting read has resolved positions of the keys it waits for");
-    // The last id decides, not the last live entry: what came and went wakes with an empty list.
-    if (stream.last_id <= *position->after) return std::nullopt;
-    return one_stream(
-        key, above(stream.entries, *position->after, limit_of(waiting.count, blocked_default)));
+bool has_to_wait(Keyspace& keys, const Xreadgroup& command) {
+    if (!command.block || *command.block < Milliseconds{0} || command.streams.size() != 1)
+        return false;
+    const auto& [key, after] = command.streams.front();
+    const FoundGroup found = find_group(keys, key, command.group);
+    return found.group && after == undelivered && !has_news(*found.stream, *found.group);
 }
 
-std::optional<Reply> serve(Call& call, const Xreadgroup& waiting, const std::string& key,
-                           Stream& stream) {
+// The last id decides, not the last live entry: what came and went wakes with an empty list.
+
+bool wakes(const Xread& waiting, std::string_view key, const Stream& stream) {
+    return stream.last_id > position_of(waiting, key);
+}
+
+bool wakes(const Xreadgroup& waiting, std::string_view, const Stream& stream) {
+    const ConsumerGroup* const group = stream.find_group(waiting.group);
+    return !group || stream.last_id > group->last_delivered_id;
+}
+
+Reply serve(Call&, const Xread& waiting, std::string_view key, Stream& stream) {
+    const std::size_t limit = limit_of(waiting.count, blocked_default);
+    return one_stream(key, above(stream.entries, position_of(waiting, key), limit));
+}
+
+Reply serve(Call& call, const Xreadgroup& waiting, std::string_view key, Stream& stream) {
     ConsumerGroup* const group = stream.find_group(waiting.group);
     if (!group) return Refused{Refusal::group_destroyed};
-    if (stream.last_id <= group->last_delivered_id) return std::nullopt;
     const std::size_t limit = limit_of(waiting.count, blocked_default);
     return one_stream(key, read_new(call, waiting, key, stream, *group, limit));
 }

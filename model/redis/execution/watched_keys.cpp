@@ -22,8 +22,7 @@ void WatchedKeys::unwatch(SessionId session) {
     broken_.erase(session);
 }
 
-void WatchedKeys::written(std::string_view key) {
-    if (by_key_.empty()) return;
+void WatchedKeys::break_watches(std::string_view key) {
     const auto watchers = by_key_.find(key);
     if (watchers != by_key_.end()) broken_.insert(watchers->second.begin(), watchers->second.end());
 }

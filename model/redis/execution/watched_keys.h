@@ -17,7 +17,9 @@ public:
     void unwatch(SessionId session);
 
     /// `key` was written, removed, or expired.
-    void written(std::string_view key);
+    void written(std::string_view key) {
+        if (!by_key_.empty()) break_watches(key);
+    }
 
     bool is_broken(SessionId session) const { return broken_.contains(session); }
     bool empty() const { return by_key_.empty() && broken_.empty(); }
@@ -27,6 +29,8 @@ public:
     }
 
 private:
+    void break_watches(std::string_view key);
+
     std::map<std::string, std::set<SessionId>, std::less<>> by_key_;
     std::map<SessionId, std::set<std::string>> by_session_;
     std::set<SessionId> broken_;

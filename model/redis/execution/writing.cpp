@@ -89,10 +89,12 @@ Trim as_propagated(const Stream& stream, const Trim& trim) {
 
 void propagate_addition(Call& call, const Xadd& command, const Stream& stream, EntryId id) {
     if (!call.is_logged()) return;
-    Xadd added = command;
-    added.id = id;
-    if (added.trim) added.trim = as_propagated(stream, *added.trim);
-    call.propagate(std::move(added));
+    call.propagate_made([&] {
+        Xadd added = command;
+        added.id = id;
+        if (added.trim) added.trim = as_propagated(stream, *added.trim);
+        return added;
+    });
 }
 
 }  // namespace

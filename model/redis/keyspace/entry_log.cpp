@@ -55,27 +55,30 @@ std::size_t EntryLog::Node::bytes() const {
            listpack::bytes_of(number(deleted));
 }
 
-void EntryLog::Cursor::skip_empty_nodes() {
-    while (node_ < log_->nodes_.size() && index_ >= log_->nodes_[node_].live.size()) {
-        ++node_;
-        index_ = 0;
-    }
+void EntryLog::Cursor::point_at(std::size_t node, const std::vector<Entry>& live,
+                                const Entry& entry) {
+    node_ = node;
+    entry_ = &entry;
+    end_of_node_ = live.data() + live.size();
 }
 
-void EntryLog::Cursor::next() {
-    ++index_;
-    skip_empty_nodes();
+void EntryLog::Cursor::enter(std::size_t node) {
+    entry_ = nullptr;
+    for (; node < log_->nodes_.size(); ++node) {
+        const auto& live = log_->nodes_[node].live.open();
+        if (!live.empty()) return point_at(node, live, live.front());
+    }
 }
 
 bool EntryLog::Cursor::back() {
-    if (!at_end() && index_ > 0) {
-        --index_;
+    if (!at_end() && entry_ != log_->nodes_[node_].live.open().data()) {
+        --entry_;
         return true;
     }
-    for (std::size_t node = std::min(node_, log_->nodes_.size()); node-- > 0;) {
-        if (log_->nodes_[node].live.empty()) continue;
-        node_ = node;
-        index_ = log_->nodes_[node].live.size() - 1;
+    for (std::size_t node = at_end() ? log_->nodes_.size() : node_; node-- > 0;) {
+        const auto& live = log_->nodes_[node].live.open();
+        if (live.empty()) continue;
+        point_at(node, live, live.back());
         return true;
     }
     return false;
@@ -90,15 +93,9 @@ std::vector<EntryId> EntryLog::node_ids() const {
 
 EntryId EntryLog::first_id() const { return empty() ? min_entry_id : begin()->id; }
 
-EntryId EntryLog::last_id() const {
-    if (!nodes_.empty() && !nodes_.back().live.empty()) return nodes_.back().live.open().back().id;
-    Cursor last(this, nodes_.size(), 0);
-    return last.back() ? last->id : min_entry_id;
-}
-
 EntryLog::Cursor EntryLog::begin() const {
-    Cursor cursor(this, 0, 0);
-    cursor.skip_empty_nodes();
+    Cursor cursor(this);
+    cursor.enter(0);
     return cursor;
 }
 
@@ -115,20 +112,33 @@ bool EntryLog::is_node_for(std::size_t node, EntryId id) const {
            (node + 1 == nodes_.size() || id < nodes_[node + 1].first);
 }
 
-EntryLog::Cursor EntryLog::lower_bound_in(std::size_t node, EntryId id) const {
-    if (node >= nodes_.size()) return Cursor(this, node, 0);
-    const auto& live = nodes_[node].live.open();
+inline EntryLog::Cursor EntryLog::lower_bound_in(std::size_t node, const NodeEntries& entries,
+                                                 EntryId id) const {
+    const auto& live = entries.open();
     const auto found = first_from(live, id);
-    Cursor cursor(this, node, static_cast<std::size_t>(found - live.begin()));
-    cursor.skip_empty_nodes();
+    Cursor cursor(this);
+    if (found == live.end())
+        cursor.enter(node + 1);
+    else
+        cursor.point_at(node, live, *found);
     return cursor;
 }
 
 EntryLog::Cursor EntryLog::lower_bound(EntryId id) const {
-    return lower_bound_in(node_for(id), id);
+    if (nodes_.empty()) return Cursor(this);
+    const std::size_t node = node_for(id);
+    return lower_bound_in(node, nodes_[node].live, id);
 }
 
 EntryLog::Cursor EntryLog::lower_bound(EntryId id, Hint& hint) const {
+    if (nodes_.empty()) return Cursor(this);
+    const std::size_t last = nodes_.size() - 1;
+    const Node& tail = nodes_.back();
+    const bool keeps_up = hint == departed_nodes_ + last && (last == 0 || tail.first <= id);
+    return keeps_up ? lower_bound_in(last, tail.live, id) : lower_bound_afar(id, hint);
+}
+
+EntryLog::Cursor EntryLog::lower_bound_afar(EntryId id, Hint& hint) const {
     std::size_t node = hint - departed_nodes_;  // Wraps to something huge when the node departed.
     if (!is_node_for(node, id) && !is_node_for(++node, id)) node = node_for(id);
     if (departed_nodes_ + node > hint) {  // What a reader with a backlog has left behind.
@@ -137,7 +147,7 @@ EntryLog::Cursor EntryLog::lower_bound(EntryId id, Hint& hint) const {
             nodes_[passed - open_nodes].live.pack();
     }
     hint = departed_nodes_ + node;
-    return lower_bound_in(node, id);
+    return lower_bound_in(node, nodes_[node].live, id);
 }
 
 const Entry* EntryLog::find(EntryId id) const {
@@ -148,7 +158,7 @@ const Entry* EntryLog::find(EntryId id) const {
     return found == live.end() || found->id != id ? nullptr : &*found;
 }
 
-bool EntryLog::must_open_node(const Body& body, NodeLimits limits) const {
+inline bool EntryLog::must_open_node(const Body& body, NodeLimits limits) const {
     if (nodes_.empty()) return true;
     const Node& tail = nodes_.back();
     const std::size_t most = limits.bytes == 0
@@ -158,22 +168,27 @@ bool EntryLog::must_open_node(const Body& body, NodeLimits limits) const {
     return limits.entries != 0 && tail.live.size() + tail.deleted >= limits.entries;
 }
 
+void EntryLog::open_node(const Entry& first) {
+    const std::size_t expected = nodes_.empty() ? 16 : nodes_.back().live.size();
+    if (nodes_.size() > open_nodes) nodes_[nodes_.size() - open_nodes].live.pack();
+    nodes_.push_back({.first = first.id,
+                      .last_appended = first.id,
+                      .master = first.body,
+                      .listpack_bytes = listpack::empty_bytes + master_bytes(first.body),
+                      .live = {}});
+    nodes_.back().live.open().reserve(expected);
+}
+
 void EntryLog::append(Entry entry, NodeLimits limits) {
     // A deleted entry may be above: XSETID went back behind it.
     sim::ensure(empty() || last_id() < entry.id, "entries are appended in ascending order of id");
     sim::ensure(entry.body.size() > 0, "an entry has at least one field");
     const bool opens = must_open_node(entry.body, limits);
-    if (opens && nodes_.size() > open_nodes) nodes_[nodes_.size() - open_nodes].live.pack();
-    if (opens)
-        nodes_.push_back({.first = entry.id,
-                          .last_appended = entry.id,
-                          .master = entry.body,
-                          .listpack_bytes = listpack::empty_bytes + master_bytes(entry.body),
-                          .live = {}});
+    if (opens) open_node(entry);
     Node& tail = nodes_.back();
     const bool same_fields = opens || entry.body.has_same_fields_as(tail.master);
     tail.listpack_bytes += entry_bytes(entry.id, tail.first, entry.body, same_fields);
-    tail.last_appended = entry.id;
+    tail.last_appended = last_id_ = entry.id;
     payload_bytes_ += entry.body.raw_bytes();
     ++size_;
     tail.live.open().push_back(std::move(entry));
@@ -194,6 +209,8 @@ std::optional<Entry> EntryLog::erase(EntryId id) {
         nodes_.erase(nodes_.begin() + static_cast<std::ptrdiff_t>(at));
         if (at == 0) ++departed_nodes_;
     }
+    note_gone(id);
+    if (Cursor last(this); id == last_id_ && last.back()) last_id_ = last->id;
     return removed;
 }
 
@@ -202,6 +219,7 @@ void EntryLog::drop_first_node(std::vector<Entry>& removed) {
     size_ -= node.live.size();
     for (Entry& entry : node.live.open()) {
         payload_bytes_ -= entry.body.raw_bytes();
+        note_gone(entry.id);
         removed.push_back(std::move(entry));
     }
     nodes_.pop_front();
@@ -214,6 +232,7 @@ void EntryLog::drop_head_of_first_node(std::size_t count, std::vector<Entry>& re
     const auto end = node.live.open().begin() + static_cast<std::ptrdiff_t>(count);
     for (auto entry = node.live.open().begin(); entry != end; ++entry) {
         payload_bytes_ -= entry->body.raw_bytes();
+        note_gone(entry->id);
         removed.push_back(std::move(*entry));
     }
     node.live.open().erase(node.live.open().begin(), end);
@@ -267,7 +286,9 @@ std::vector<Entry> EntryLog::trim_below(EntryId id, Trim::Precision precision,
         hasher.add(node.deleted);
         hasher.add(std::uint64_t{node.listpack_bytes});
         hasher.add(std::uint64_t{node.live.size()});
-        for (const Entry& entry : node.live.copy()) {
+        const std::vector<Entry> unpacked =
+            node.live.is_packed() ? node.live.copy() : std::vector<Entry>{};
+        for (const Entry& entry : node.live.is_packed() ? unpacked : node.live.open()) {
             hasher.add(entry.id.ms);
             hasher.add(entry.id.seq);
             hasher.add(entry.body.content_hash());

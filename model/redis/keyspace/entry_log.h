@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -44,22 +45,27 @@ public:
     /// Points at a live entry, or past the end. Any change of the log invalidates it.
     class Cursor {
     public:
-        bool at_end() const { return node_ >= log_->nodes_.size(); }
-        const Entry& operator*() const { return log_->nodes_[node_].live.open()[index_]; }
-        const Entry* operator->() const { return &**this; }
-        void next();
+        bool at_end() const { return entry_ == nullptr; }
+        const Entry& operator*() const { return *entry_; }
+        const Entry* operator->() const { return entry_; }
+        void next() {
+            if (++entry_ == end_of_node_) enter(node_ + 1);
+        }
         /// False, without moving, at the first entry.
         bool back();
 
     private:
         friend EntryLog;
-        Cursor(const EntryLog* log, std::size_t node, std::size_t index)
-            : log_(log), node_(node), index_(index) {}
-        void skip_empty_nodes();
+        /// Past the end.
+        explicit Cursor(const EntryLog* log) : log_(log) {}
+        /// To the first live entry of that node or a later one.
+        void enter(std::size_t node);
+        void point_at(std::size_t node, const std::vector<Entry>& live, const Entry& entry);
 
         const EntryLog* log_;
-        std::size_t node_;
-        std::size_t index_;
+        std::size_t node_ = 0;
+        const Entry* entry_ = nullptr;
+        const Entry* end_of_node_ = nullptr;
     };
 
     /// Where a reader looked last, so that the next look near there needs no search.
@@ -74,7 +80,7 @@ public:
 
     /// The least and greatest live id; 0-0 when empty.
     EntryId first_id() const;
-    EntryId last_id() const;
+    EntryId last_id() const { return empty() ? min_entry_id : last_id_; }
 
     /// The least id that a node still holds, live or deleted; the greatest id there is where there
     /// is no node. Source: streamGetEdgeID, told not to skip tombstones.
@@ -82,6 +88,9 @@ public:
 
     const Entry* find(EntryId id) const;
     bool contains(EntryId id) const { return find(id) != nullptr; }
+    /// The same, mostly without a search, for an id that it once held or was told is gone.
+    bool still_holds(EntryId id) const { return greatest_gone_ < id || contains(id); }
+    void note_gone(EntryId id) { greatest_gone_ = std::max(greatest_gone_, id); }
 
     Cursor begin() const;
     /// The first live entry at or above `id`.
@@ -106,7 +115,9 @@ public:
 private:
     std::size_t node_for(EntryId id) const;
     bool is_node_for(std::size_t node, EntryId id) const;
-    Cursor lower_bound_in(std::size_t node, EntryId id) const;
+    Cursor lower_bound_in(std::size_t node, const NodeEntries& entries, EntryId id) const;
+    [[gnu::noinline]] Cursor lower_bound_afar(EntryId id, Hint& hint) const;
+    [[gnu::noinline]] void open_node(const Entry& first);
     bool must_open_node(const Body& body, NodeLimits limits) const;
     void drop_first_node(std::vector<Entry>& removed);
     void drop_head_of_first_node(std::size_t count, std::vector<Entry>& removed);
@@ -114,6 +125,8 @@ private:
     std::deque<Node> nodes_;
     std::size_t size_ = 0;
     std::uint64_t payload_bytes_ = 0;
+    EntryId last_id_;  // Unless it is empty.
+    EntryId greatest_gone_;
     /// How many nodes have left at the front: makes a Hint survive trimming.
     std::uint64_t departed_nodes_ = 0;
 };

@@ -62,6 +62,12 @@ Value& Keyspace::add(const std::string& key, Value value) {
     return added->second;
 }
 
+Stream& Keyspace::add_stream(const std::string& key) {
+    const auto [added, is_new] = keys_.try_emplace(key);
+    sim::ensure(is_new, "a key that is added was absent");
+    return std::get<Stream>(added->second.held);
+}
+
 Value Keyspace::take(std::string_view key) {
     const auto found = keys_.find(key);
     sim::ensure(found != keys_.end(), "a key that is taken was present");

@@ -45,8 +45,10 @@ public:
     using Keys = std::map<std::string, Value, std::less<>>;
 
     const Keys& keys() const { return keys_; }
-    Value* find(std::string_view key) { return const_cast<Value*>(std::as_const(*this).find(key)); }
-    const Value* find(std::string_view key) const {
+    [[gnu::always_inline]] Value* find(std::string_view key) {
+        return const_cast<Value*>(std::as_const(*this).find(key));
+    }
+    [[gnu::always_inline]] const Value* find(std::string_view key) const {
         // Of most servers one key is asked for, again and again, and few others come before it.
         if (!keys_.empty() && sim::same_text(keys_.begin()->first, key))
             return &keys_.begin()->second;
@@ -55,6 +57,7 @@ public:
 
     /// The key must be absent.
     Value& add(const std::string& key, Value value);
+    Stream& add_stream(const std::string& key);
 
     /// The key must be present. Returns what it held.
     Value take(std::string_view key);

@@ -13,6 +13,7 @@ class NodeEntries {
 public:
     std::size_t size() const { return packed_.empty() ? open_.size() : packed_.rows(); }
     bool empty() const { return size() == 0; }
+    bool is_packed() const { return !packed_.empty(); }
 
     /// They stay there until `pack`.
     const std::vector<Entry>& open() const {

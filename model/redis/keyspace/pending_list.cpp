@@ -7,14 +7,15 @@
 namespace redeliver::model::redis {
 namespace {
 
+constexpr std::size_t few_tombstones = 64;
+
 bool row_is_below(const PendingEntry& row, EntryId id) { return row.id < id; }
 
 bool is_tombstone(const PendingEntry& row) { return row.owner == nobody; }
 
 }  // namespace
 
-PendingList::Place PendingList::place_of(EntryId id) const {
-    if (first_ == rows_.size() || id <= rows_[first_].id) return first_;
+PendingList::Place PendingList::search(EntryId id) const {
     const auto begin = rows_.begin() + static_cast<std::ptrdiff_t>(first_);
     return static_cast<Place>(std::lower_bound(begin, rows_.end(), id, row_is_below) -
                               rows_.begin());
@@ -38,9 +39,10 @@ const PendingEntry* PendingList::find(EntryId id) const {
 
 PendingEntry& PendingList::insert(const PendingEntry& row) {
     sim::ensure(row.owner != nobody, "a pending row has an owner");
-    compact();
+    if (rows_.size() >= few_tombstones + 2 * size_) compact();
     ++size_;
-    if (rows_.empty() || rows_.back().id < row.id) return rows_.emplace_back(row);
+    if (rows_.empty()) rows_.reserve(16);
+    if (ends_below(row.id)) return rows_.emplace_back(row);
     const auto at = std::lower_bound(rows_.begin(), rows_.end(), row.id, row_is_below);
     first_ = std::min(first_, static_cast<Place>(at - rows_.begin()));
     if (at->id != row.id) return *rows_.insert(at, row);
@@ -61,8 +63,7 @@ EntryId PendingList::greatest() const {
 }
 
 void PendingList::compact() {
-    constexpr std::size_t few = 64;
-    if (rows_.size() < few + 2 * size_) return;
+    if (rows_.size() < few_tombstones + 2 * size_) return;
     rows_.erase(std::remove_if(rows_.begin(), rows_.end(), is_tombstone), rows_.end());
     first_ = 0;
     recent_ = 0;

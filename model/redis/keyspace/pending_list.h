@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "model/redis/values/entry_id.h"
@@ -43,6 +44,9 @@ public:
     PendingEntry* find(EntryId id);
     const PendingEntry* find(EntryId id) const;
 
+    /// Whether every row is below `id`; may say no because of one that has left.
+    bool ends_below(EntryId id) const { return rows_.empty() || rows_.back().id < id; }
+
     /// `row.id` must not be pending yet.
     PendingEntry& insert(const PendingEntry& row);
 
@@ -55,6 +59,10 @@ public:
     Place after(Place place) const { return next_row(place + 1); }
     PendingEntry& at(Place place) { return rows_[place]; }
     const PendingEntry& at(Place place) const { return rows_[place]; }
+    /// The rows at or above `id`, with the tombstones between them.
+    std::span<const PendingEntry> places_from(EntryId id) const {
+        return {rows_.begin() + static_cast<std::ptrdiff_t>(place_of(id)), rows_.end()};
+    }
 
     /// The greatest pending id; 0-0 when empty.
     EntryId greatest() const;
@@ -63,7 +71,10 @@ public:
     void compact();
 
 private:
-    Place place_of(EntryId id) const;
+    Place place_of(EntryId id) const {
+        return empty() || id <= rows_[first_].id ? first_ : search(id);
+    }
+    Place search(EntryId id) const;
     Place next_row(Place place) const {
         place = std::max(place, first_);
         while (place < rows_.size() && rows_[place].owner == nobody) ++place;
@@ -72,7 +83,7 @@ private:
 
     std::vector<PendingEntry> rows_;
     std::size_t size_ = 0;
-    /// Everything before it is a tombstone.
+    /// Of the first row, or the end: everything before it is a tombstone.
     Place first_ = 0;
     /// Where find() found last: batches are acknowledged in order.
     Place recent_ = 0;

@@ -55,16 +55,18 @@ void Journal::sync_until(sim::WallTime now) {
     sync_due_.reset();
 }
 
-void Journal::append(sim::WallTime at, std::vector<Command> commands, Names& names) {
+void Journal::append(sim::WallTime at, std::vector<Command>& commands, Names& names) {
     sim::ensure(!commands.empty(), "a record has something in it");
     sync_until(at);
-    tail_.push_back({at, std::move(commands)});
+    Record& record = tail_.emplace_back();
+    record.at = at;
+    record.commands.swap(commands);
     if (!sync_due_) {
         const auto interval = std::max(configuration_.fsync_interval, sim::Duration{1});
         const bool at_once = tick_of(at) > last_sync_tick_;
         sync_due_ = at_once ? at : sim::WallTime{interval * (last_sync_tick_ + 1)};
     }
-    forget_settled(at, names);
+    if (tail_.size() > configuration_.retained_records) forget_settled(at, names);
 }
 
 void Journal::forget_settled(sim::WallTime now, Names& names) {

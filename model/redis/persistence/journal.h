@@ -45,7 +45,8 @@ public:
 
     void reconfigure(const Configuration& configuration) { configuration_ = configuration; }
 
-    void append(sim::WallTime at, std::vector<Command> commands, Names& names);
+    /// Takes the commands, and leaves none.
+    void append(sim::WallTime at, std::vector<Command>& commands, Names& names);
 
     /// Records that can still be taken back.
     std::uint64_t retained() const { return tail_.size(); }

@@ -1,9 +1,10 @@
 #include "model/redis/protocol/arguments.h"
 
-#include <fmt/compile.h>
 #include <algorithm>
 #include <type_traits>
 #include <utility>
+
+#include "model/redis/values/decimal.h"
 
 namespace redeliver::model::redis {
 namespace {
@@ -54,10 +55,11 @@ void add_trim(Words& words, const Trim& trim) {
     option(words, "LIMIT", trim.limit);
 }
 
-std::string text_of(const std::variant<AutoId, AutoSeq, EntryId>& id) {
-    if (std::holds_alternative<AutoId>(id)) return "*";
-    if (const auto* const seq = std::get_if<AutoSeq>(&id)) return std::to_string(seq->ms) + "-*";
-    return to_string(std::get<EntryId>(id));
+Words& operator<<(Words& words, const std::variant<AutoId, AutoSeq, EntryId>& id) {
+    if (std::holds_alternative<AutoId>(id)) return words << "*";
+    if (const auto* const seq = std::get_if<AutoSeq>(&id))
+        return words << std::to_string(seq->ms) + "-*";
+    return words << std::get<EntryId>(id);
 }
 
 void add_expiry(Words& words, const Set& set) {
@@ -90,7 +92,7 @@ struct Spell {
         words << "XADD" << c.key;
         if (c.if_missing == Xadd::IfMissing::skip) words << "NOMKSTREAM";
         if (c.trim) add_trim(words, *c.trim);
-        words << text_of(c.id);
+        words << c.id;
         for (std::size_t i = 0; i < c.body.size(); ++i) words << c.body.field(i) << c.body.value(i);
     }
     void operator()(const Xlen& c) const { words << "XLEN" << c.key; }
@@ -328,32 +330,39 @@ struct Spell {
 }  // namespace
 
 void Words::clear() {
-    written_ = 0;
-    ends_.clear();
+    words_.clear();
+    if (pages_.empty()) return;
+    pages_.erase_after(pages_.begin(), pages_.end());
+    room_ = pages_.front();
 }
 
 inline char* Words::room_for(std::size_t bytes) {
-    if (written_ + bytes > text_.size()) [[unlikely]]
-        text_.resize(2 * written_ + bytes + 128);
-    return text_.data() + written_;
+    if (bytes > room_.size()) [[unlikely]]
+        room_ = pages_.emplace_front(bytes + 256, '\0');
+    return room_.data();
 }
 
-inline Words& Words::end_word(const char* end) {
-    written_ = static_cast<std::size_t>(end - text_.data());
-    ends_.push_back(written_);
-    return *this;
+inline Words& Words::end_word(char* end) {
+    const std::string_view word(room_.data(), end);
+    room_ = room_.subspan(word.size());
+    return *this << word;
 }
 
-Words& Words::operator<<(std::string_view word) {
+Words& Words::operator<<(std::string&& word) {
     return end_word(std::copy_n(word.data(), word.size(), room_for(word.size())));
 }
 
 Words& Words::operator<<(std::int64_t number) {
-    return end_word(fmt::format_to(room_for(20), FMT_COMPILE("{}"), number));
+    char* text = room_for(1 + longest_decimal);
+    const auto bits = static_cast<std::uint64_t>(number);
+    if (number < 0) *text++ = '-';
+    return end_word(write_decimal(number < 0 ? 0 - bits : bits, text));
 }
 
 Words& Words::operator<<(EntryId id) {
-    return end_word(fmt::format_to(room_for(41), FMT_COMPILE("{}-{}"), id.ms, id.seq));
+    char* text = write_decimal(id.ms, room_for(2 * longest_decimal + 1));
+    *text++ = '-';
+    return end_word(write_decimal(id.seq, text));
 }
 
 void spell(const Command& command, Words& words) { std::visit(Spell{words}, command); }
@@ -361,10 +370,7 @@ void spell(const Command& command, Words& words) { std::visit(Spell{words}, comm
 std::vector<std::string> arguments(const Command& command) {
     Words words;
     spell(command, words);
-    std::vector<std::string> all;
-    all.reserve(words.size());
-    for (std::size_t index = 0; index < words.size(); ++index) all.emplace_back(words[index]);
-    return all;
+    return {words.all().begin(), words.all().end()};
 }
 
 }  // namespace redeliver::model::redis

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <forward_list>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,27 +14,33 @@ namespace redeliver::model::redis {
 /// the protocol.
 std::vector<std::string> arguments(const Command& command);
 
-/// The same words one after the other in one buffer: whoever looks at many commands uses it again.
+/// The same words without a string for each: whoever looks at many commands uses it again. It
+/// copies only texts that are temporaries, so it is good for as long as the command is.
 class Words {
 public:
-    std::size_t size() const { return ends_.size(); }
-    std::string_view operator[](std::size_t index) const {
-        const std::size_t begin = index == 0 ? 0 : ends_[index - 1];
-        return {text_.data() + begin, ends_[index] - begin};
-    }
+    Words() { words_.reserve(16); }
+    Words(const Words&) = delete;
+    Words& operator=(const Words&) = delete;
+
+    std::span<const std::string_view> all() const { return words_; }
     void clear();
 
-    Words& operator<<(std::string_view word);
+    Words& operator<<(std::string_view word) {
+        words_.push_back(word);
+        return *this;
+    }
+    Words& operator<<(const char* word) { return *this << std::string_view(word); }
+    Words& operator<<(std::string&& word);
     Words& operator<<(std::int64_t number);
     Words& operator<<(EntryId id);
 
 private:
     char* room_for(std::size_t bytes);
-    Words& end_word(const char* end);
+    Words& end_word(char* end);
 
-    std::string text_;  // Longer than what is written.
-    std::size_t written_ = 0;
-    std::vector<std::size_t> ends_;
+    std::vector<std::string_view> words_;
+    std::forward_list<std::string> pages_;  // For words of its own; the newest first.
+    std::span<char> room_;                  // What is left of the newest.
 };
 
 /// Appends the words of a command.

@@ -1,6 +1,7 @@
 // hash(const Reply&): each alternative by its position in the variant, then field by field.
 
 #include <bit>
+#include <type_traits>
 
 #include "model/redis/protocol/replies.h"
 #include "model/redis/values/hasher.h"
@@ -8,17 +9,32 @@
 namespace redeliver::model::redis {
 namespace {
 
+template <typename Alternative, typename... All>
+constexpr std::uint64_t position_of(const std::variant<All...>*) {
+    std::uint64_t position = 0;
+    (void)((++position, std::is_same_v<Alternative, All>) || ...);
+    return position - 1;
+}
+
 class ReplyHasher {
 public:
     std::uint64_t value() const { return hasher_.value(); }
 
-    void add(const Reply& reply) {
+    /// Of a whole reply. Up to what it says, this is a constant.
+    template <typename Alternative>
+    [[gnu::flatten]] static std::uint64_t of(const Alternative& alternative) {
+        ReplyHasher hasher;
+        hasher.hasher_.add(position_of<Alternative>(static_cast<ReplyVariant*>(nullptr)));
+        hasher.add(alternative);
+        return hasher.value();
+    }
+
+private:
+    [[gnu::noinline]] void add(const Reply& reply) {
         hasher_.add(std::uint64_t{reply.index()});
         std::visit([this](const auto& alternative) { add(alternative); },
                    static_cast<const ReplyVariant&>(reply));
     }
-
-private:
     void add(const Ok&) {}
     void add(const Nil&) {}
     void add(const NilArray&) {}
@@ -30,7 +46,7 @@ private:
     }
     void add(std::int64_t number) { hasher_.add(number); }
     void add(std::uint64_t number) { hasher_.add(number); }
-    [[gnu::flatten]] void add(EntryId id) {
+    void add(EntryId id) {
         hasher_.add(id.ms);
         hasher_.add(id.seq);
     }
@@ -38,7 +54,7 @@ private:
     void add(Milliseconds time) { hasher_.add(time.count()); }
     void add(WallMillis time) { hasher_.add(time.time_since_epoch().count()); }
     void add(const Text& text) { add(text.value); }
-    [[gnu::flatten]] void add(const Entry& entry) {
+    void add(const Entry& entry) {
         add(entry.id);
         hasher_.add(entry.body.is_absent());
         hasher_.add(entry.body.content_hash());
@@ -134,7 +150,7 @@ private:
         add(group.rows);
         add(group.consumers);
     }
-    void add(const StreamDetails& details) {
+    [[gnu::noinline]] void add(const StreamDetails& details) {
         add(details.info);
         add(details.entries);
         add(details.groups);
@@ -150,7 +166,7 @@ private:
         hasher_.add(members.form);
     }
     void add(const Array& array) { add(array.elements); }
-    void add(const Tree& tree) {
+    [[gnu::noinline]] void add(const Tree& tree) {
         hasher_.add(tree.kind);
         add(tree.text);
         hasher_.add(tree.integer);
@@ -166,16 +182,8 @@ private:
 bool operator==(const Array& one, const Array& other) { return one.elements == other.elements; }
 
 std::uint64_t hash(const Reply& reply) {
-    const auto hashed = [](const Reply& whole) {
-        ReplyHasher hasher;
-        hasher.add(whole);
-        return hasher.value();
-    };
-    // What polls that find nothing are told is more than half of all replies.
-    static const std::pair nothing{hashed(NilArray{}), hashed(Autoclaimed{})};
-    if (std::holds_alternative<NilArray>(reply)) return nothing.first;
-    const auto* const claim = std::get_if<Autoclaimed>(&reply);
-    return claim != nullptr && *claim == Autoclaimed{} ? nothing.second : hashed(reply);
+    return std::visit([](const auto& alternative) { return ReplyHasher::of(alternative); },
+                      static_cast<const ReplyVariant&>(reply));
 }
 
 }  // namespace redeliver::model::redis

@@ -34,8 +34,7 @@ public:
     void command(const Command& command) {
         words_.clear();
         spell(command, words_);
-        hasher_.add(std::uint64_t{words_.size()});
-        for (std::size_t index = 0; index < words_.size(); ++index) text(words_[index]);
+        hasher_.add_all(words_.all());
         if (const auto* const xadd = std::get_if<Xadd>(&command)) hasher_.add(xadd->label);
     }
 
@@ -155,7 +154,7 @@ void add_blocked(Digest& digest, const BlockedReads& blocked) {
     for (const BlockedRead* const read : blocked.by_arrival()) {
         digest.number(read->session);
         digest.time(read->deadline);
-        std::visit([&digest](const auto& command) { digest.command(command); }, read->command);
+        digest.command(*read->command);
     }
 }
 

@@ -10,7 +10,7 @@
 namespace redeliver::model::redis {
 
 void Server::State::lose_connections() {
-    blocked = {};
+    blocked.clear();
     watched = {};
     sessions.clear();
     resumed.clear();
@@ -20,7 +20,6 @@ void Server::State::survive_with(Keyspace survivors, Output& out) {
     lose_connections();
     tell_forgotten(keys, survivors, names, out.events);
     keys = std::move(survivors);
-    ++revision;
 }
 
 /// As DEBUG LOADAOF: whoever watches a key that was there is told that it was written, and who
@@ -29,7 +28,6 @@ void Server::State::reload_log(sim::WallTime now) {
     record(now);  // Of an EXEC at work, what it has done so far.
     for (const auto& [key, value] : keys.keys()) watched.written(key);
     keys = journal->load(journal->retained(), now, names);
-    ++revision;
     for (const auto& [key, value] : keys.keys()) {
         watched.written(key);
         if (value.stream()) blocked.signal(key);
@@ -85,7 +83,6 @@ void Server::become_replica(sim::WallTime now, Output& out) {
     State& state = *state_;
     if (state.is_due(now)) state.advance(now, out);
     state.role = State::Role::replica;
-    ++state.revision;
     std::vector<SessionId> sessions;
     for (const BlockedRead* const read : state.blocked.by_arrival())
         sessions.push_back(read->session);

@@ -22,12 +22,6 @@ struct AnswerAtOnce {
     Call& call;
     std::function<Reply(const Hosted&)> host;
 
-    Reply operator()(const Xread& command) const {
-        return redis::execute(call, command).value_or(NilArray{});
-    }
-    Reply operator()(const Xreadgroup& command) const {
-        return redis::execute(call, command).value_or(NilArray{});
-    }
     /// The session's watches ended with EXEC.
     Reply operator()(const Unwatch&) const { return Ok{}; }
     Reply operator()(const Hosted& command) const { return host(command); }
@@ -87,24 +81,13 @@ struct Server::State::Perform {
     template <typename Read>
     void read(const Read& command) const {
         Call call = state.call_by(session, now, out);
-        auto reply = redis::execute(call, command);
+        out.reply(session, [&] { return redis::execute(call, command); });
         state.record(now);
-        if (!reply && command.block) return state.block(session, command, now);
-        out.reply(session, [&] { return reply ? std::move(*reply) : Reply(NilArray{}); });
+        if (!command.block || !std::holds_alternative<NilArray>(out.replies.back().reply)) return;
+        out.replies.pop_back();
+        state.block(session, command, now);
     }
 };
-
-Call Server::State::call_by(SessionId session, sim::WallTime now, Output& out) {
-    return {.keys = keys,
-            .names = names,
-            .configuration = configuration,
-            .now = to_millis(now),
-            .session = session,
-            .watched = &watched,
-            .blocked = &blocked,
-            .events = &out.events,
-            .log = journal ? &logged : nullptr};
-}
 
 Reply Server::State::answer_as_host(SessionId session, const Hosted& command, sim::WallTime now,
                                     Output& out) {
@@ -122,8 +105,6 @@ std::optional<Refusal> Server::State::why_not(const Command& command) const {
 
 void Server::State::perform(SessionId session, const Command& command, sim::WallTime now,
                             Output& out) {
-    // What monitors ask all the time leaves polls as they are.
-    if (!std::holds_alternative<XinfoGroups>(command)) ++revision;
     if (!sessions.empty()) {
         const auto known = sessions.find(session);
         if (known != sessions.end() && known->second.transaction) {
@@ -140,6 +121,11 @@ void Server::State::perform(SessionId session, const Command& command, sim::Wall
         out.replies.push_back({session, Refused{*why}});
         return;
     }
+    execute_alone(session, command, now, out);
+}
+
+void Server::State::execute_alone(SessionId session, const Command& command, sim::WallTime now,
+                                  Output& out) {
     std::visit(Perform{*this, session, now, out}, command);
 }
 
@@ -165,7 +151,7 @@ void Server::State::queue(SessionId session, Transaction& transaction, const Com
 }
 
 void Server::State::begin_transaction(SessionId session, Output& out) {
-    sessions[session].transaction.emplace();
+    sessions[session].transaction.emplace().queued.reserve(4);
     out.replies.push_back({session, Ok{}});
 }
 
@@ -194,6 +180,7 @@ void Server::State::execute_transaction(SessionId session, sim::WallTime now, Ou
         return;
     }
     Array replies;
+    replies.elements.reserve(transaction.queued.size());
     Call call = call_by(session, now, out);
     const AnswerAtOnce answer{.call = call, .host = [&](const Hosted& command) {
                                   return answer_as_host(session, command, now, out);

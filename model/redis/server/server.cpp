@@ -25,8 +25,7 @@ void Server::submit(SessionId session, const Command& command, sim::WallTime now
         return;
     }
     state.perform(session, command, now, out);
-    if (!state.is_settled()) state.settle(now, out);
-    sim::ensure(state.logged.empty(), "what a command propagates has been recorded");
+    state.finish_call(now, out);
 }
 
 void Server::disconnect(SessionId session, sim::WallTime now, Output& out) {
@@ -42,10 +41,7 @@ void Server::advance(sim::WallTime now, Output& out) { state_->advance(now, out)
 
 sim::WallTime Server::deadline_or_never() const { return state_->next_deadline(); }
 
-void Server::become_primary() {
-    state_->role = State::Role::primary;
-    ++state_->revision;
-}
+void Server::become_primary() { state_->role = State::Role::primary; }
 
 std::uint64_t Server::retained_records() const {
     return state_->journal ? state_->journal->retained() : 0;
@@ -82,10 +78,12 @@ bool Server::is_in_transaction(SessionId session) const {
 }
 
 bool Server::unblock(SessionId session, Ending ending, Output& out) {
-    if (!is_blocked(session)) return false;
-    Reply reply = NilArray{};
-    if (ending == Ending::error) reply = Refused{Refusal::unblocked_by_client};
-    state_->unblock(session, std::move(reply), out);
+    BlockedRead* const read = state_->blocked.find(session);
+    if (read == nullptr) return false;
+    state_->unblock(*read, out, [&]() -> Reply {
+        if (ending == Ending::error) return Refused{Refusal::unblocked_by_client};
+        return NilArray{};
+    });
     return true;
 }
 
@@ -94,7 +92,6 @@ void Server::reconfigure(const Configuration& wanted) {
     sim::ensure(wanted.version == configuration.version && wanted.record == configuration.record,
                 "a running server stays of its version, and goes on recording as it did");
     configuration = wanted;
-    ++state_->revision;
     if (state_->journal) state_->journal->reconfigure(wanted);
 }
 

@@ -12,7 +12,7 @@
 #include "model/redis/persistence/log_form.h"
 #include "model/redis/protocol/commands.h"
 #include "model/redis/protocol/output.h"
-#include "model/redis/server/poll.h"
+#include "model/redis/protocol/shared_command.h"
 #include "model/redis/server/snapshot.h"
 #include "model/redis/values/configuration.h"
 #include "sim/time.h"
@@ -39,13 +39,15 @@ public:
     /// first served; after EXEC, never inside.
     void submit(SessionId session, const Command& command, sim::WallTime now, Output& out);
 
-    enum class Polled : std::uint8_t {
-        executed,        ///< the Output says what came of it
-        claims_nothing,  ///< the reply is `Autoclaimed{}`, and is not in the Output
-        waits            ///< the read blocks
+    enum class Submitted : std::uint8_t {
+        as_usual,        ///< the Output says what came of it
+        claims_nothing,  ///< the reply is `Autoclaimed{}`; the Output is as it was
+        waits            ///< the read blocks; the Output is as it was
     };
-    /// Has the effect of `submit`, but does not execute a poll that is sure to find nothing again.
-    Polled poll(SessionId session, Poll& poll, sim::WallTime now, Output& out);
+    /// Has the effect of `submit`, and is much quicker about a poll that finds nothing. The server
+    /// may go on sharing a read that blocked.
+    Submitted submit_shared(SessionId session, const SharedCommand& command, sim::WallTime now,
+                            Output& out);
 
     /// The connection is closed: its place in every queue, its transaction and its watches go.
     void disconnect(SessionId session, sim::WallTime now, Output& out);

@@ -14,6 +14,7 @@
 #include "model/redis/persistence/journal.h"
 #include "model/redis/server/server.h"
 #include "model/redis/values/names.h"
+#include "sim/ensure.h"
 
 namespace redeliver::model::redis {
 
@@ -39,7 +40,6 @@ struct Session {
 ///  1. After every public call no key is signalled and nobody resumed waits to be served.
 ///  2. `logged` is empty between commands: what one command propagates is one record.
 ///  3. Whoever waits in `blocked` has no transaction.
-///  4. `revision` rises with whatever may change the keys, the role or the configuration.
 struct Server::State {
     enum class Role : std::uint8_t { primary, replica };
 
@@ -53,7 +53,6 @@ struct Server::State {
     std::map<SessionId, Session> sessions;
     std::optional<Journal> journal;
     Role role = Role::primary;
-    std::uint64_t revision = 1;
     /// What the command at work has propagated so far.
     std::vector<Command> logged;
     /// Answers hosted commands; empty where nobody submits any.
@@ -63,6 +62,17 @@ struct Server::State {
 
     /// A command that may run now, whatever came before it on its connection.
     void perform(SessionId session, const Command& command, sim::WallTime now, Output& out);
+    /// Whether nothing is due, and nothing could keep, queue or refuse a command of the session.
+    bool executes_at_once(SessionId session, sim::WallTime now) {
+        return !is_due(now) && sessions.empty() && refuses_nothing() && is_settled() &&
+               blocked.find(session) == nullptr;
+    }
+    /// A command outside a transaction that is not refused.
+    void execute_alone(SessionId session, const Command& command, sim::WallTime now, Output& out);
+    void finish_call(sim::WallTime now, Output& out) {
+        if (!is_settled()) settle(now, out);
+        sim::ensure(logged.empty(), "what a command propagates has been recorded");
+    }
     /// Serves whoever was woken, and what they had sent behind their reads, until all is quiet.
     void settle(sim::WallTime now, Output& out);
     bool is_settled() const { return !blocked.has_signalled() && resumed.empty(); }
@@ -74,23 +84,43 @@ struct Server::State {
     void execute_transaction(SessionId session, sim::WallTime now, Output& out);
     void end_transaction(SessionId session);
     void discard_transaction(SessionId session, Output& out);
+    bool refuses_nothing() const { return role == Role::primary && !configuration.memory_limit; }
     std::optional<Refusal> why_not(const Command& command) const;
 
     // Single commands.
     struct Perform;
-    Call call_by(SessionId session, sim::WallTime now, Output& out);
+    Call call_by(SessionId session, sim::WallTime now, Output& out) {
+        return {.keys = keys,
+                .names = names,
+                .configuration = configuration,
+                .now = to_millis(now),
+                .session = session,
+                .watched = &watched,
+                .blocked = &blocked,
+                .events = &out.events,
+                .log = journal ? &logged : nullptr};
+    }
     Reply answer_as_host(SessionId session, const Hosted& command, sim::WallTime now, Output& out);
     void record(sim::WallTime now) {
-        if (!logged.empty()) journal->append(now, std::exchange(logged, {}), names);
+        if (!logged.empty()) journal->append(now, logged, names);
     }
 
     // Blocking reads.
     void block(SessionId session, Xread command, sim::WallTime now);
     void block(SessionId session, const Xreadgroup& command, sim::WallTime now);
-    void unblock(SessionId session, Reply&& reply, Output& out);
-    void answer_unblocked(SessionId session, Reply&& reply, Output& out);
-    void serve_key(const std::string& key, sim::WallTime now, Output& out);
-    void retry_waiting_for(const std::string& key, sim::WallTime now, Output& out);
+    void block(SessionId session, const SharedCommand& read, Milliseconds time, sim::WallTime now);
+    /// Ends the read with the reply that `make` returns.
+    template <class Make>
+    void unblock(BlockedRead& read, Output& out, Make make) {
+        blocked.remove(read);
+        out.reply(read.session, make);
+        resume(read.session);
+    }
+    void resume(SessionId session) {
+        if (!sessions.empty() && sessions.contains(session)) resumed.push_back(session);
+    }
+    void serve_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out);
+    void retry_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out);
 
     // Time.
     static constexpr sim::WallTime never = sim::WallTime::max();
@@ -98,12 +128,11 @@ struct Server::State {
     void advance(sim::WallTime now, Output& out);
     void expire(std::string key, sim::WallTime now, Output& out);
     sim::WallTime next_expiry() const;
-    sim::WallTime next_timeout() const {
-        const BlockedRead* const first = blocked.next_to_time_out();
-        return first != nullptr ? first->deadline.value_or(never) : never;
-    }
     sim::WallTime next_deadline() const {
-        return keys.expiring() == 0 ? next_timeout() : std::min(next_timeout(), next_expiry());
+        const sim::WallTime timeout = blocked.next_timeout();
+        if (keys.expiring() == 0) [[likely]]
+            return timeout;
+        return std::min(timeout, next_expiry());
     }
 
     // Faults.

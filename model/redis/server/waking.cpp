@@ -5,7 +5,6 @@
 
 #include "model/redis/server/server_state.h"
 #include "sim/ensure.h"
-#include "sim/same_text.h"
 
 namespace redeliver::model::redis {
 namespace {
@@ -28,6 +27,14 @@ std::optional<sim::WallTime> deadline_of(Milliseconds block, sim::WallTime now,
     return noticed(to_millis(now) + block + Milliseconds{1}, granularity);
 }
 
+/// Calls `function` with the XREADGROUP or XREAD that waits.
+template <class Function>
+auto with_command(const BlockedRead& read, Function function) {
+    if (const auto* const of_group = std::get_if<Xreadgroup>(&*read.command))
+        return function(*of_group);
+    return function(std::get<Xread>(*read.command));
+}
+
 }  // namespace
 
 void Server::State::block(SessionId session, Xread command, sim::WallTime now) {
@@ -37,79 +44,77 @@ void Server::State::block(SessionId session, Xread command, sim::WallTime now) {
         const Value* const value = keys.find(position.key);
         position.after = value ? value->stream()->last_id : min_entry_id;
     }
-    const auto deadline = deadline_of(command.block.value(), now, configuration.timer_granularity);
-    blocked.add(session, std::move(command), deadline);
+    const Milliseconds time = command.block.value();
+    block(session, SharedCommand([&] { return std::move(command); }), time, now);
 }
 
 void Server::State::block(SessionId session, const Xreadgroup& command, sim::WallTime now) {
-    blocked.add(session, command,
-                deadline_of(command.block.value(), now, configuration.timer_granularity));
+    const SharedCommand* const last = blocked.last_command_of(session);
+    const Xreadgroup* const before = last != nullptr ? last->as<Xreadgroup>() : nullptr;
+    block(session,
+          before != nullptr && *before == command ? *last : SharedCommand([&] { return command; }),
+          command.block.value(), now);
 }
 
-void Server::State::unblock(SessionId session, Reply&& reply, Output& out) {
-    blocked.remove(session);
-    answer_unblocked(session, std::move(reply), out);
-}
-
-void Server::State::answer_unblocked(SessionId session, Reply&& reply, Output& out) {
-    out.reply(session, [&] { return std::move(reply); });
-    if (sessions.contains(session)) resumed.push_back(session);
+void Server::State::block(SessionId session, const SharedCommand& read, Milliseconds time,
+                          sim::WallTime now) {
+    blocked.add(session, read, deadline_of(time, now, configuration.timer_granularity));
 }
 
 /// From 7.2 on whoever waits for a signalled key executes its command again, over all its keys,
 /// and if it is still in vain goes to the tail of their queues, with the deadline it had.
 /// Source: handleClientsBlockedOnKey, unblockClientOnKey in redis/src/blocked.c (7.2.5, 7.4.1).
-void Server::State::retry_waiting_for(const std::string& key, sim::WallTime now, Output& out) {
-    for (const BlockedRead* const read : blocked.waiting_for(key)) {
-        const SessionId session = read->session;
-        const Value* const value = keys.find(key);
-        const auto& waiting = read->command;
+void Server::State::retry_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out) {
+    boost::container::small_vector<BlockedRead*, 16> reads;
+    for (const BlockedReads::Place& place : queue.waiting) reads.push_back(place.read);
+    for (BlockedRead* const read : reads) {
+        const Value* const value = keys.find(queue.key);
         // XREAD goes on waiting for the key to come back as a stream.
-        if ((!value || !value->stream()) && std::holds_alternative<Xread>(waiting)) continue;
-        blocked.remove(session);
-        Call call = call_by(session, now, out);
-        auto reply = std::visit(
-            [&call](const auto& command) { return redis::execute(call, command); }, waiting);
+        if ((!value || !value->stream()) && read->command.as<Xread>()) continue;
+        blocked.remove(*read);
+        Call call = call_by(read->session, now, out);
+        Reply reply = with_command(
+            *read, [&call](const auto& command) { return redis::execute(call, command); });
         record(now);
-        if (reply)
-            answer_unblocked(session, std::move(*reply), out);
-        else
-            blocked.add_again(session);
+        if (std::holds_alternative<NilArray>(reply)) {
+            blocked.add_again(*read);
+        } else {
+            out.replies.push_back({read->session, std::move(reply)});
+            resume(read->session);
+        }
     }
 }
 
 /// Walks the queue of one key from its head: each takes what those before it left.
-void Server::State::serve_key(const std::string& key, sim::WallTime now, Output& out) {
+void Server::State::serve_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out) {
     if (configuration.is_at_least(Configuration::Version::v7_2))
-        return retry_waiting_for(key, now, out);
-    Value* const value = keys.find(key);
+        return retry_queue(queue, now, out);
+    Value* const value = keys.find(queue.key);
+    Stream* const stream = value ? value->stream() : nullptr;
     Call call = call_by({}, now, out);
-    const Xreadgroup* in_vain = nullptr;  // Then nothing is left for any reader of its group.
-    for (const BlockedRead* const waiting : blocked.waiting_for(key)) {
-        const SessionId session = call.session = waiting->session;
-        const auto& command = waiting->command;
-        if (!value || !value->stream()) {
+    for (auto next = queue.waiting.begin(); next != queue.waiting.end();) {
+        BlockedRead& read = *(next++)->read;
+        if (!stream) {
             // Readers of a group are told (7.0); XREAD goes on waiting for the key to come back.
-            if (configuration.is_at_least(Configuration::Version::v7_0) &&
-                std::holds_alternative<Xreadgroup>(command))
-                unblock(session, Refused{Refusal::stream_deleted}, out);
+            if (call.imitates(Configuration::Version::v7_0) && read.command.as<Xreadgroup>())
+                unblock(read, out, [] { return Refused{Refusal::stream_deleted}; });
             continue;
         }
-        const auto* const of_group = std::get_if<Xreadgroup>(&command);
-        if (of_group && in_vain && sim::same_text(of_group->group, in_vain->group)) continue;
-        auto reply = std::visit(
-            [&](const auto& read) { return serve(call, read, key, *value->stream()); }, command);
-        record(now);
-        if (reply)
-            unblock(session, std::move(*reply), out);
-        else
-            in_vain = of_group;
+        call.session = read.session;
+        const bool is_served = with_command(read, [&](const auto& command) {
+            if (!wakes(command, queue.key, *stream)) return false;
+            unblock(read, out, [&] { return serve(call, command, queue.key, *stream); });
+            record(now);
+            return true;
+        });
+        if (!is_served && queue.strangers == 0) return;  // Nothing is left for their group.
     }
 }
 
 void Server::State::settle(sim::WallTime now, Output& out) {
     while (true) {
-        while (blocked.has_signalled()) serve_key(blocked.take_signalled(), now, out);
+        while (blocked.has_signalled())
+            blocked.serve_signalled([&](const auto& queue) { serve_queue(queue, now, out); });
         if (resumed.empty()) return;
         const SessionId session = resumed.front();
         const auto known = sessions.find(session);
@@ -136,14 +141,15 @@ sim::WallTime Server::State::next_expiry() const {
 /// As one turn of the real event loop: all timeouts, then all expiries, then what those set free.
 void Server::State::advance(sim::WallTime now, Output& out) {
     while (is_due(now)) {
-        while (next_timeout() <= now) unblock(blocked.next_to_time_out()->session, NilArray{}, out);
-        while (next_expiry() <= now) expire(keys.next_expiry()->second, now, out);
+        while (blocked.next_timeout() <= now)
+            unblock(blocked.next_to_time_out(), out, [] { return NilArray{}; });
+        while (keys.expiring() > 0 && next_expiry() <= now)
+            expire(keys.next_expiry()->second, now, out);
         if (!is_settled()) settle(now, out);
     }
 }
 
 void Server::State::expire(std::string key, sim::WallTime now, Output& out) {
-    ++revision;
     Call call = call_by(SessionId{}, now, out);
     remove_key(call, key, KeyRemoved::Cause::expired);
     call.written(key);

@@ -6,54 +6,19 @@
 #include "model/redis/values/hasher.h"
 #include "model/redis/values/listpack.h"
 #include "sim/ensure.h"
+#include "sim/same_text.h"
 
 namespace redeliver::model::redis {
 
-/// One allocation: this header, then `ends` (field, value, field, value …), then the bytes.
-struct Body::Content {
-    mutable std::uint32_t owners = 0;
-    std::uint32_t fields = 0;
-    std::uint64_t hash = 0;
-    std::uint32_t values_in_listpack = 0;
-    std::uint32_t fields_in_listpack = 0;
-
-    std::uint32_t* ends() { return reinterpret_cast<std::uint32_t*>(this + 1); }
-    const std::uint32_t* ends() const { return reinterpret_cast<const std::uint32_t*>(this + 1); }
-    char* bytes() { return reinterpret_cast<char*>(ends() + 2 * std::size_t{fields}); }
-    const char* bytes() const {
-        return reinterpret_cast<const char*>(ends() + 2 * std::size_t{fields});
-    }
-
-    std::string_view part(std::size_t index) const {
-        const std::uint32_t begin = index == 0 ? 0 : ends()[index - 1];
-        return {bytes() + begin, ends()[index] - begin};
-    }
-
-    std::size_t size() const {
-        return sizeof(Content) + std::size_t{2} * fields * sizeof(std::uint32_t) +
-               (fields == 0 ? 0 : ends()[2 * fields - 1]);
-    }
-
-    // `ends` and the bytes lie side by side; the ends tell "ab", "c" from "a", "bc".
-    void take_hash() {
-        Hasher hasher;
-        hasher.add(
-            std::string_view(reinterpret_cast<const char*>(ends()), size() - sizeof(Content)));
-        hash = hasher.value();
-    }
-
-    void append(std::size_t index, std::string_view text) {
-        const std::uint32_t begin = index == 0 ? 0 : ends()[index - 1];
-        std::copy(text.begin(), text.end(), bytes() + begin);
-        ends()[index] = begin + static_cast<std::uint32_t>(text.size());
-    }
-};
-
-void intrusive_ptr_add_ref(const Body::Content* content) { ++content->owners; }
-
-void intrusive_ptr_release(const Body::Content* content) {
-    if (--content->owners == 0) ::operator delete(const_cast<Body::Content*>(content));
+// `ends` and the bytes lie side by side; the ends tell "ab", "c" from "a", "bc".
+inline void Body::Content::take_hash() {
+    Hasher hasher;
+    hasher.add(std::string_view(reinterpret_cast<const char*>(ends()),
+                                std::size_t{2} * fields * sizeof(std::uint32_t) + raw_bytes()));
+    hash = hasher.value();
 }
+
+void Body::Content::destroy() const { ::operator delete(const_cast<Content*>(this)); }
 
 Body::Content* Body::make(const FieldView* fields, std::size_t count) {
     constexpr std::size_t most_bytes = 1u << 30;  // STREAM_LISTPACK_MAX_SIZE, with room to spare
@@ -66,13 +31,17 @@ Body::Content* Body::make(const FieldView* fields, std::size_t count) {
     const std::size_t size = sizeof(Content) + count * 2 * sizeof(std::uint32_t) + bytes;
     auto* content = new (::operator new(size)) Content;
     content->fields = static_cast<std::uint32_t>(count);
+    char* const text = content->bytes();
+    std::uint32_t* end = content->ends();
+    std::uint32_t written = 0;
+    const auto append = [&](std::string_view part) {
+        std::copy(part.begin(), part.end(), text + written);
+        *end++ = written += static_cast<std::uint32_t>(part.size());
+        return static_cast<std::uint32_t>(listpack::bytes_of(part));
+    };
     for (std::size_t i = 0; i < count; ++i) {
-        content->append(2 * i, fields[i].first);
-        content->append(2 * i + 1, fields[i].second);
-        content->fields_in_listpack +=
-            static_cast<std::uint32_t>(listpack::bytes_of(fields[i].first));
-        content->values_in_listpack +=
-            static_cast<std::uint32_t>(listpack::bytes_of(fields[i].second));
+        content->fields_in_listpack += append(fields[i].first);
+        content->values_in_listpack += append(fields[i].second);
     }
     content->take_hash();
     return content;
@@ -82,8 +51,6 @@ Body::Body(std::initializer_list<FieldView> fields)
     : content_(make(fields.begin(), fields.size())) {}
 
 Body::Body(const std::vector<FieldView>& fields) : content_(make(fields.data(), fields.size())) {}
-
-std::size_t Body::size() const { return content_ ? content_->fields : 0; }
 
 std::string_view Body::field(std::size_t index) const {
     sim::ensure(index < size(), "a field asked for exists");
@@ -97,27 +64,15 @@ std::string_view Body::value(std::size_t index) const {
 
 std::string_view Body::value_of(std::string_view name) const {
     for (std::size_t i = 0; i < size(); ++i)
-        if (field(i) == name) return value(i);
+        if (sim::same_text(content_->part(2 * i), name)) return content_->part(2 * i + 1);
     return {};
-}
-
-std::uint64_t Body::content_hash() const { return content_ ? content_->hash : 0; }
-
-std::size_t Body::raw_bytes() const { return size() == 0 ? 0 : content_->ends()[2 * size() - 1]; }
-
-std::size_t Body::listpack_bytes_of_values() const {
-    return content_ ? content_->values_in_listpack : 0;
-}
-
-std::size_t Body::listpack_bytes_of_fields() const {
-    return content_ ? content_->fields_in_listpack : 0;
 }
 
 bool Body::has_same_fields_as(const Body& other) const {
     if (content_ == other.content_) return true;
     if (size() != other.size()) return false;
     for (std::size_t i = 0; i < size(); ++i)
-        if (content_->part(2 * i) != other.content_->part(2 * i)) return false;
+        if (!sim::same_text(content_->part(2 * i), other.content_->part(2 * i))) return false;
     return true;
 }
 

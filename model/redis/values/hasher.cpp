@@ -1,10 +1,30 @@
 #include "model/redis/values/hasher.h"
 
 namespace redeliver::model::redis {
+namespace {
+
+/// Up to here XXH3 is a few multiplications. What it does beyond would burden every call.
+constexpr std::size_t short_text = 16;
+
+[[gnu::noinline, gnu::flatten]] std::uint64_t hash_long(std::string_view text, std::uint64_t seed) {
+    return XXH3_64bits_withSeed(text.data(), text.size(), seed);
+}
+
+}  // namespace
 
 [[gnu::flatten]] void Hasher::add(std::string_view text) {
     add(std::uint64_t{text.size()});
-    value_ = XXH3_64bits_withSeed(text.data(), text.size(), value_);
+    if (text.size() > short_text) [[unlikely]]
+        value_ = hash_long(text, value_);
+    else
+        value_ = XXH3_64bits_withSeed(text.data(), text.size(), value_);
+}
+
+[[gnu::flatten]] void Hasher::add_all(std::span<const std::string_view> texts) {
+    Hasher hasher = *this;  // Which no text can alias, so that it stays in a register.
+    hasher.add(std::uint64_t{texts.size()});
+    for (const std::string_view text : texts) hasher.add(text);
+    *this = hasher;
 }
 
 }  // namespace redeliver::model::redis

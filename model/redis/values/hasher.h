@@ -4,6 +4,7 @@
 #include <xxhash.h>
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <type_traits>
 
@@ -18,6 +19,8 @@ public:
     }
     /// The length counts: "ab" then "c" differs from "a" then "bc".
     void add(std::string_view text);
+    /// How many they are, then each.
+    void add_all(std::span<const std::string_view> texts);
 
     template <typename Number>
     requires std::is_integral_v<Number> || std::is_enum_v<Number>

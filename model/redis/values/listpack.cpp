@@ -28,18 +28,7 @@ std::optional<std::int64_t> canonical_integer(std::string_view text) {
     return value;
 }
 
-std::size_t encoded_bytes(std::int64_t number) {
-    if (number >= 0 && number <= 127) return 1;
-    if (number >= -4'096 && number <= 4'095) return 2;
-    if (number >= -32'768 && number <= 32'767) return 3;
-    if (number >= -8'388'608 && number <= 8'388'607) return 4;
-    if (number >= -2'147'483'648 && number <= 2'147'483'647) return 5;
-    return 9;
-}
-
 }  // namespace
-
-std::size_t bytes_of(std::int64_t number) { return with_back_length(encoded_bytes(number)); }
 
 std::size_t bytes_of(std::string_view text) {
     if (const auto number = canonical_integer(text)) return bytes_of(*number);

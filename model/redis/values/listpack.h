@@ -12,7 +12,14 @@ namespace redeliver::model::redis::listpack {
 inline constexpr std::size_t empty_bytes = 7;
 
 /// One element holding this integer, its back length included.
-std::size_t bytes_of(std::int64_t number);
+constexpr std::size_t bytes_of(std::int64_t number) {
+    if (number >= 0 && number <= 127) return 2;
+    if (number >= -4'096 && number <= 4'095) return 3;
+    if (number >= -32'768 && number <= 32'767) return 4;
+    if (number >= -8'388'608 && number <= 8'388'607) return 5;
+    if (number >= -2'147'483'648 && number <= 2'147'483'647) return 6;
+    return 10;
+}
 
 /// One element holding this text; what reads as a canonical integer is stored as one.
 std::size_t bytes_of(std::string_view text);

@@ -5,10 +5,10 @@
 namespace redeliver::model::redis {
 
 Name Names::intern(std::string_view text) {
-    const auto known = known_.find(text);
-    if (known != known_.end()) return known->second;
+    const auto known = known_.lower_bound(text);
+    if (known != known_.end() && known->first == text) return known->second;
     const auto name = static_cast<Name>(texts_.size());
-    known_.emplace(texts_.emplace_back(text), name);
+    known_.emplace_hint(known, texts_.emplace_back(text), name);
     return name;
 }
 
