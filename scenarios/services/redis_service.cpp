@@ -59,6 +59,13 @@ inline void RedisService::follow_deadline() {
     if (deadline != armed_for_) arm_timer(deadline);
 }
 
+inline bool RedisService::turn_to(Session& client, sim::StepNumber cause) {
+    const sim::StepNumber told = std::exchange(client.told, sim::no_step);
+    world_.set_cause(told != sim::no_step ? told : cause);
+    if (client.replies_to_come == 0 || --client.replies_to_come > 0) return false;
+    return world_.network().is_owed(client.exchange);
+}
+
 inline void RedisService::answer_nothing(const Session& client, std::uint64_t content) {
     if (!std::holds_alternative<redis::NilArray>(*client.answer))
         client.answer->emplace<redis::NilArray>();
@@ -84,7 +91,7 @@ void RedisService::on_request(sim::ExchangeId exchange) {
     if (submitted == Submitted::as_usual) return deliver();
     ++changes_;
     if (submitted == Submitted::claims_nothing) answer_nothing(client, nothing_claimed_);
-    follow_deadline();
+    if (submitted == Submitted::waits || armed_for_ == unarmed) follow_deadline();
 }
 
 void RedisService::serve_all(redis::SessionId id, RedisRequest& request, sim::WallTime now) {
@@ -119,8 +126,15 @@ void RedisService::on_disconnect(sim::SessionNumber number) {
 }
 
 void RedisService::on_timer() {
+    const sim::WallTime now = world_.wall_now(node_);
+    if (const auto reader = counterpart_ ? std::nullopt : server_.time_out_alone(now)) {
+        ++changes_;
+        Session& client = session(static_cast<std::uint64_t>(*reader));
+        if (turn_to(client, world_.cause())) answer_nothing(client, nothing_read_);
+        return arm_timer(server_.deadline_or_never());
+    }
     armed_for_ = unarmed;
-    server_.advance(world_.wall_now(node_), out_);
+    server_.advance(now, out_);
     deliver();
 }
 
@@ -188,9 +202,7 @@ void RedisService::submit_for_operator(const redis::Command& command) {
     deliver();
 }
 
-inline void RedisService::answer(Session& client, redis::Reply& reply) {
-    if (client.replies_to_come == 0 || --client.replies_to_come > 0) return;
-    if (!world_.network().is_owed(client.exchange)) return;
+inline void RedisService::answer(const Session& client, redis::Reply& reply) {
     if (std::holds_alternative<redis::NilArray>(reply))
         return answer_nothing(client, nothing_read_);
     const std::uint64_t content = redis::hash(reply);
@@ -204,11 +216,10 @@ void RedisService::deliver() {
     for (const redis::Event& event : out_.events) report(event);
     for (redis::Sent& sent : out_.replies) {
         Session& client = session(static_cast<std::uint64_t>(sent.to));
-        const sim::StepNumber told = std::exchange(client.told, sim::no_step);
-        world_.set_cause(told != sim::no_step ? told : cause);
+        const bool is_awaited = turn_to(client, cause);
         if (counterpart_) [[unlikely]]
             sent.reply = counterpart_->receive(sent.to, world_.wall_now(node_), sent.reply);
-        answer(client, sent.reply);
+        if (is_awaited) answer(client, sent.reply);
     }
     out_.clear();
     follow_deadline();

@@ -107,7 +107,10 @@ private:
     template <sim::Payload P>
     void record(std::uint64_t by, std::uint64_t label, const P& what);
     void report_forgotten(const model::redis::Forgotten& event);
-    void answer(Session& client, model::redis::Reply& reply);
+    /// The server has a reply for it, because of what it was told or else of `cause`. Whether that
+    /// is the answer which it waits for.
+    bool turn_to(Session& client, sim::StepNumber cause);
+    void answer(const Session& client, model::redis::Reply& reply);
     void answer_nothing(const Session& client, std::uint64_t content);
     void follow_deadline();
     void arm_timer(sim::WallTime deadline);

@@ -35,6 +35,8 @@ add_layer_tests(model
         redis/refusal_text_test.cpp
         redis/range_test.cpp
         redis/replay_test.cpp
+        redis/shared_command_test.cpp
+        redis/short_cuts_test.cpp
         redis/sorted_set_test.cpp
         redis/resp/endpoint_test.cpp
         redis/resp/hash_words_test.cpp

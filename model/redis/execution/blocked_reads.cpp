@@ -47,19 +47,23 @@ BlockedReads::Reader& BlockedReads::remember(SessionId session, const SharedComm
 }
 
 void BlockedReads::take_place(Reader& reader, const std::string& key) {
-    const auto [found, is_new] = queues_.try_emplace(key);
-    Queue& queue = found->second;
-    // A key named twice queues once, as in blockForKeys().
-    if (std::ranges::find(reader.places, &queue, &Place::queue) != reader.places.end()) return;
     const auto* const of_group = reader.command.as<Xreadgroup>();
-    if (is_new) queue.key = found->first;
-    if (is_new && of_group != nullptr) queue.group = of_group->group;
+    Queue* queue = queue_of(key);
+    if (queue == nullptr) {
+        auto& [kept_key, added] = *queues_.try_emplace(key).first;
+        queue = &added;
+        queue->key = kept_key;
+        if (of_group != nullptr) queue->group = of_group->group;
+    }
+    // A key named twice queues once, as in blockForKeys().
+    for (const Place& taken : reader.places)
+        if (taken.queue == queue) return;
     Place& place = reader.places.emplace_back();
     place.read = &reader;
-    place.queue = &queue;
-    place.is_stranger = of_group == nullptr || !sim::same_text(of_group->group, queue.group);
-    ++queue.users;
-    if (place.is_stranger) ++queue.strangers;
+    place.queue = queue;
+    place.is_stranger = of_group == nullptr || !sim::same_text(of_group->group, queue->group);
+    ++queue->users;
+    if (place.is_stranger) ++queue->strangers;
 }
 
 void BlockedReads::give_up_places(Reader& reader) {
@@ -86,7 +90,8 @@ void BlockedReads::clear() {
     signalled_.clear();
     by_deadline_.clear();
     queues_.clear();
-    for (auto& bucket : readers_) bucket.clear();
+    for (auto& bucket : readers_)
+        if (!bucket.empty()) bucket.clear();
     size_ = 0;
 }
 
@@ -100,17 +105,20 @@ std::vector<const BlockedRead*> BlockedReads::by_arrival() const {
     return reads;
 }
 
-void BlockedReads::signal(std::string_view key) {
-    if (empty()) return;
+[[gnu::flatten]] BlockedReads::Queue* BlockedReads::queue_of(std::string_view key) {
     // Mostly one key is waited for.
     auto found = queues_.begin();
-    if (!sim::same_text(found->first, key)) found = queues_.find(key);
-    if (found == queues_.end()) return;
-    Queue& queue = found->second;
-    if (queue.waiting.empty() || queue.is_signalled) return;
-    queue.is_signalled = true;
-    ++queue.users;
-    signalled_.push_back(&queue);
+    if (found != queues_.end() && !sim::same_text(found->first, key)) found = queues_.find(key);
+    return found != queues_.end() ? &found->second : nullptr;
+}
+
+void BlockedReads::signal(std::string_view key) {
+    if (empty()) return;
+    Queue* const queue = queue_of(key);
+    if (queue == nullptr || queue->waiting.empty() || queue->is_signalled) return;
+    queue->is_signalled = true;
+    ++queue->users;
+    signalled_.push_back(queue);
 }
 
 }  // namespace redeliver::model::redis

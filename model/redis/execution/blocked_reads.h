@@ -115,6 +115,13 @@ public:
     }
     /// Who that is.
     BlockedRead& next_to_time_out() { return by_deadline_.front(); }
+    /// Null if the time of none is up, or that of several.
+    BlockedRead* only_one_due(sim::WallTime now) {
+        auto next = by_deadline_.begin();
+        if (next == by_deadline_.end() || next->gives_up_at > now) return nullptr;
+        Reader& first = *next++;
+        return next == by_deadline_.end() || next->gives_up_at > now ? &first : nullptr;
+    }
 
 private:
     struct Reader : BlockedRead, Link {
@@ -132,6 +139,7 @@ private:
         return nullptr;
     }
     [[gnu::noinline]] Reader& remember(SessionId session, const SharedCommand& command);
+    Queue* queue_of(std::string_view key);
     void take_place(Reader& reader, const std::string& key);
     void give_up_places(Reader& reader);
     void release(Queue& queue);

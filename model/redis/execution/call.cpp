@@ -43,8 +43,24 @@ void tell_all_gone(Call& call, const Stream& stream, KeyRemoved::Cause cause) {
 
 }  // namespace
 
-ConsumerSlot meet_consumer(Call& call, const Stream& stream, ConsumerGroup& group,
-                           std::string_view text) {
+[[gnu::flatten]] FoundStream find_stream(Call& call, std::string_view key) {
+    Value* const value = call.keys.find(key);
+    if (!value) return {};
+    Stream* const stream = value->stream();
+    return {.stream = stream, .is_other_type = stream == nullptr};
+}
+
+[[gnu::flatten]] FoundGroup find_group(Keyspace& keys, std::string_view key,
+                                       std::string_view name) {
+    Value* const value = keys.find(key);
+    Stream* const stream = value ? value->stream() : nullptr;
+    if (!stream) return {.is_other_type = value != nullptr};
+    ConsumerGroup* const group = stream->find_group(name);
+    return {.stream = group ? stream : nullptr, .group = group};
+}
+
+[[gnu::flatten]] ConsumerSlot meet_consumer(Call& call, const Stream& stream, ConsumerGroup& group,
+                                            std::string_view text) {
     const auto known = group.consumers.find(text);
     if (!known) return create_consumer(call, stream, group, text);
     group.consumers.at(*known).seen_at = call.now;

@@ -69,12 +69,7 @@ struct FoundStream {
     Stream* stream = nullptr;
     bool is_other_type = false;
 };
-[[gnu::always_inline]] inline FoundStream find_stream(Call& call, std::string_view key) {
-    Value* const value = call.keys.find(key);
-    if (!value) return {};
-    Stream* const stream = value->stream();
-    return {.stream = stream, .is_other_type = stream == nullptr};
-}
+FoundStream find_stream(Call& call, std::string_view key);
 
 /// A stream and one of its groups; both null when either is missing.
 struct FoundGroup {
@@ -82,16 +77,8 @@ struct FoundGroup {
     ConsumerGroup* group = nullptr;
     bool is_other_type = false;
 };
-[[gnu::always_inline]] inline FoundGroup find_group(Keyspace& keys, std::string_view key,
-                                                    std::string_view name) {
-    Value* const value = keys.find(key);
-    Stream* const stream = value ? value->stream() : nullptr;
-    if (!stream) return {.is_other_type = value != nullptr};
-    ConsumerGroup* const group = stream->find_group(name);
-    return {.stream = group ? stream : nullptr, .group = group};
-}
-[[gnu::always_inline]] inline FoundGroup find_group(Call& call, std::string_view key,
-                                                    std::string_view name) {
+FoundGroup find_group(Keyspace& keys, std::string_view key, std::string_view name);
+inline FoundGroup find_group(Call& call, std::string_view key, std::string_view name) {
     return find_group(call.keys, key, name);
 }
 

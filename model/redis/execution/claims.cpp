@@ -220,7 +220,7 @@ Reply execute(Call& call, const Xautoclaim& command) {
     return reply;
 }
 
-bool finds_nothing(Keyspace& keys, const Xautoclaim& command, sim::WallTime now) {
+[[gnu::flatten]] bool finds_nothing(Keyspace& keys, const Xautoclaim& command, sim::WallTime now) {
     if (command.count < 1 || command.count > most_memory || command.reply != ClaimReply::entries ||
         command.start.edge != Bound::Edge::inclusive)
         return false;

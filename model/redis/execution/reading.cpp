@@ -267,7 +267,7 @@ Reply execute(Call& call, const Xreadgroup& command) {
     return unless_empty(std::move(reply));
 }
 
-bool has_to_wait(Keyspace& keys, const Xreadgroup& command) {
+[[gnu::flatten]] bool has_to_wait(Keyspace& keys, const Xreadgroup& command) {
     if (!command.block || *command.block < Milliseconds{0} || command.streams.size() != 1)
         return false;
     const auto& [key, after] = command.streams.front();
@@ -281,7 +281,7 @@ bool wakes(const Xread& waiting, std::string_view key, const Stream& stream) {
     return stream.last_id > position_of(waiting, key);
 }
 
-bool wakes(const Xreadgroup& waiting, std::string_view, const Stream& stream) {
+[[gnu::flatten]] bool wakes(const Xreadgroup& waiting, std::string_view, const Stream& stream) {
     const ConsumerGroup* const group = stream.find_group(waiting.group);
     return !group || stream.last_id > group->last_delivered_id;
 }

@@ -45,10 +45,8 @@ public:
     using Keys = std::map<std::string, Value, std::less<>>;
 
     const Keys& keys() const { return keys_; }
-    [[gnu::always_inline]] Value* find(std::string_view key) {
-        return const_cast<Value*>(std::as_const(*this).find(key));
-    }
-    [[gnu::always_inline]] const Value* find(std::string_view key) const {
+    Value* find(std::string_view key) { return const_cast<Value*>(std::as_const(*this).find(key)); }
+    const Value* find(std::string_view key) const {
         // Of most servers one key is asked for, again and again, and few others come before it.
         if (!keys_.empty() && sim::same_text(keys_.begin()->first, key))
             return &keys_.begin()->second;

@@ -45,10 +45,10 @@ struct Stream {
     /// By name, in byte order.
     std::map<std::string, ConsumerGroup, std::less<>> groups;
 
-    [[gnu::always_inline]] ConsumerGroup* find_group(std::string_view name) {
+    ConsumerGroup* find_group(std::string_view name) {
         return const_cast<ConsumerGroup*>(std::as_const(*this).find_group(name));
     }
-    [[gnu::always_inline]] const ConsumerGroup* find_group(std::string_view name) const {
+    const ConsumerGroup* find_group(std::string_view name) const {
         if (!groups.empty() && sim::same_text(groups.begin()->first, name))
             return &groups.begin()->second;
         return search_group(name);

@@ -1,6 +1,7 @@
 #include "model/redis/protocol/arguments.h"
 
 #include <algorithm>
+#include <iterator>
 #include <type_traits>
 #include <utility>
 
@@ -23,7 +24,7 @@ Words& operator<<(Words& words, const std::vector<std::string>& keys) {
 }
 
 template <typename Value>
-Words& option(Words& words, const char* name, const std::optional<Value>& value) {
+Words& option(Words& words, std::string_view name, const std::optional<Value>& value) {
     if (value) words << name << *value;
     return words;
 }
@@ -330,11 +331,13 @@ struct Spell {
 }  // namespace
 
 void Words::clear() {
-    words_.clear();
+    size_ = 0;
     if (pages_.empty()) return;
-    pages_.erase_after(pages_.begin(), pages_.end());
+    if (std::next(pages_.begin()) != pages_.end()) pages_.erase_after(pages_.begin(), pages_.end());
     room_ = pages_.front();
 }
+
+void Words::grow() { words_.resize(2 * size_ + 16); }
 
 inline char* Words::room_for(std::size_t bytes) {
     if (bytes > room_.size()) [[unlikely]]

@@ -28,4 +28,14 @@ Server::Submitted Server::submit_shared(SessionId session, const SharedCommand& 
     return Submitted::as_usual;
 }
 
+std::optional<SessionId> Server::time_out_alone(sim::WallTime now) {
+    State& state = *state_;
+    if (!state.sessions.empty() || state.keys.expiring() > 0 || !state.is_settled())
+        return std::nullopt;
+    BlockedRead* const read = state.blocked.only_one_due(now);
+    if (read == nullptr) return std::nullopt;
+    state.blocked.remove(*read);
+    return read->session;
+}
+
 }  // namespace redeliver::model::redis

@@ -55,6 +55,10 @@ public:
     /// Lets everything due happen: BLOCK timeouts, and keys that expire.
     void advance(sim::WallTime now, Output& out);
 
+    /// What `advance` mostly comes to, without an Output: the time of one read is up, and nothing
+    /// else happens. Says to whom NilArray is owed then; otherwise it does nothing.
+    std::optional<SessionId> time_out_alone(sim::WallTime now);
+
     /// When `advance` has something to do next.
     std::optional<sim::WallTime> next_deadline() const {
         const sim::WallTime next = deadline_or_never();

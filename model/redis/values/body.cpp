@@ -62,13 +62,13 @@ std::string_view Body::value(std::size_t index) const {
     return content_->part(2 * index + 1);
 }
 
-std::string_view Body::value_of(std::string_view name) const {
+[[gnu::flatten]] std::string_view Body::value_of(std::string_view name) const {
     for (std::size_t i = 0; i < size(); ++i)
         if (sim::same_text(content_->part(2 * i), name)) return content_->part(2 * i + 1);
     return {};
 }
 
-bool Body::has_same_fields_as(const Body& other) const {
+[[gnu::flatten]] bool Body::has_same_fields_as(const Body& other) const {
     if (content_ == other.content_) return true;
     if (size() != other.size()) return false;
     for (std::size_t i = 0; i < size(); ++i)

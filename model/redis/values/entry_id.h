@@ -14,7 +14,8 @@ struct EntryId {
     std::uint64_t ms = 0;
     std::uint64_t seq = 0;
 
-    friend constexpr auto operator<=>(const EntryId&, const EntryId&) = default;
+    [[gnu::always_inline]] friend constexpr auto operator<=>(const EntryId&,
+                                                             const EntryId&) = default;
 };
 
 inline constexpr EntryId min_entry_id{0, 0};

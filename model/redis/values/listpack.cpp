@@ -30,7 +30,7 @@ std::optional<std::int64_t> canonical_integer(std::string_view text) {
 
 }  // namespace
 
-std::size_t bytes_of(std::string_view text) {
+std::size_t bytes_of_any(std::string_view text) {
     if (const auto number = canonical_integer(text)) return bytes_of(*number);
     if (text.size() < 64) return with_back_length(text.size() + 1);
     if (text.size() < 4'096) return with_back_length(text.size() + 2);

@@ -22,6 +22,11 @@ constexpr std::size_t bytes_of(std::int64_t number) {
 }
 
 /// One element holding this text; what reads as a canonical integer is stored as one.
-std::size_t bytes_of(std::string_view text);
+std::size_t bytes_of_any(std::string_view text);
+/// The same, quicker for a short word.
+inline std::size_t bytes_of(std::string_view text) {
+    const bool is_word = !text.empty() && text.size() < 64 && text.front() > '9';
+    return is_word ? text.size() + 2 : bytes_of_any(text);
+}
 
 }  // namespace redeliver::model::redis::listpack

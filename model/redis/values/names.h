@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -23,7 +24,9 @@ public:
 
 private:
     std::deque<std::string> texts_;
-    std::map<std::string_view, Name> known_;
+    // Most servers meet a handful of names, which are found quicker one by one.
+    std::array<std::string_view, 16> first_{};
+    std::map<std::string_view, Name> later_;
 };
 
 }  // namespace redeliver::model::redis

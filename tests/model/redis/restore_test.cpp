@@ -66,6 +66,17 @@ protected:
     SessionId client = desk.connect(1);
 };
 
+TEST_F(RestoreTest, BringsBackARowWithoutEntryForAClaimToDrop) {
+    std::string payload = stream;
+    const std::string id = from_hex("00000000000003ec0000000000000001");
+    for (auto at = payload.find(id); at != std::string::npos; at = payload.find(id))
+        payload.replace(at, id.size(), from_hex("000000000000044c0000000000000001"));
+    ASSERT_EQ(restore(with_checksum(payload)), "+OK\r\n");
+
+    EXPECT_THAT(desk.ask(client, {"XAUTOCLAIM", "s", "g", "bob", "9999999999999", "0"}),
+                EndsWith("*1\r\n$6\r\n1100-1\r\n"));
+}
+
 TEST_F(RestoreTest, BringsBackAString) {
     EXPECT_EQ(restore(number), "+OK\r\n");
     EXPECT_EQ(desk.ask(client, {"GET", "s"}), "$5\r\n12345\r\n");
