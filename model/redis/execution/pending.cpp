@@ -50,9 +50,10 @@ Reply execute(Call& call, const XpendingRange& command) {
         const Milliseconds idle = row.idle_time(call.now);
         // A negative threshold counts: after a clock step a row may be idle for less than nothing.
         if (command.min_idle_time != Milliseconds{0} && idle < command.min_idle_time) continue;
+        const std::string& owner = group->consumers.at(row.owner).text;
         reply.rows.emplace_back(sim::Made{[&] {
             return PendingRow{.id = row.id,
-                              .consumer = group->consumers.at(row.owner).text,
+                              .consumer = owner,
                               .idle_time = std::max(idle, Milliseconds{0}),
                               .delivery_count = row.delivery_count};
         }});

@@ -7,8 +7,6 @@
 namespace redeliver::model::redis {
 namespace {
 
-constexpr std::size_t few_tombstones = 64;
-
 bool row_is_below(const PendingEntry& row, EntryId id) { return row.id < id; }
 
 bool is_tombstone(const PendingEntry& row) { return row.owner == nobody; }
@@ -39,7 +37,7 @@ const PendingEntry* PendingList::find(EntryId id) const {
 
 PendingEntry& PendingList::insert(const PendingEntry& row) {
     sim::ensure(row.owner != nobody, "a pending row has an owner");
-    if (rows_.size() >= few_tombstones + 2 * size_) compact();
+    compact();
     ++size_;
     if (rows_.empty()) rows_.reserve(16);
     if (ends_below(row.id)) return rows_.emplace_back(row);
@@ -63,7 +61,8 @@ EntryId PendingList::greatest() const {
 }
 
 void PendingList::compact() {
-    if (rows_.size() < few_tombstones + 2 * size_) return;
+    constexpr std::size_t few = 64;
+    if (rows_.size() < few + 2 * size_) return;
     rows_.erase(std::remove_if(rows_.begin(), rows_.end(), is_tombstone), rows_.end());
     first_ = 0;
     recent_ = 0;
