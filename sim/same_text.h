@@ -1,23 +1,24 @@
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 #include <cstring>
 #include <string_view>
 
 namespace redeliver::sim {
+
+template <std::size_t bytes>
+[[gnu::always_inline]] inline bool same_ends(const char* one, const char* other, std::size_t size) {
+    return std::memcmp(one, other, bytes) == 0 &&
+           std::memcmp(one + size - bytes, other + size - bytes, bytes) == 0;
+}
 
 /// As `==`, for names that are compared in every request: most of them are two words at most, and
 /// need no call of memcmp.
 [[gnu::always_inline]] inline bool same_text(std::string_view one, std::string_view other) {
     const std::size_t size = one.size();
     if (size != other.size()) return false;
-    const auto same_ends = [&](auto word) {
-        constexpr std::size_t bytes = sizeof word;
-        return std::memcmp(one.data(), other.data(), bytes) == 0 &&
-               std::memcmp(one.data() + size - bytes, other.data() + size - bytes, bytes) == 0;
-    };
-    if (size >= 8 && size <= 16) return same_ends(std::uint64_t{});
-    if (size >= 4 && size < 8) return same_ends(std::uint32_t{});
+    if (size >= 8 && size <= 16) return same_ends<8>(one.data(), other.data(), size);
+    if (size >= 4 && size < 8) return same_ends<4>(one.data(), other.data(), size);
     return one == other;
 }
 
