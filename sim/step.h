@@ -68,13 +68,6 @@ struct Step {
 };
 static_assert(sizeof(Step) == 64 && std::has_unique_object_representations_v<Step>);
 
-/// Eight of its bytes.
-inline std::uint64_t word_of(const Step& step, std::size_t offset) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, reinterpret_cast<const std::byte*>(&step) + offset, sizeof word);
-    return word;
-}
-
 /// Whoever wants to see steps as they happen.
 class StepSink {
 public:

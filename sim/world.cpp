@@ -29,6 +29,7 @@ World::World(Configuration configuration, StackPool& stacks)
 
 void World::stop() {
     is_silent_ = true;
+    recorder_.fall_silent();
     leads_until_ = 0;
     for (const auto& node : nodes_) {
         close_idle_processes(*node);

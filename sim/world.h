@@ -156,7 +156,7 @@ public:
 
     /// Records a step of the current context, caused by the last one in it.
     template <Payload P>
-    StepNumber record(Actor actor, Subject subject, const P& what) {
+    [[gnu::always_inline]] StepNumber record(Actor actor, Subject subject, const P& what) {
         return cause_ = record_because(cause_, actor, subject, what);
     }
     template <Payload P>
@@ -165,8 +165,9 @@ public:
     }
     /// Records a step with a cause of its own and leaves the context as it was.
     template <Payload P>
-    StepNumber record_because(StepNumber cause, Actor actor, Subject subject, const P& what) {
-        return is_silent_ ? no_step : recorder_.record({now_, cause, subject, actor}, what);
+    [[gnu::always_inline]] StepNumber record_because(StepNumber cause, Actor actor, Subject subject,
+                                                     const P& what) {
+        return recorder_.record<P>(now_, cause, subject, actor, what);
     }
     template <Payload P>
     StepNumber record_because(StepNumber cause, NodeId actor, Subject subject, const P& what) {
@@ -398,7 +399,7 @@ bool World::lead(Process& self, SeeToEvents see_to_events) {
 }
 
 template <Payload P>
-StepNumber Process::record(Subject subject, const P& what) {
+[[gnu::always_inline]] inline StepNumber Process::record(Subject subject, const P& what) {
     return dying_ ? no_step : world_.record(*actor_, subject, what);
 }
 

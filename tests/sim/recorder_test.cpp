@@ -15,7 +15,6 @@ namespace recorder_test {
 
 using std::chrono::seconds;
 using testing::ElementsAre;
-using Header = Recorder::Header;
 
 constexpr Subject run_1 = subject_of(first_free_series, 1);
 constexpr Subject run_2 = subject_of(first_free_series, 2);
@@ -24,6 +23,18 @@ struct Heard : StepSink {
     std::vector<Step> steps;
     void observe(const Step& step) override { steps.push_back(step); }
 };
+
+struct Header {
+    Instant at{};
+    StepNumber cause = no_step;
+    Subject subject = Subject::none;
+    Actor actor = {};
+};
+
+template <Payload P>
+StepNumber record(Recorder& recorder, const Header& header, const P& what) {
+    return recorder.record<P>(header.at, header.cause, header.subject, header.actor, what);
+}
 
 /// What a recorder makes of one step with nothing before it.
 struct Digests {
@@ -35,7 +46,7 @@ template <Payload P>
 Digests digests_of(Header step, const P& what) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
-    recorder.record(step, what);
+    record(recorder, step, what);
     return {recorder.fingerprint(), recorder.behaviour()};
 }
 
@@ -43,8 +54,8 @@ TEST(Recorder, NumbersStepsFromOne) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
     Header first, second;
-    EXPECT_EQ(recorder.record(first, Restarted{}), 1u);
-    EXPECT_EQ(recorder.record(second, Restarted{}), 2u);
+    EXPECT_EQ(record(recorder, first, Restarted{}), 1u);
+    EXPECT_EQ(record(recorder, second, Restarted{}), 2u);
     EXPECT_EQ(recorder.last(), 2u);
 }
 
@@ -54,7 +65,7 @@ TEST(Recorder, LeadsFromEachStepToTheOneBeforeOnTheSameSubject) {
     Heard heard;
     recorder.add_sink(heard);
     for (const Subject subject : {run_1, run_2, run_1, Subject::none, Subject::none, run_2})
-        recorder.record({.subject = subject}, Restarted{});
+        record(recorder, {.subject = subject}, Restarted{});
     std::vector<StepNumber> previous;
     for (const Step& step : heard.steps) previous.push_back(step.previous);
     EXPECT_THAT(previous, ElementsAre(no_step, no_step, 1, no_step, no_step, 2));
@@ -88,8 +99,8 @@ TEST(Recorder, GivesEachSinkTheKindsItAskedFor) {
     recorder.add_sink(everything);
     recorder.add_sink(crashes, kinds_of<Crashed>);
     Header step;
-    recorder.record(step, Restarted{});
-    recorder.record(step, Crashed{CrashOf::machine});
+    record(recorder, step, Restarted{});
+    record(recorder, step, Crashed{CrashOf::machine});
     EXPECT_EQ(everything.steps.size(), 2u);
     ASSERT_EQ(crashes.steps.size(), 1u);
     EXPECT_EQ(crashes.steps[0].as<Crashed>()->of, CrashOf::machine);
@@ -102,7 +113,7 @@ TEST(Recorder, FingerprintDoesNotDependOnWhoListens) {
     Heard sink;
     recorder.add_sink(sink);
     Header step{.subject = run_1};
-    recorder.record(step, Restarted{});
+    record(recorder, step, Restarted{});
     EXPECT_EQ(recorder.fingerprint(),
               digests_of(Header{.subject = run_1}, Restarted{}).fingerprint);
 }
@@ -207,8 +218,8 @@ TEST(Recorder, BehaviourIgnoresTheMarksOfFaults) {
     SubjectTable subjects{1};
     Recorder recorder{subjects};
     Header step{.subject = run_1};
-    recorder.record(step, FaultFired{.fault = 3});
-    recorder.record(step, Healed{.lapsed = 1});
+    record(recorder, step, FaultFired{.fault = 3});
+    record(recorder, step, Healed{.lapsed = 1});
     EXPECT_EQ(recorder.behaviour(), Recorder{subjects}.behaviour());
 }
 
@@ -216,10 +227,10 @@ TEST(Recorder, BehaviourKeepsTheOrderOfSteps) {
     SubjectTable subjects{1};
     Recorder forth{subjects}, back{subjects};
     Header one{.subject = run_1}, two{.subject = run_2};
-    forth.record(one, Restarted{});
-    forth.record(two, Restarted{});
-    back.record(two, Restarted{});
-    back.record(one, Restarted{});
+    record(forth, one, Restarted{});
+    record(forth, two, Restarted{});
+    record(back, two, Restarted{});
+    record(back, one, Restarted{});
     EXPECT_NE(forth.behaviour(), back.behaviour());
 }
 
