@@ -18,7 +18,7 @@ bool is_dead_letter(std::uint64_t label) { return (label >> 32) != 0; }
 
 std::uint32_t count(std::uint64_t deliveries) { return static_cast<std::uint32_t>(deliveries); }
 
-/// No deadline, not even that of never: whichever comes next, the timer is armed anew.
+/// Equals no real deadline, so that the next one arms the timer anew.
 constexpr sim::WallTime unarmed = sim::WallTime::min();
 
 constexpr std::uint64_t nobody = ~std::uint64_t{0};
@@ -66,6 +66,7 @@ inline bool RedisService::turn_to(Session& client, sim::StepNumber cause) {
     return world_.network().is_owed(client.exchange);
 }
 
+/// Clients read all kinds of nothing alike; `content` is the hash of the kind that was sent.
 inline void RedisService::answer_nothing(const Session& client, std::uint64_t content) {
     if (!std::holds_alternative<redis::NilArray>(*client.answer))
         client.answer->emplace<redis::NilArray>();

@@ -31,8 +31,9 @@ Relation::~Relation() {
 RowId Relation::locate(RowId guess, std::uint64_t birth) const {
     sim::ensure(birth != 0, "every row has a birth");
     if (rows_[guess].birth == birth) return guess;
+    StableArray<Row>::Reader rows(rows_);  // It leaves packed what is packed.
     for (RowId row = 0; row < places(); ++row)
-        if (rows_[row].birth == birth) return row;
+        if (rows[row].birth == birth) return row;
     return no_row;
 }
 

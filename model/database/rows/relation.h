@@ -28,16 +28,16 @@ inline constexpr Holder nobody = 0;
 ///    to others its outcome is open for all of them. (An insert enters its keys one by one.)
 /// 4. What a call has removed or replaced keeps its values until `reclaim`, so that events may
 ///    refer to it.
-/// 5. Plain indexes have the same of the first `indexed_` places, and nothing of the others. Most
-///    rows change while they are new, and most indexes are seldom read: so a row is entered when
-///    somebody asks, or else before it is old enough to be packed.
+/// 5. Plain indexes have an entry for every image too, but only of the first `indexed_` places.
+///    Most rows change while they are new, and most indexes are seldom read: so a row is entered
+///    when somebody asks, or else before it is old enough to be packed.
 class Relation {
 public:
     enum class Change : std::uint8_t { none, written, removed };
 
     struct Row {
         std::uint64_t birth = 0;      ///< Unique and growing among a table's rows; 0 while unused.
-        std::uint64_t rewritten = 0;  ///< Its stamp, or 0 if that is its birth: zeros pack best.
+        std::uint64_t rewritten = 0;  ///< Its stamp; may be 0 for its birth, which packs best.
         Holder holder = nobody;
         std::uint32_t pending = 0;  ///< The holder's newest image.
         std::uint32_t queue = 0;    ///< Of sessions that wait for the row; 0 is none.
@@ -105,7 +105,7 @@ public:
             has_large_values_ = true;
         field = value;
     }
-    /// Makes it visible to its holder, and enters it in the plain indexes but not in the keys.
+    /// Makes it visible to its holder, and to the plain indexes (5), but not to the keys.
     void publish(RowId row);
     /// Drops it, unpublished.
     void discard(RowId row);
@@ -113,7 +113,7 @@ public:
     /// Gives the holder a new image of the row, a copy of what it sees, to be changed in the
     /// columns of `touched` (a bit each).
     Value* rewrite(RowId row, std::uint64_t touched);
-    /// Enters the newest image in the plain indexes.
+    /// Enters the newest image in the plain indexes, if they have its place (5).
     void enter_indexes(RowId row) {
         if (row < indexed_) enter_newest(row);
     }

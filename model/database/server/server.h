@@ -54,7 +54,7 @@ public:
     /// whose last statement still waits has this one executed after it, as a socket would.
     void submit(SessionId session, const Statement& statement, sim::WallTime now, Output& out);
     /// The same, but a reply that comes at once is written to `answer`, and is earlier than those
-    /// that the call adds to `out`. Returns whether it came.
+    /// that the call adds to `out`. Returns whether it came; if not, `answer` means nothing.
     bool submit(SessionId session, const Statement& statement, sim::WallTime now, Result& answer,
                 Output& out);
     /// That for a statement that was prepared for `schema()`, as it is bound now.

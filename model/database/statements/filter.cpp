@@ -100,7 +100,9 @@ Filter::Range Filter::range(ColumnId column) const {
 }
 
 Truth Filter::holds(const Condition& condition, const Value& value) const {
-    const Value other = value_of(condition);
+    const bool is_constant = condition.value.source == Term::Source::constant;
+    const Value computed = is_constant ? Value{} : value_of(condition);
+    const Value& other = is_constant ? condition.value.constant : computed;
     switch (condition.comparison) {
     case Comparison::eq: return equals(value, other);
     case Comparison::ne: return negation(equals(value, other));

@@ -16,8 +16,8 @@
 
 namespace redeliver::model::database {
 
-/// What a statement may write where SQL has an expression: a constant, the server's time, or the
-/// column's own value plus a number.
+/// What a statement may write where SQL has an expression: a constant, a parameter, the server's
+/// time, or the column's own value plus a number.
 struct Term {
     enum class Source : std::uint8_t { constant, now, own_column, parameter };
 

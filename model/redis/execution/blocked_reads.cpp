@@ -34,7 +34,7 @@ void BlockedReads::add_again(BlockedRead& read) { enqueue(static_cast<Reader&>(r
 
 BlockedReads::Reader& BlockedReads::remember(SessionId session, const SharedCommand& command) {
     Reader* const known = reader_of(session);
-    Reader& reader = known != nullptr ? *known : bucket_of(session).emplace_front();
+    Reader& reader = known != nullptr ? *known : add_reader(session);
     give_up_places(reader);
     reader.session = session;
     reader.command = command;
@@ -78,12 +78,27 @@ void BlockedReads::release(Queue& queue) {
     if (--queue.users == 0) queues_.erase(queues_.find(queue.key));
 }
 
+BlockedReads::Reader& BlockedReads::add_reader(SessionId session) {
+    if (++known_ > readers_.size()) {  // Readers stay where they are, and move to other lists.
+        std::vector<std::forward_list<Reader>> old(2 * readers_.size());
+        old.swap(readers_);
+        for (auto& bucket : old) {
+            while (!bucket.empty()) {
+                auto& fresh = bucket_of(bucket.front().session);
+                fresh.splice_after(fresh.before_begin(), bucket, bucket.before_begin());
+            }
+        }
+    }
+    return bucket_of(session).emplace_front();
+}
+
 void BlockedReads::forget(SessionId session) {
     Reader* const reader = reader_of(session);
     if (reader == nullptr) return;
     if (reader->waits) remove(*reader);
     give_up_places(*reader);
-    bucket_of(session).remove_if([&](const Reader& each) { return each.session == session; });
+    known_ -=
+        bucket_of(session).remove_if([&](const Reader& each) { return each.session == session; });
 }
 
 void BlockedReads::clear() {
@@ -92,6 +107,7 @@ void BlockedReads::clear() {
     queues_.clear();
     for (auto& bucket : readers_)
         if (!bucket.empty()) bucket.clear();
+    known_ = 0;
     size_ = 0;
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <boost/container/small_vector.hpp>
 #include <boost/intrusive/list.hpp>
 #include <cstdint>
@@ -56,7 +55,7 @@ public:
     struct Queue {
         std::string_view key;
         List<Place> waiting;
-        /// Mostly all read for one group. Strangers are those who do not, waiting or not.
+        /// Mostly all read for the group of the first who came. Strangers do not, waiting or not.
         std::string group;
         std::size_t strangers = 0;
         /// Who knows the way to it: places, and a signal.
@@ -131,7 +130,7 @@ private:
     };
 
     std::forward_list<Reader>& bucket_of(SessionId session) {
-        return readers_[static_cast<std::size_t>(session) % readers_.size()];
+        return readers_[static_cast<std::size_t>(session) & (readers_.size() - 1)];
     }
     Reader* reader_of(SessionId session) {
         for (Reader& reader : bucket_of(session))
@@ -139,13 +138,15 @@ private:
         return nullptr;
     }
     [[gnu::noinline]] Reader& remember(SessionId session, const SharedCommand& command);
+    Reader& add_reader(SessionId session);
     Queue* queue_of(std::string_view key);
     void take_place(Reader& reader, const std::string& key);
     void give_up_places(Reader& reader);
     void release(Queue& queue);
     void enqueue(Reader& reader);
 
-    std::array<std::forward_list<Reader>, 32> readers_;
+    std::vector<std::forward_list<Reader>> readers_{32};  // By session; a power of two of them.
+    std::size_t known_ = 0;                               // Readers in all of these.
     std::map<std::string, Queue, std::less<>> queues_;
     List<Reader> by_deadline_;
     std::vector<Queue*> signalled_;

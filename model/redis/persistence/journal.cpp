@@ -61,6 +61,7 @@ void Journal::append(sim::WallTime at, std::vector<Command>& commands, Names& na
     Record& record = tail_.emplace_back();
     record.at = at;
     record.commands.swap(commands);
+    commands.reserve(2);  // A read logs a claim and a position.
     if (!sync_due_) {
         const auto interval = std::max(configuration_.fsync_interval, sim::Duration{1});
         const bool at_once = tick_of(at) > last_sync_tick_;
