@@ -40,6 +40,7 @@ void WorkerPool::put_in_order() {
     order_.resize(batch_.size());
     std::iota(order_.begin(), order_.end(), 0);
     if (batch_.empty() || batch_.front().seed != batch_.back().seed) return;
+    if (!system_.prepares_alike(batch_.front().plan, batch_.front().plan)) return;  // It has none.
     for (auto rest = order_.begin(); rest != order_.end();) {
         const Plan& first = batch_[*rest].plan;
         rest = std::stable_partition(rest + 1, order_.end(), [&](std::size_t at) {

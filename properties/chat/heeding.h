@@ -46,7 +46,7 @@ private:
     }
 };
 
-/// All that can be heeded.
+/// All that can be heeded: an `on` for another kind would never be called.
 using JudgedKinds =
     Kinds<sim::Sent, sim::Arrived, sim::Crashed, sim::Restarted, sim::Paused, sim::Resumed,
           sim::Cut, sim::Lost, sim::Refused, sim::Stalled, sim::Dropped, sim::ConnectionReset,

@@ -17,6 +17,7 @@ namespace {
 /// A tuple whose elements are all made of the same.
 template <class... Each, class From>
 std::tuple<Each...> each_made_of(std::type_identity<std::tuple<Each...>>, From& from) {
+    // `from`, once for each.
     return std::tuple<Each...>(std::conditional_t<true, From&, Each>(from)...);
 }
 

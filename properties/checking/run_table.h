@@ -22,12 +22,12 @@ class RunTable {
 
 public:
     /// Tables of one trial that share their places are packed. All are made before the first run,
-    /// and the owner of the places clears them by clearing these.
+    /// and are cleared when the owner of the places clears those.
     explicit RunTable(RunPlaces* shared = nullptr)
         : own_(shared == nullptr ? std::make_unique<RunPlaces>() : nullptr),
           places_(shared == nullptr ? own_.get() : shared) {
-        static constexpr T
-            fresh{};  // Padding is packed like all else, and that of a static is zero.
+        // Padding is packed like all else, and that of a static is zero.
+        static constexpr T fresh{};
         offset_ = places_->add_part(std::as_bytes(std::span(&fresh, 1)), alignof(T));
     }
 
@@ -88,6 +88,7 @@ public:
     /// In time proportional to the number of runs.
     sim::Subject run_at(std::uint32_t place) const { return places_->run_at(place); }
 
+    /// Nothing where the places are shared.
     void clear() {
         if (own_) own_->clear();
     }
