@@ -20,6 +20,13 @@ Agenda::Event Agenda::take_next() {
     return item.event;
 }
 
+const Agenda::Event* Agenda::take_before_horizon() {
+    Item& item = first();
+    if (item.event.at >= horizon_) return nullptr;
+    &item == soon_ ? take_soon() : take_from_later(item);
+    return &item.event;
+}
+
 std::size_t Agenda::size() const {
     std::size_t events = 0;
     for_each([&](const Event&) { ++events; });

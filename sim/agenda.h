@@ -48,8 +48,8 @@ public:
     Ticket take_ticket() { return Ticket{++sequence_}; }
     [[gnu::noinline]] Handle schedule(const Event& event, Ticket ticket);
 
-    /// As `schedule`, for what is due soon and will not be cancelled. No other has been posted
-    /// since the ticket was taken.
+    /// As `schedule`, for what is due soon, has priority 0 and will not be cancelled. No other has
+    /// been posted since the ticket was taken.
     void post(const Event& event, Ticket ticket) {
         Item** place = &soon_;
         for (int walked = 0; (*place)->event.at <= event.at; place = &(*place)->next)
@@ -75,6 +75,9 @@ public:
     Instant next_at() const { return first().event.at; }
     /// The next event, which must exist.
     Event take_next();
+    /// The same unless it is due at the horizon or later, or there is none: then null. It stays
+    /// readable until another is scheduled.
+    const Event* take_before_horizon();
 
     /// From this instant on its owner has to look closer: the next two know of nothing then.
     void set_horizon(Instant horizon) {
@@ -162,7 +165,7 @@ private:
     Item* soon_ = &end_;     // The head of the list.
     Item* later_ = nullptr;  // The root of the heap.
     Instant horizon_ = Instant::max();
-    Instant clear_until_ = Instant::max();  // The earlier of these two.
+    Instant clear_until_ = Instant::max();  // The horizon, or when that root is due.
     Item* free_ = nullptr;
     std::vector<std::unique_ptr<Block>> blocks_;
     std::uint64_t sequence_ = 0;

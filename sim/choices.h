@@ -65,12 +65,24 @@ class Choices {
 public:
     explicit Choices(std::uint64_t seed) : seed_(mix(seed, 0x5eed)) {}
 
+    /// What all draws of one label and subject begin with, for who makes many.
+    struct Source {
+        std::uint64_t about = 0;
+        std::uint64_t seeded = 0;
+
+        std::uint64_t bits(OperationKind operation, std::uint32_t occurrence) const {
+            return mix(seeded, mix((std::uint64_t{operation} << 32) | occurrence, about));
+        }
+    };
+    Source source(Label label, SubjectKey subject) const {
+        const auto about = mix(static_cast<std::uint64_t>(subject), label.value);
+        return {about, mix(seed_, about)};
+    }
+
     /// 64 uniform bits.
     std::uint64_t bits(Label label, SubjectKey subject, OperationKind operation,
                        std::uint32_t occurrence) const {
-        const auto about = mix(static_cast<std::uint64_t>(subject), label.value);
-        const auto which = (std::uint64_t{operation} << 32) | occurrence;
-        return mix(mix(seed_, about), mix(which, about));
+        return source(label, subject).bits(operation, occurrence);
     }
 
     /// 64 uniform bits for a subject without an operation.

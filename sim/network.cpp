@@ -28,8 +28,10 @@ ConnectionId Network::connect(NodeId client, NodeId server) {
     const Address address{to.operation, subject, world_.count(subject, to.operation)};
     self.doing_ = {address.operation, subject, address.occurrence};
     self.is_doing_ = true;
+    self.doing_phase_ = CutAt::unsent;
     Connection& connection = at(to.connection);
-    if (!connection.is_open || world_.faults().may_aim_at(address)) [[unlikely]]
+    if (!connection.is_open || connection.client != self.node_ ||
+        world_.faults().may_aim_at(address)) [[unlikely]]
         return begin_at_risk(self, to);
     return allocate(connection, address).id;
 }
@@ -51,7 +53,7 @@ Network::Exchange& Network::allocate(Connection& connection, const Address& addr
     exchange.address = {address.operation, address.subject, address.occurrence};
     connection.current = &exchange;
     if (series_of(address.subject) != node_series) ++about_subjects_;
-    exchange.key = world_.key_of(address.subject);
+    exchange.latencies = latencies_of(address.subject);
     return exchange;
 }
 
@@ -81,7 +83,7 @@ Network::Exchange& Network::allocate(Connection& connection, const Address& addr
 }
 
 Instant Network::arrival_of_request(Exchange& exchange, Duration delay) {
-    const Duration usual = latency(Label{"latency.request"}, exchange.key, exchange.address);
+    const Duration usual = latency(exchange.latencies.request, exchange.address);
     exchange.place = Place::to_server;
     Instant& last = exchange.link->last_request_arrival;
     return last = std::max(last, world_.now() + usual + delay);
@@ -89,12 +91,25 @@ Instant Network::arrival_of_request(Exchange& exchange, Duration delay) {
 
 void Network::begin_waiting(Process& self, Exchange& exchange, Duration timeout) {
     exchange.waiting = &self;
-    exchange.waits_until = world_.now() + std::max(timeout, Duration{});
+    exchange.waits_until =
+        world_.now() + std::clamp(timeout, Duration{}, Instant::max() - world_.now());
     exchange.ticket = world_.begin_wait(self);
-    if (exchange.waits_until < first_deadline_) [[unlikely]] {
-        first_deadline_ = exchange.waits_until;
-        world_.note_first_deadline();
-    }
+    if (exchange.waits_until <= first_deadline_) [[unlikely]]
+        note_early_deadline(exchange);
+}
+
+void Network::note_early_deadline(Exchange& exchange) {
+    constexpr std::size_t most_to_look_through = 256;
+    if (!keeps_deadlines_aside_ || exchanges_.size() > most_to_look_through)
+        return schedule_deadline(exchange);
+    first_deadline_ = exchange.waits_until;
+    world_.note_first_deadline();
+}
+
+void Network::schedule_deadline(Exchange& exchange) {
+    if (!exchange.has_deadline_aside()) return;
+    exchange.deadline =
+        world_.schedule_deadline(*exchange.waiting, exchange.waits_until, exchange.ticket);
 }
 
 void Network::look_at_deadlines(Instant next) {
@@ -106,10 +121,7 @@ void Network::look_at_deadlines(Instant next) {
             first_deadline_ = std::min(first_deadline_, each->waits_until);
     if (first_deadline_ - well_after > next) return;
     first_deadline_ = Instant::max();
-    for (const auto& each : exchanges_)
-        if (each->has_deadline_aside())
-            each->deadline =
-                world_.schedule_deadline(*each->waiting, each->waits_until, each->ticket);
+    for (const auto& each : exchanges_) schedule_deadline(*each);
 }
 
 /// Sees to the arrival of its request, and then of the answer, as long as nothing else comes first.
@@ -175,7 +187,7 @@ void Network::record_replied(Exchange& exchange, std::uint64_t content) {
 }
 
 void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
-    const Duration usual = latency(Label{"latency.reply"}, exchange.key, exchange.address);
+    const Duration usual = latency(exchange.latencies.reply, exchange.address);
     exchange.place = Place::to_client;
     Instant& last = exchange.link->last_reply_arrival;
     last = std::max(last, world_.now() + usual + delay);
@@ -193,11 +205,11 @@ void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
 void Network::hand_to_client(Exchange& exchange) {
     exchange.place = Place::gone;
     exchange.has_arrived = true;
-    exchange.waiting->last_step_ =
-        world_.record_because(exchange.replied, *exchange.waiting->actor_, exchange.address.subject,
-                              Arrived{.operation = exchange.address.operation,
-                                      .server = exchange.server,
-                                      .occurrence = exchange.address.occurrence});
+    exchange.waiting->last_step_ = world_.record_because(
+        exchange.replied, *exchange.link->client_node, exchange.address.subject,
+        Arrived{.operation = exchange.address.operation,
+                .server = exchange.server,
+                .occurrence = exchange.address.occurrence});
 }
 
 void Network::finish(Exchange& exchange) {
@@ -220,9 +232,31 @@ void Network::let_go(Exchange& exchange) {
     exchange.next_free = std::exchange(free_, &exchange);
 }
 
-Duration Network::latency(Label label, SubjectKey key, const Address& address) const {
-    return configuration_.latency.sample(
-        world_.choices().bits(label, key, address.operation, address.occurrence));
+const Network::Latencies& Network::latencies_of(Subject subject) {
+    RecentLatencies& recent = recent_[static_cast<std::uint32_t>(subject) * 0x9e37'79b1 >> 26];
+    if (recent.subject != subject) find_latencies(recent, subject);
+    return recent.latencies;
+}
+
+void Network::find_latencies(RecentLatencies& recent, Subject subject) const {
+    const SubjectKey key = world_.key_of(subject);
+    recent = {subject,
+              {world_.choices().source(Label{"latency.request"}, key),
+               world_.choices().source(Label{"latency.reply"}, key)}};
+}
+
+void Network::draw_anew() {
+    recent_ = {};
+    for (const auto& each : exchanges_) each->latencies = latencies_of(each->address.subject);
+}
+
+inline Duration Network::latency(const Choices::Source& source, const Address& address) const {
+    return configuration_.latency.sample(source.bits(address.operation, address.occurrence));
+}
+
+Duration Network::round_trip(const Address& address) {
+    const Latencies& latencies = latencies_of(address.subject);
+    return latency(latencies.request, address) + latency(latencies.reply, address);
 }
 
 Turn Network::turn_of(ExchangeId id, Direction direction) const {

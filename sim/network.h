@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <vector>
@@ -57,7 +58,10 @@ public:
     };
 
     Network(World& world, const Configuration& configuration)
-        : world_(world), configuration_(configuration) {}
+        : world_(world), configuration_(configuration) {
+        connections_.reserve(48);
+        exchanges_.reserve(16);
+    }
 
     ConnectionId connect(NodeId client, NodeId server);
     /// Whether the client still believes in the session of its last request.
@@ -105,7 +109,11 @@ public:
     /// Finds out which is the first. If that is not well after `next`, the deadlines of all who
     /// wait are put on the agenda, in the places that they would have had there.
     void look_at_deadlines(Instant next);
+    void keep_no_deadlines_aside() { keeps_deadlines_aside_ = false; }
     std::vector<NodeId> clients_with_deadlines_aside() const;
+
+    /// The world has another seed.
+    void draw_anew();
 
     void on_arrival(ExchangeId exchange);
     void on_reply_arrival(ExchangeId exchange);
@@ -158,6 +166,7 @@ private:
         bool loses_replies = false;
         SessionNumber ended = 0;   // The last session that the server has seen the end of.
         std::uint32_t opened = 0;  // How many sessions this client has had.
+        const Node* client_node = nullptr;
         const Node* server_node = nullptr;
         Instant last_request_arrival{};
         Instant last_reply_arrival{};
@@ -172,16 +181,25 @@ private:
         StepNumber replied = no_step;
         Place place = Place::with_client;
         bool was_reset = false;
-        bool is_aimed_at = false;  // By a fault, at one of its points.
+        bool is_aimed_at = false;  // By a fault, at one of its points; or it may be.
         bool is_dropped = false;   // By one of them, before it is sent.
         bool has_arrived = false;
         bool was_let_go = false;  // By its client.
-        std::uint16_t spare = 0;
+        std::uint16_t spare = 0;  // So that all of it is cleared as words.
+    };
+    /// Where the latencies of all requests about one subject are drawn from.
+    struct Latencies {
+        Choices::Source request;
+        Choices::Source reply;
+    };
+    struct RecentLatencies {
+        Subject subject = Subject::none;
+        Latencies latencies;
     };
     struct Exchange : Line, Progress {
         ExchangeId id;
         Connection* link = nullptr;
-        SubjectKey key{};  // Of its subject.
+        Latencies latencies;
         Address address{};
         StepNumber sent = no_step;
         Process* waiting = nullptr;  // The client, while it waits,
@@ -214,6 +232,8 @@ private:
     // The way that nearly all requests take.
     Exchange& allocate(Connection& connection, const Address& address);
     void begin_waiting(Process& self, Exchange& exchange, Duration timeout);
+    void schedule_deadline(Exchange& exchange);
+    [[gnu::noinline]] void note_early_deadline(Exchange& exchange);
     Instant arrival_of_request(Exchange& exchange, Duration delay);
     bool leads(Process& self, Exchange& exchange, Instant arrival, Agenda::Ticket ticket);
     bool is_served(const Exchange& exchange) const;
@@ -249,7 +269,10 @@ private:
     void client_crashed(std::uint32_t index, CrashOf of);
     void tell_client_gone(std::uint32_t connection, Duration after);
     void tell_server_gone(std::uint32_t connection, SessionNumber session);
-    Duration latency(Label label, SubjectKey key, const Address& address) const;
+    const Latencies& latencies_of(Subject subject);
+    [[gnu::noinline]] void find_latencies(RecentLatencies& recent, Subject subject) const;
+    Duration latency(const Choices::Source& source, const Address& address) const;
+    Duration round_trip(const Address& address);
     Duration farewell_latency(const Connection& connection);
     /// How much longer a message between the two takes.
     [[gnu::noinline]] Duration delay_between(NodeId one, NodeId other);
@@ -268,6 +291,8 @@ private:
     std::vector<Delay> delays_;
     std::size_t obstacles_ = 0;  // Walls and delays.
     Instant first_deadline_ = Instant::max();
+    bool keeps_deadlines_aside_ = true;
+    std::array<RecentLatencies, 64> recent_{};
     std::size_t about_subjects_ = 0;
     SessionNumber next_session_ = 1;
 };

@@ -10,13 +10,13 @@ namespace redeliver::sim {
 
 ExchangeId Network::begin_at_risk(Process& self, const RequestTo& to) {
     const Address address = self.doing_;
-    self.doing_phase_ = CutAt::unsent;
     const bool is_aimed_at = world_.faults().aims_at(address);
     const std::uint32_t dropped_by =
         is_aimed_at ? world_.strike_within(self, address, Point::before_send).dropped_by : no_fault;
     if (!at(to.connection).is_open && !reconnect(self, to, address)) return {};
     Exchange& exchange = allocate(at(to.connection), address);
-    exchange.is_aimed_at = is_aimed_at;
+    // Who borrows the connection of another node may end, or go on, while that does not.
+    exchange.is_aimed_at = is_aimed_at || exchange.client != self.node_;
     exchange.is_dropped = dropped_by != no_fault;
     exchange.dropped_by = dropped_by;
     return exchange.id;
@@ -52,6 +52,7 @@ void Network::open(Connection& connection) {
     // Order holds within one session: what an earlier one still has on the wire delays nothing.
     connection.last_request_arrival = connection.last_reply_arrival = {};
     ++connection.opened;
+    connection.client_node = &world_.node(connection.client);
     connection.server_node = &world_.node(connection.server);
     connection.server_incarnation = connection.server_node->incarnation;
 }
@@ -63,10 +64,7 @@ void Network::refuse(Process& self, const Connection& connection, const Address&
                          wall_between(connection.client, connection.server) == nullptr &&
                          wall_between(connection.server, connection.client) == nullptr;
     if (!answers) return self.sleep_for(configuration_.connect_timeout);
-    const SubjectKey key = world_.key_of(address.subject);
-    self.sleep_for(latency(Label{"latency.request"}, key, address) +
-                   latency(Label{"latency.reply"}, key, address) +
-                   2 * delay_between(connection.client, connection.server));
+    self.sleep_for(round_trip(address) + 2 * delay_between(connection.client, connection.server));
 }
 
 void Network::send_at_risk(Process& self, Exchange& exchange, Duration timeout) {
@@ -78,6 +76,7 @@ void Network::send_at_risk(Process& self, Exchange& exchange, Duration timeout) 
                                 world_.take_ticket());
     }
     begin_waiting(self, exchange, timeout);
+    schedule_deadline(exchange);
 }
 
 bool Network::loses_request(Exchange& exchange) {

@@ -52,7 +52,11 @@ public:
     Process& operator=(const Process&) = delete;
 
     /// The one that runs now on this thread; null outside of all.
-    static Process* current() { return current_; }
+    static Process* current() {
+        return current_ != nullptr && current_->leads_ ? nullptr : current_;
+    }
+    /// Whose stack this thread is on: servers and supervisors may run on that of one that waits.
+    static const Process* on_stack() { return current_; }
 
     World& world() const { return world_; }
     NodeId node() const { return node_; }
@@ -126,7 +130,7 @@ private:
     World& world_;
     std::uint32_t index_;
     NodeId node_ = NodeId::none;
-    const Actor* actor_ = nullptr;  // The same.
+    const Actor* actor_ = nullptr;  // That node, as steps name it.
     Body body_;
     Fiber fiber_;
     Address doing_{};  // The operation it is in, for the record of a crash; kind 0 is none.
@@ -140,6 +144,7 @@ private:
     bool may_close_ = false;      // It waits for nothing but a signal: it returns when asked to.
     bool must_continue_ = false;  // A strike is to be carried out; then it goes on.
     bool heeds_end_ = false;      // It asks whether to go on.
+    bool leads_ = false;          // See World::lead.
     bool has_alarm_ = false;      // Its deadline is its own, and no request's.
     bool returns_once_ = false;   // From what it waits for, though it is dying.
     std::uint32_t refusals_ = 0;  // Calls since it was killed.

@@ -17,7 +17,7 @@ struct sigaction before {};
 /// is there: the fault struck in the code of a user, on a stack that nobody goes back to.
 // NOLINTNEXTLINE(misc-const-correctness): the type of a handler.
 void name_whose_stack_it_was(int signal, siginfo_t* info, void*) {
-    const Process* const who = Process::current();
+    const Process* const who = Process::on_stack();
     if (who != nullptr && who->is_past_stack(info->si_addr))
         std::fprintf(stderr,
                      "%.*s overflowed its stack of %zu KiB at %lld us of simulated time: a large "

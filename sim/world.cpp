@@ -22,6 +22,7 @@ World::World(Configuration configuration, StackPool& stacks)
            "a world has at most 30 series");
     name_stack_overflows();
     note_first_deadline();
+    processes_.reserve(32);
     for (std::size_t which = 0; which < configuration_.series.size(); ++which)
         if (configuration_.series[which].written == Series::Written::by_text)
             texts_ = first_free_series + static_cast<std::uint32_t>(which);
@@ -43,6 +44,7 @@ NodeId World::add_node(NodeSpec spec) {
     const NodeId id{static_cast<std::uint16_t>(nodes_.size())};
     Node& node = *nodes_.emplace_back(std::make_unique<Node>());
     node.id = id;
+    node.processes.reserve(4);
     node.key = SubjectKey{text_hash(spec.draws_as.empty() ? spec.name : spec.draws_as)};
     recorder_.include(text_hash(spec.name));
     node.spec = std::move(spec);
@@ -81,11 +83,17 @@ Subject World::subject(std::string_view text) {
     return subject;
 }
 
+void World::reseed(std::uint64_t seed) {
+    choices_ = Choices(seed);
+    network_.draw_anew();
+}
+
 void World::follow(const Schedule& schedule) {
     if (schedule.is_none()) return;
     scheduler_.emplace(
         schedule, [this](const std::string& name) { return find_node(name); },
         [this](const Agenda::Event& event) { return turn_of(event); });
+    network_.keep_no_deadlines_aside();  // It looks ahead, and has to see them all.
     note_first_deadline();
 }
 
@@ -102,8 +110,11 @@ Ending World::run(const Supervisor& supervisor) {
         const Agenda::Event* event = agenda_.soon();
         if (event != nullptr) {
             agenda_.take_soon();
-        } else if (event = take_later(); event == nullptr) {
-            return conclude(agenda_.empty() ? Ending::drained : Ending::out_of_time);
+        } else {
+            event = agenda_.take_before_horizon();
+            if (event == nullptr) event = take_at_horizon();
+            if (event == nullptr)
+                return conclude(agenda_.empty() ? Ending::drained : Ending::out_of_time);
         }
         if (++events_ > configuration_.budget.events) return conclude(Ending::out_of_steps);
         ensure(event->at >= now_, "virtual time never runs backwards");
@@ -120,10 +131,8 @@ Ending World::run(const Supervisor& supervisor) {
 }
 
 /// Null when there is none within the budget of time.
-[[gnu::flatten]] const Agenda::Event* World::take_later() {
-    if (scheduler_) {  // It looks ahead, and has to see them all.
-        network_.look_at_deadlines(Instant::max());
-    } else if (agenda_.next_at() >= network_.first_deadline()) {
+const Agenda::Event* World::take_at_horizon() {
+    if (agenda_.next_at() >= network_.first_deadline()) {
         network_.look_at_deadlines(agenda_.next_at());
         note_first_deadline();
     }
@@ -170,7 +179,7 @@ bool World::lead_to_wake(Process& self) {
 }
 
 void World::note_waiting(Process& self) {
-    ensure(Process::current() == &self,
+    ensure(Process::current_ == &self,
            "only the process itself waits, and no std::thread that it started");
     self.last_step_ = cause_;
 }

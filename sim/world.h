@@ -86,8 +86,8 @@ public:
     /// Throws PlanError as `arm` does.
     void replace_last_fault(const Fault& fault);
 
-    /// Before it runs: everything is drawn from this seed.
-    void reseed(std::uint64_t seed) { choices_ = Choices(seed); }
+    /// From now on everything is drawn from this seed.
+    void reseed(std::uint64_t seed);
 
     /// Exchanges what comes first as the schedule says. Call before `run`; without it, or with a
     /// schedule without slack, everything comes in the order of the agenda.
@@ -213,7 +213,7 @@ public:
     Struck strike_outside(const Address& address, NodeId performer, NodeId server, Point point,
                           Timing timing);
 
-    /// Whether something has fired, or was asked for, and is yet to be carried out.
+    /// True at least while something has fired, or was asked for, and is yet to be carried out.
     bool owes_strikes() const { return needs_loop_; }
 
     /// As a strike, but for a reason that is no fault of the plan.
@@ -227,7 +227,7 @@ public:
     Agenda::Ticket begin_wait(Process& process);
     /// Of that wait. Unlike a wake, a schedule delays it not.
     Agenda::Handle schedule_deadline(Process& process, Instant instant, Agenda::Ticket ticket);
-    /// Network::first_deadline is another.
+    /// Makes the loop stop to look before Network::first_deadline passes.
     [[gnu::noinline]] void note_first_deadline();
     Agenda::Ticket take_ticket() { return agenda_.take_ticket(); }
     /// The process that runs is about to wait.
@@ -251,9 +251,10 @@ public:
     template <class SeeToEvents>
     bool lead(Process& self, SeeToEvents see_to_events);
     bool is_clear_through(Instant instant) const { return agenda_.is_clear_through(instant); }
-    /// Each ends the event under way and begins the next: one that is not on the agenda, and then
-    /// those that are. False where another comes first, or only the loop can go on.
+    /// Ends the event under way, and begins one that comes next though it is not on the agenda.
+    /// False where only the loop can go on.
     bool go_on_to(Instant instant);
+    /// The same for the first event on the agenda; false too if that is another.
     bool go_on_to_reply(ExchangeId exchange);
     bool lead_to_wake(Process& self);
 
@@ -296,7 +297,7 @@ private:
     std::uint64_t outline_of(const Agenda::Event& event) const;
     std::uint64_t outline_of(NodeId id) const;
     Turn turn_of_process(const Agenda::Event& event) const;
-    [[gnu::noinline]] const Agenda::Event* take_later();
+    [[gnu::noinline]] const Agenda::Event* take_at_horizon();
     bool go_on_to(EventKind kind, std::uint32_t index, std::uint32_t extra);
     void dispatch(const Agenda::Event& event);
     [[gnu::noinline]] bool defers(const Agenda::Event& event);
@@ -382,7 +383,7 @@ private:
 template <class SeeToEvents>
 bool World::lead(Process& self, SeeToEvents see_to_events) {
     note_waiting(self);
-    Process::current_ = nullptr;
+    self.leads_ = true;
     bool is_over = false;
     try {
         is_over = see_to_events();
@@ -390,7 +391,7 @@ bool World::lead(Process& self, SeeToEvents see_to_events) {
         failure_ = std::current_exception();
         needs_loop_ = true;
     }
-    Process::current_ = &self;
+    self.leads_ = false;
     if (is_over) {
         ++self.wait_generation_;
         cause_ = self.last_step_;

@@ -71,16 +71,21 @@ struct Board {
 Board* board = nullptr;
 std::array<struct sigaction, NSIG> handlers_before{};
 
-void note_whose_turn_it_is() {
-    if (const sim::Process* const who = sim::Process::current()) {
-        board->who.write(who->name());
-        board->at = who->now().time_since_epoch().count();
-    }
+void note(const sim::Process* who) {
+    if (who == nullptr) return;
+    board->who.write(who->name());
+    board->at = who->now().time_since_epoch().count();
 }
 
+void note_whose_turn_it_is() { note(sim::Process::current()); }
+
 /// Whoever had the signal before gets it again: the faulting instruction is repeated.
-void note_signal(int signal, siginfo_t*, void*) {
-    note_whose_turn_it_is();
+// NOLINTNEXTLINE(misc-const-correctness): the type of a handler.
+void note_signal(int signal, siginfo_t* info, void*) {
+    const sim::Process* const host = sim::Process::on_stack();
+    const bool has_overflowed =
+        signal == SIGSEGV && host != nullptr && host->is_past_stack(info->si_addr);
+    note(has_overflowed ? host : sim::Process::current());
     sigaction(signal, &handlers_before[static_cast<std::size_t>(signal)], nullptr);
 }
 

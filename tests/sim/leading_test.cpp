@@ -122,6 +122,62 @@ TEST(Leading, LetsNoClientCatchWhatItsServerThrows) {
     EXPECT_THAT(stage.log, ElementsAre());
 }
 
+TEST(Leading, StillNamesWhoseStackOverflows) {
+    struct Greedy : Broken {
+        void on_request(ExchangeId id) override {
+            volatile char frame[4096] = {};
+            if (frame[0] == 0) on_request(id);
+            frame[1] = 1;
+        }
+    } greedy;
+    Stage stage;
+    const NodeId server = stage.world.add_node({.name = "greedy", .service = &greedy});
+    stage.line = stage.world.network().connect(stage.alice, server);
+    stage.scripts[stage.alice] = [&](Process& self) {
+        self.sleep_for(1s);
+        stage.ask_for(self, 7);
+    };
+    EXPECT_DEATH(stage.run(), "alice overflowed its stack|stack-overflow");
+}
+
+TEST(Leading, LetsAnAnswerWaitAtThePausedNodeWhoseConnectionWasBorrowed) {
+    Stage stage;
+    stage.scripts[stage.carol] = [&](Process& self) {
+        self.sleep_for(10ms);
+        stage.ask_for(self, 7);
+    };
+    stage.run({at_instant(5ms, Pause{.lasts = 100ms}, "alice")});
+    EXPECT_THAT(stage.log, ElementsAre("105ms gets 7"));
+    EXPECT_EQ(stage.record.only<Arrived>().actor, stage.alice);
+}
+
+TEST(Deadline, AtTheEndOfTimeDoesNotCome) {
+    Stage stage;
+    stage.scripts[stage.alice] = [&](Process& self) {
+        self.sleep_for(1s);
+        stage.ask_for(self, 7, Duration::max());
+    };
+    stage.run();
+    EXPECT_THAT(stage.log, ElementsAre("1002ms gets 7"));
+}
+
+TEST(Deadline, ComesForEachOfAThousandClients) {
+    Stage stage;
+    stage.echo.thinks = 10s;
+    stage.scripts[stage.alice] = [&](Process& self) {
+        for (int number = 0; number < 1000; ++number)
+            self.spawn([&, number](Process& own) {
+                const ConnectionId line = stage.world.network().connect(stage.alice, stage.broker);
+                const Duration timeout = 1ms * (1 + number * 7 % 1000);
+                request(own, stage.echo.exchanges, {.connection = line, .timeout = timeout},
+                        number);
+                EXPECT_EQ(own.now(), at(timeout));
+            });
+    };
+    stage.run();
+    EXPECT_EQ(stage.record.all<Lost>().size(), 1000u);
+}
+
 TEST(Deadline, ComesBeforeAnAnswerOfTheSameInstantThatWasSentLater) {
     Stage stage;
     stage.alice_asks_once(2ms);
