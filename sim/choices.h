@@ -21,8 +21,9 @@ constexpr Product multiply(std::uint64_t left, std::uint64_t right) {
 #if defined(__x86_64__) && !defined(__clang__)
     // GCC moves the halves of a Wide through memory, and a step takes ten products.
     if (!std::is_constant_evaluated()) {
-        asm("mulq %1" : "+a"(left), "+d"(right) : : "cc");
-        return {left, right};
+        Product product{};
+        asm("mulq %3" : "=a"(product.low), "=d"(product.high) : "%0"(left), "rm"(right) : "cc");
+        return product;
     }
 #endif
     const Wide product = static_cast<Wide>(left) * right;

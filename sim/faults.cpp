@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/overloaded.h"
+#include "sim/same_text.h"
 #include "sim/world.h"
 
 namespace redeliver::sim {
@@ -74,7 +75,8 @@ FaultTable::Armed World::resolve(const Fault& fault, std::uint32_t number) const
 
 void World::resolve_step(const AtStep& step, FaultTable::Armed& armed) const {
     const auto& operations = configuration_.operations;
-    const auto found = std::ranges::find(operations, step.operation);
+    const auto found = std::ranges::find_if(
+        operations, [&](const std::string& each) { return same_text(each, step.operation); });
     if (found == operations.end())
         throw PlanError(armed.number, fmt::format("unknown operation '{}'", step.operation));
     armed.address.operation = static_cast<OperationKind>(found - operations.begin());

@@ -133,8 +133,15 @@ bool Network::leads(Process& self, Exchange& exchange, Instant arrival, Agenda::
             world_.schedule_arrival(arrival, exchange.id, ticket);
             return false;
         }
+        exchange.is_led = true;
         hand_to_server(exchange);
-        if (exchange.place != Place::to_client || !world_.go_on_to_reply(exchange.id)) return false;
+        exchange.is_led = false;
+        if (exchange.place != Place::to_client) return false;
+        const Instant answer = exchange.link->last_reply_arrival;
+        if (!world_.is_clear_through(answer) || !world_.go_on_to(answer)) {
+            world_.schedule_reply_arrival(answer, exchange.id, exchange.reply_ticket);
+            return false;
+        }
         hand_to_client(exchange);
         return true;
     });
@@ -191,7 +198,11 @@ void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
     exchange.place = Place::to_client;
     Instant& last = exchange.link->last_reply_arrival;
     last = std::max(last, world_.now() + usual + delay);
-    world_.schedule_reply_arrival(last, exchange.id);
+    if (exchange.is_led) {
+        exchange.reply_ticket = world_.take_ticket();
+    } else {
+        world_.schedule_reply_arrival(last, exchange.id);
+    }
 }
 
 [[gnu::flatten]] void Network::on_reply_arrival(ExchangeId id) {
@@ -246,7 +257,7 @@ void Network::find_latencies(RecentLatencies& recent, Subject subject) const {
 }
 
 void Network::draw_anew() {
-    recent_ = {};
+    for (RecentLatencies& each : recent_) each.subject = Subject::none;
     for (const auto& each : exchanges_) each->latencies = latencies_of(each->address.subject);
 }
 

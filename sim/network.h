@@ -185,7 +185,8 @@ private:
         bool is_dropped = false;   // By one of them, before it is sent.
         bool has_arrived = false;
         bool was_let_go = false;  // By its client.
-        std::uint16_t spare = 0;  // So that all of it is cleared as words.
+        bool is_led = false;      // Its client is waiting for the server's call to return.
+        std::uint8_t spare = 0;   // So that all of it is cleared as words.
     };
     /// Where the latencies of all requests about one subject are drawn from.
     struct Latencies {
@@ -202,9 +203,10 @@ private:
         Latencies latencies;
         Address address{};
         StepNumber sent = no_step;
-        Process* waiting = nullptr;  // The client, while it waits,
-        Instant waits_until{};       // and until when.
-        Agenda::Ticket ticket{};
+        Process* waiting = nullptr;     // The client, while it waits,
+        Instant waits_until{};          // and until when.
+        Agenda::Ticket ticket{};        // Of that deadline.
+        Agenda::Ticket reply_ticket{};  // Of an answer that was given while it was led.
         Exchange* next_free = nullptr;
         std::uint32_t dropped_by = no_fault;
 

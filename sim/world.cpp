@@ -105,6 +105,7 @@ Ending World::run(const Supervisor& supervisor) {
                                                       const Supervisor& supervisor) {
     const std::uint64_t last = events_ + std::min(events, ~events_);
     supervisor_ = &supervisor;
+    unfinished_ = supervisor.unfinished();
     leads_until_ = std::min(last, configuration_.budget.events);
     do {
         const Agenda::Event* event = agenda_.soon();
@@ -125,7 +126,7 @@ Ending World::run(const Supervisor& supervisor) {
             if (ending_) return conclude(*std::exchange(ending_, {}));
             carry_out_strikes();
         }
-        if (const auto ending = supervisor.ending(now_)) return conclude(*ending);
+        if (const auto ending = ask_supervisor()) return conclude(*ending);
     } while (events_ < last);
     return {};
 }
@@ -150,7 +151,7 @@ void World::note_first_deadline() {
 
 bool World::go_on_to(Instant instant) {
     if (events_ >= leads_until_ || needs_loop_) return false;
-    if (const auto ending = supervisor_->ending(now_)) [[unlikely]] {
+    if (const auto ending = ask_supervisor()) [[unlikely]] {
         ending_ = ending;
         needs_loop_ = true;
         return false;
@@ -160,22 +161,15 @@ bool World::go_on_to(Instant instant) {
     return true;
 }
 
-bool World::go_on_to(EventKind kind, std::uint32_t index, std::uint32_t extra) {
-    const Agenda::Event* const next = agenda_.soon();
-    if (next == nullptr || next->index != index || next->extra != extra ||
-        next->kind != static_cast<std::uint32_t>(kind) || !go_on_to(next->at))
-        return false;
-    agenda_.take_soon();
-    return true;
-}
-
-bool World::go_on_to_reply(ExchangeId exchange) {
-    return go_on_to(EventKind::reply_arrival, exchange.index, exchange.generation);
-}
-
 bool World::lead_to_wake(Process& self) {
-    return lead(self,
-                [&] { return go_on_to(EventKind::wake, self.index_, self.wait_generation_); });
+    return lead(self, [&] {
+        const Agenda::Event* const next = agenda_.soon();
+        if (next == nullptr || next->index != self.index_ || next->extra != self.wait_generation_ ||
+            static_cast<EventKind>(next->kind) != EventKind::wake || !go_on_to(next->at))
+            return false;
+        agenda_.take_soon();
+        return true;
+    });
 }
 
 void World::note_waiting(Process& self) {
@@ -295,6 +289,12 @@ void World::schedule_arrival(Instant instant, ExchangeId exchange, Agenda::Ticke
 
 void World::schedule_reply_arrival(Instant instant, ExchangeId exchange) {
     post(instant, EventKind::reply_arrival, exchange.index, exchange.generation);
+}
+
+void World::schedule_reply_arrival(Instant instant, ExchangeId exchange, Agenda::Ticket ticket) {
+    agenda_.schedule({instant, static_cast<std::uint32_t>(EventKind::reply_arrival), exchange.index,
+                      exchange.generation},
+                     ticket);
 }
 
 bool World::postpone_if_paused(ExchangeId exchange, NodeId server) {

@@ -28,6 +28,13 @@ class Supervisor {
 public:
     virtual ~Supervisor() = default;
     virtual std::optional<Ending> ending(Instant now) const = 0;
+
+    /// It has no ending before this instant while that count is above zero, and is not asked then.
+    struct Unfinished {
+        Instant until = Instant::min();
+        const std::uint64_t* count = nullptr;
+    };
+    virtual Unfinished unfinished() const { return {}; }
 };
 
 /// Everything in one trial: a clock that jumps from event to event, nodes and their processes, the
@@ -234,6 +241,9 @@ public:
     void note_waiting(Process& self);
     void schedule_arrival(Instant instant, ExchangeId exchange, Agenda::Ticket ticket);
     void schedule_reply_arrival(Instant instant, ExchangeId exchange);
+    /// One that was due to be scheduled when the ticket was taken.
+    [[gnu::noinline]] void schedule_reply_arrival(Instant instant, ExchangeId exchange,
+                                                  Agenda::Ticket ticket);
     /// A request that met its server paused arrives when that goes on.
     bool postpone_if_paused(ExchangeId exchange, NodeId server);
     void schedule_disconnect(Instant instant, std::uint32_t connection, SessionNumber session);
@@ -254,8 +264,7 @@ public:
     /// Ends the event under way, and begins one that comes next though it is not on the agenda.
     /// False where only the loop can go on.
     bool go_on_to(Instant instant);
-    /// The same for the first event on the agenda; false too if that is another.
-    bool go_on_to_reply(ExchangeId exchange);
+    /// Leads to the end of its sleep.
     bool lead_to_wake(Process& self);
 
 private:
@@ -298,7 +307,10 @@ private:
     std::uint64_t outline_of(NodeId id) const;
     Turn turn_of_process(const Agenda::Event& event) const;
     [[gnu::noinline]] const Agenda::Event* take_at_horizon();
-    bool go_on_to(EventKind kind, std::uint32_t index, std::uint32_t extra);
+    std::optional<Ending> ask_supervisor() const {
+        if (now_<unfinished_.until&& * unfinished_.count> 0) return {};
+        return supervisor_->ending(now_);
+    }
     void dispatch(const Agenda::Event& event);
     [[gnu::noinline]] bool defers(const Agenda::Event& event);
     [[gnu::noinline]] void handle(const Agenda::Event& event);
@@ -371,6 +383,7 @@ private:
 
     // While it runs.
     const Supervisor* supervisor_ = nullptr;
+    Supervisor::Unfinished unfinished_;
     Agenda::Event taken_;
     /// Up to which event a process may lead; 0 within an event that goes on after the process.
     std::uint64_t leads_until_ = 0;

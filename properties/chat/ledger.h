@@ -154,7 +154,7 @@ public:
     // What is left to wait for, each in constant time.
 
     /// Runs with a row that is neither done nor failed.
-    std::uint64_t unfinished_runs() const { return unfinished_; }
+    const std::uint64_t& unfinished_runs() const { return unfinished_; }
     std::uint64_t unread_entries() const { return streams_.unread(); }
     std::uint64_t pending_rows() const { return streams_.pending_rows(); }
     /// Pieces of work begun by nodes that have not crashed since.

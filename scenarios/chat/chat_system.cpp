@@ -65,13 +65,10 @@ public:
         last_strike_ = sim::at(faults_until(scenario));
         for (const Message& message : plan.messages)
             last_strike_ = std::max(last_strike_, message.at);
-        earliest_quiet_ = last_strike_ + quiet_;
     }
 
     std::optional<sim::Ending> ending(sim::Instant now) const override {
-        // It is asked after every event: the usual answers come first.
         if (ledger().intentions() < messages_) return {};
-        if (now < earliest_quiet_ && ledger().unfinished_runs() > 0) return {};
         if (ledger().submissions_under_way() > 0) return {};
         // Whoever was paused between its work and its next request has yet to do harm.
         if (ledger().is_settled() && world_->network().in_flight_about_subjects() == 0 &&
@@ -80,6 +77,10 @@ public:
         if (now >= std::max(ledger().last_progress(), last_strike_) + quiet_)
             return sim::Ending::quiet;
         return {};
+    }
+
+    Unfinished unfinished() const override {
+        return {.until = last_strike_ + quiet_, .count = &ledger().unfinished_runs()};
     }
 
     std::uint64_t submitted() const override { return ledger().intentions(); }
@@ -127,7 +128,6 @@ private:
     Duration quiet_{};
     /// When the last message was submitted and the last fault was over.
     sim::Instant last_strike_{};
-    sim::Instant earliest_quiet_{};
 };
 
 class PreparedChat final : public PreparedTrial {

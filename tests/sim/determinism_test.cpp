@@ -144,6 +144,26 @@ TEST(World, StopsWhenItsSupervisorSaysSo) {
     EXPECT_EQ(stage.world.now(), at(1200ms));
 }
 
+TEST(World, DoesNotAskItsSupervisorWhileThatHasSomethingUnfinished) {
+    struct Waits : EndsAt {
+        using EndsAt::EndsAt;
+        std::uint64_t left = 1;
+        Unfinished unfinished() const override { return {.until = at(2s), .count = &left}; }
+    };
+    for (const auto& [finishes, ends] : {std::pair{900ms, 900ms}, {9000ms, 2100ms}}) {
+        Waits waits{at(0s)};
+        Stage stage;
+        stage.scripts[stage.alice] = [&, last = at(finishes)](Process& self) {
+            while (true) {
+                self.sleep_for(300ms);
+                if (self.now() == last) waits.left = 0;
+            }
+        };
+        stage.world.run(waits);
+        EXPECT_EQ(stage.world.now(), at(ends));
+    }
+}
+
 TEST(World, RefusesTwoNodesOfOneName) {
     Stage stage;
     EXPECT_THROW(stage.world.add_node({.name = "alice"}), HarnessError);
