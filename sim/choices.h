@@ -35,9 +35,12 @@ constexpr std::uint64_t folded_product(std::uint64_t left, std::uint64_t right) 
     return low ^ high;
 }
 
+inline constexpr std::uint64_t left_salt = 0x9e37'79b9'7f4a'7c15;
+inline constexpr std::uint64_t right_salt = 0xd1b5'4a32'd192'ed03;
+
 /// Two well-mixed 64-bit values become one.
 constexpr std::uint64_t mix(std::uint64_t left, std::uint64_t right) {
-    return folded_product(left ^ 0x9e37'79b9'7f4a'7c15, right ^ 0xd1b5'4a32'd192'ed03);
+    return folded_product(left ^ left_salt, right ^ right_salt);
 }
 
 /// FNV-1a: a fixed number for a text, the same on every machine.
@@ -68,16 +71,17 @@ public:
 
     /// What all draws of one label and subject begin with, for who makes many.
     struct Source {
-        std::uint64_t about = 0;
+        std::uint64_t about = 0;  // Both with the salt that `mix` would add.
         std::uint64_t seeded = 0;
 
         std::uint64_t bits(OperationKind operation, std::uint32_t occurrence) const {
-            return mix(seeded, mix((std::uint64_t{operation} << 32) | occurrence, about));
+            const auto which = (std::uint64_t{operation} << 32) | occurrence;
+            return folded_product(seeded, folded_product(which ^ left_salt, about) ^ right_salt);
         }
     };
     Source source(Label label, SubjectKey subject) const {
         const auto about = mix(static_cast<std::uint64_t>(subject), label.value);
-        return {about, mix(seed_, about)};
+        return {about ^ right_salt, mix(seed_, about) ^ left_salt};
     }
 
     /// 64 uniform bits.

@@ -1,6 +1,7 @@
 #include "sim/fault_table.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/ensure.h"
 
@@ -14,14 +15,14 @@ bool names_node(const Fault& fault, std::string_view node) {
     return partition != nullptr && partition->to == node;
 }
 
-void FaultTable::add(const Armed& fault) {
+void FaultTable::add(Armed fault) {
     ensure(fault.number == armed_.size(), "faults are armed in the order of their plan");
-    armed_.push_back(fault);
     if (fault.at) {
         ++timed_left_;
     } else {
         addresses_ |= bit_of(fault.address);
     }
+    armed_.push_back(std::move(fault));
 }
 
 void FaultTable::replace_last(const Armed& fault) {

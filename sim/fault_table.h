@@ -46,7 +46,7 @@ public:
     };
 
     void reserve(std::size_t faults) { armed_.reserve(faults); }
-    void add(const Armed& fault);
+    void add(Armed fault);
     /// In the place of the last one. Both are at a step.
     void replace_last(const Armed& fault);
 

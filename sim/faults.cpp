@@ -14,9 +14,8 @@ namespace redeliver::sim {
 void World::arm(const FaultPlan& plan, Instant faults_until) {
     faults_.reserve(plan.size());
     for (std::uint32_t number = 0; number < plan.size(); ++number) {
-        const FaultTable::Armed fault = resolve(plan[number], number);
-        faults_.add(fault);
-        if (fault.at) schedule(*fault.at, EventKind::timed_fault, number);
+        faults_.add(resolve(plan[number], number));
+        if (const auto due = faults_[number].at) schedule(*due, EventKind::timed_fault, number);
     }
     schedule(faults_until, EventKind::heal, 0);
 }

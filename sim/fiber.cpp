@@ -127,7 +127,8 @@ bool Fiber::is_plain() const {
 void Fiber::resume() {
     ensure(static_cast<bool>(self_), "only a started fiber is resumed");
     is_plain() ? switch_in() : resume_with_care();
-    if (self_ == nullptr) release_stack();
+    if (self_ == nullptr) [[unlikely]]
+        release_stack();
 }
 
 void Fiber::suspend() { is_plain() ? switch_out() : suspend_with_care(); }

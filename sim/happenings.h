@@ -75,7 +75,7 @@ struct Replied {
     std::uint64_t content;
 };
 
-/// The answer reached the actor that asked.
+/// The answer reached the actor that asked. It says, and lies, as Sent does.
 struct Arrived {
     using Timeless = void;
     static constexpr StepKind kind = 9;

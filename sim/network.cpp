@@ -7,6 +7,7 @@
 #include "sim/network.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "sim/ensure.h"
@@ -51,6 +52,9 @@ Network::Exchange& Network::allocate(Connection& connection, const Address& addr
     static_cast<Progress&>(exchange) = {};
     exchange.link = &connection;
     exchange.address = {address.operation, address.subject, address.occurrence};
+    exchange.as_sent = {.operation = address.operation,
+                        .server = connection.server,
+                        .occurrence = address.occurrence};
     connection.current = &exchange;
     if (series_of(address.subject) != node_series) ++about_subjects_;
     exchange.latencies = latencies_of(address.subject);
@@ -60,10 +64,7 @@ Network::Exchange& Network::allocate(Connection& connection, const Address& addr
 [[gnu::flatten]] Fate Network::await(Process& self, ExchangeId id, Duration timeout) {
     Exchange& exchange = at(id);
     self.doing_phase_ = CutAt::in_flight;
-    exchange.sent = world_.record(*self.actor_, exchange.address.subject,
-                                  Sent{.operation = exchange.address.operation,
-                                       .server = exchange.server,
-                                       .occurrence = exchange.address.occurrence});
+    exchange.sent = world_.record(*self.actor_, exchange.address.subject, exchange.as_sent);
     if (exchange.is_aimed_at || exchange.link->loses_requests || has_obstacles()) [[unlikely]] {
         send_at_risk(self, exchange, timeout);
         self.park();
@@ -90,9 +91,9 @@ Instant Network::arrival_of_request(Exchange& exchange, Duration delay) {
 }
 
 void Network::begin_waiting(Process& self, Exchange& exchange, Duration timeout) {
+    constexpr Duration for_ever = Duration::max() / 2;
     exchange.waiting = &self;
-    exchange.waits_until =
-        world_.now() + std::clamp(timeout, Duration{}, Instant::max() - world_.now());
+    exchange.waits_until = world_.now() + std::clamp(timeout, Duration{}, for_ever);
     exchange.ticket = world_.begin_wait(self);
     if (exchange.waits_until <= first_deadline_) [[unlikely]]
         note_early_deadline(exchange);
@@ -115,10 +116,10 @@ void Network::schedule_deadline(Exchange& exchange) {
 void Network::look_at_deadlines(Instant next) {
     // So that there is no look through all of them for each one, where many are about to pass.
     constexpr Duration well_after = std::chrono::milliseconds{100};
-    first_deadline_ = Instant::max();
+    Instant first = Instant::max();
     for (const auto& each : exchanges_)
-        if (each->has_deadline_aside())
-            first_deadline_ = std::min(first_deadline_, each->waits_until);
+        if (each->has_deadline_aside()) first = std::min(first, each->waits_until);
+    first_deadline_ = first;
     if (first_deadline_ - well_after > next) return;
     first_deadline_ = Instant::max();
     for (const auto& each : exchanges_) schedule_deadline(*each);
@@ -216,11 +217,9 @@ void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
 void Network::hand_to_client(Exchange& exchange) {
     exchange.place = Place::gone;
     exchange.has_arrived = true;
-    exchange.waiting->last_step_ = world_.record_because(
-        exchange.replied, *exchange.link->client_node, exchange.address.subject,
-        Arrived{.operation = exchange.address.operation,
-                .server = exchange.server,
-                .occurrence = exchange.address.occurrence});
+    exchange.waiting->last_step_ =
+        world_.record_because(exchange.replied, *exchange.link->client_node,
+                              exchange.address.subject, std::bit_cast<Arrived>(exchange.as_sent));
 }
 
 void Network::finish(Exchange& exchange) {

@@ -202,6 +202,7 @@ private:
         Connection* link = nullptr;
         Latencies latencies;
         Address address{};
+        Sent as_sent{};  // The same as steps tell it.
         StepNumber sent = no_step;
         Process* waiting = nullptr;     // The client, while it waits,
         Instant waits_until{};          // and until when.
@@ -254,7 +255,8 @@ private:
     bool reconnect(Process& self, const RequestTo& to, const Address& address);
     bool is_reachable(const Connection& connection);
     void open(Connection& connection);
-    void refuse(Process& self, const Connection& connection, const Address& address);
+    [[gnu::noinline]] void refuse(Process& self, const Connection& connection,
+                                  const Address& address);
     [[gnu::noinline]] void add_slot();
     [[gnu::noinline]] void send_at_risk(Process& self, Exchange& exchange, Duration timeout);
     bool loses_request(Exchange& exchange);

@@ -8,7 +8,7 @@
 
 namespace redeliver::sim {
 
-ExchangeId Network::begin_at_risk(Process& self, const RequestTo& to) {
+[[gnu::flatten]] ExchangeId Network::begin_at_risk(Process& self, const RequestTo& to) {
     const Address address = self.doing_;
     const bool is_aimed_at = world_.faults().aims_at(address);
     const std::uint32_t dropped_by =
@@ -40,9 +40,9 @@ bool Network::reconnect(Process& self, const RequestTo& to, const Address& addre
 }
 
 bool Network::is_reachable(const Connection& connection) {
-    return world_.node(connection.server).is_alive &&
-           wall_met(connection.client, connection.server) == nullptr &&
-           wall_met(connection.server, connection.client) == nullptr;
+    if (!world_.node(connection.server).is_alive) return false;
+    return !has_obstacles() || (wall_met(connection.client, connection.server) == nullptr &&
+                                wall_met(connection.server, connection.client) == nullptr);
 }
 
 void Network::open(Connection& connection) {
@@ -57,7 +57,8 @@ void Network::open(Connection& connection) {
     connection.server_incarnation = connection.server_node->incarnation;
 }
 
-void Network::refuse(Process& self, const Connection& connection, const Address& address) {
+[[gnu::flatten]] void Network::refuse(Process& self, const Connection& connection,
+                                      const Address& address) {
     // A machine whose process died answers with a reset; a dead or unreachable one is silent.
     const Node& server = world_.node(connection.server);
     const bool answers = !server.is_alive && server.crashed_of == CrashOf::process &&

@@ -71,7 +71,7 @@ public:
     WallTime wall_now() const;
 
     void sleep_for(Duration duration);
-    void sleep_until(Instant instant);
+    [[gnu::noinline]] void sleep_until(Instant instant);
 
     /// Works for so long (longer on a slowed node) on something: an operation of its own, with
     /// points `start`, `middle` and `end` at which a fault can strike.

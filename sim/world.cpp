@@ -83,6 +83,13 @@ Subject World::subject(std::string_view text) {
     return subject;
 }
 
+void World::make_room() {
+    subjects_.last_step(Subject::none);
+    for (const auto& node : nodes_) subjects_.last_step(subject_of(node->id));
+    while (processes_.size() < nodes_.size()) add_process();
+    std::ranges::reverse(free_processes_);
+}
+
 void World::reseed(std::uint64_t seed) {
     choices_ = Choices(seed);
     network_.draw_anew();
@@ -126,7 +133,7 @@ Ending World::run(const Supervisor& supervisor) {
             if (ending_) return conclude(*std::exchange(ending_, {}));
             carry_out_strikes();
         }
-        if (const auto ending = ask_supervisor()) return conclude(*ending);
+        if (is_over()) return conclude(*std::exchange(ending_, {}));
     } while (events_ < last);
     return {};
 }
@@ -151,8 +158,7 @@ void World::note_first_deadline() {
 
 bool World::go_on_to(Instant instant) {
     if (events_ >= leads_until_ || needs_loop_) return false;
-    if (const auto ending = ask_supervisor()) [[unlikely]] {
-        ending_ = ending;
+    if (is_over()) [[unlikely]] {
         needs_loop_ = true;
         return false;
     }
@@ -361,6 +367,8 @@ inline void World::dispatch(const Agenda::Event& event) {
     if (kind == EventKind::wake || kind == EventKind::signal)
         return handle_wake(event,
                            kind == EventKind::wake ? Process::Wake::timer : Process::Wake::signal);
+    if (kind == EventKind::timer)
+        return ring(NodeId{static_cast<std::uint16_t>(event.index)}, event.extra);
     const std::uint64_t leads_until = std::exchange(leads_until_, 0);
     handle(Agenda::Event(event));  // A copy: its place on the agenda is free.
     leads_until_ = leads_until;
@@ -384,11 +392,7 @@ void World::handle(const Agenda::Event& event) {
     case EventKind::reply_arrival: return network_.on_reply_arrival({event.index, event.extra});
     case EventKind::disconnect: return network_.on_disconnect(event.index, event.extra);
     case EventKind::server_gone: return network_.on_server_gone(event.index, event.extra);
-    case EventKind::timer:
-        if (event.extra != at(id).timer_generation) return;  // Set anew while the node was paused.
-        at(id).timer_at = Instant::max();
-        if (at(id).is_alive) at(id).spec.service->on_timer();
-        return;
+    case EventKind::timer: return ring(id, event.extra);
     case EventKind::boot: return boot(id);
     case EventKind::restart: return restart(id);
     case EventKind::resume_node: return resume_node(id);
@@ -406,17 +410,26 @@ void World::handle(const Agenda::Event& event) {
     }
 }
 
+void World::ring(NodeId id, std::uint32_t generation) {
+    Node& node = at(id);
+    if (generation != node.timer_generation) return;  // Set anew while the node was paused.
+    node.timer_at = Instant::max();
+    if (node.is_alive) node.spec.service->on_timer();
+}
+
 void World::boot(NodeId id) {
     cause_ = at(id).trouble;
     if (at(id).spec.boot) at(id).spec.boot(*this, id);
 }
 
+void World::add_process() {
+    const auto index = static_cast<std::uint32_t>(processes_.size());
+    free_processes_.push_back(
+        processes_.emplace_back(std::make_unique<Process>(*this, index)).get());
+}
+
 Process& World::spawn(NodeId id, Body body) {
-    if (free_processes_.empty()) {
-        const auto index = static_cast<std::uint32_t>(processes_.size());
-        free_processes_.push_back(
-            processes_.emplace_back(std::make_unique<Process>(*this, index)).get());
-    }
+    if (free_processes_.empty()) add_process();
     Process& process = *free_processes_.back();
     free_processes_.pop_back();
     ensure(process.is_over_, "only a process that is over is used again");
@@ -448,12 +461,16 @@ void World::handle_wake(const Agenda::Event& event, Process::Wake how) {
 void World::resume(Process& process, Process::Wake how) {
     ++process.wait_generation_;  // Whatever else was to wake it from this wait is void.
     process.woken_by_ = how;
-    while (true) {
-        cause_ = process.last_step_;
-        process.go_on();
-        if (process.is_over_) return retire(process);
-        if (!process.must_continue_) return;
-        process.must_continue_ = false;
+    cause_ = process.last_step_;
+    process.go_on();
+    if (process.is_over_ || process.must_continue_) [[unlikely]]
+        follow_up(process);
+}
+
+/// On a process that has ended, or has stopped only so that a strike can be carried out.
+void World::follow_up(Process& process) {
+    while (!process.is_over_) {
+        if (!std::exchange(process.must_continue_, false)) return;
         carry_out_strikes();
         if (process.is_over_) return;  // A strike killed it.
         if (at(process.node_).is_paused) {
@@ -463,7 +480,10 @@ void World::resume(Process& process, Process::Wake how) {
                     {now_, static_cast<std::uint32_t>(EventKind::wake), process.index_, wait});
             return;
         }
+        cause_ = process.last_step_;
+        process.go_on();
     }
+    retire(process);
 }
 
 void World::retire(Process& process) {

@@ -83,6 +83,10 @@ public:
     /// named it before.
     Subject subject(std::string_view text);
 
+    /// Once nodes and operations are complete, for a world whose bytes are put back for many
+    /// trials: makes now what each of them would make at first use.
+    void make_room();
+
     /// Arms the plan. What has not fired by `faults_until` lapses, and what is broken is repaired
     /// then. Throws PlanError for a fault that names an unknown operation, subject or node.
     void arm(const FaultPlan& plan, Instant faults_until);
@@ -307,20 +311,25 @@ private:
     std::uint64_t outline_of(NodeId id) const;
     Turn turn_of_process(const Agenda::Event& event) const;
     [[gnu::noinline]] const Agenda::Event* take_at_horizon();
-    std::optional<Ending> ask_supervisor() const {
-        if (now_<unfinished_.until&& * unfinished_.count> 0) return {};
-        return supervisor_->ending(now_);
+    /// Asks the supervisor if need be, and keeps its answer in `ending_`.
+    bool is_over() {
+        if (now_<unfinished_.until&& * unfinished_.count> 0) return false;
+        ending_ = supervisor_->ending(now_);
+        return ending_.has_value();
     }
+    void ring(NodeId id, std::uint32_t generation);
     void dispatch(const Agenda::Event& event);
     [[gnu::noinline]] bool defers(const Agenda::Event& event);
     [[gnu::noinline]] void handle(const Agenda::Event& event);
     void post(Instant instant, EventKind kind, std::uint32_t index, std::uint32_t extra);
     void handle_wake(const Agenda::Event& event, Process::Wake how);
     void boot(NodeId id);
+    [[gnu::noinline]] void add_process();
     void resume(Process& process, Process::Wake how);
     void close_idle_processes(Node& node);
     void end_all_processes(Node& node);
-    [[gnu::noinline]] void retire(Process& process);
+    [[gnu::noinline]] void follow_up(Process& process);
+    void retire(Process& process);
     std::exception_ptr kill(Process& process);
     Actor actor_of(NodeId id) const { return id == NodeId::none ? Actor{} : Actor(node(id)); }
     Node& at(NodeId id) { return *nodes_[static_cast<std::size_t>(id)]; }
@@ -389,8 +398,8 @@ private:
     std::uint64_t leads_until_ = 0;
     /// There are strikes to carry out, or one of the next two.
     bool needs_loop_ = false;
-    std::optional<Ending> ending_;  // What a leading process was told,
-    std::exception_ptr failure_;    // or has caught.
+    std::optional<Ending> ending_;  // What the supervisor has said,
+    std::exception_ptr failure_;    // and what a leading process has caught.
 };
 
 template <class SeeToEvents>

@@ -293,8 +293,10 @@ struct Handled {
     intentions_.for_each([&](Subject subject, const Intention& intention) {
         if (intention.attempts == 0) return;
         Handled message;
-        for (std::uint32_t handling = 1; handling <= handlings; ++handling)
-            message.add(runs_.copy_of(model::run_of(sim::number_of(subject), handling)));
+        for (std::uint32_t handling = 1; handling <= handlings; ++handling) {
+            const Subject run = model::run_of(sim::number_of(subject), handling);
+            if (runs_.may_have(run)) message.add(runs_.copy_of(run));
+        }
         ++all.messages;
         all.lost += one_if(message.is_owed && message.replies == 0 && !message.has_failed);
         all.answered_twice += one_if(message.replies > 1);

@@ -39,6 +39,10 @@ public:
         const std::byte* const row = places_->find(run);
         return row == nullptr ? nullptr : &value_at(row + offset_);
     }
+    /// False where its value is sure to be a fresh one.
+    bool may_have(sim::Subject run) const {
+        return places_->all().find(run) != sim::SubjectPlaces::nowhere;
+    }
     /// For whoever asks about every run once: it leaves packed what is packed.
     T copy_of(sim::Subject run) const { return value_at(places_->peek(run, part())); }
 

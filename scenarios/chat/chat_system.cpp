@@ -135,6 +135,7 @@ public:
     PreparedChat(const Scenario& scenario, sim::StackPool& stacks)
         : scenario_(scenario), chat_(scenario, stacks) {
         referee_.watch(chat_, scenario, {}, Referee::Judges::yes);
+        chat_.world().make_room();
     }
 
     void load(const Plan& plan, std::uint64_t seed) override {

@@ -16,6 +16,8 @@ sim::Subject run_in(std::uint64_t label) { return sim::Subject{static_cast<std::
 
 bool is_dead_letter(std::uint64_t label) { return (label >> 32) != 0; }
 
+std::uint64_t session_number(redis::SessionId id) { return static_cast<std::uint64_t>(id); }
+
 std::uint32_t count(std::uint64_t deliveries) { return static_cast<std::uint32_t>(deliveries); }
 
 /// Equals no real deadline, so that the next one arms the timer anew.
@@ -76,11 +78,12 @@ inline void RedisService::answer_nothing(const Session& client, std::uint64_t co
 void RedisService::on_request(sim::ExchangeId exchange) {
     using Submitted = redis::Server::Submitted;
     const redis::SessionId id{world_.network().session_of(exchange)};
+    const sim::NodeId asker = world_.network().client_of(exchange);
     auto& [request, reply] = exchanges_[exchange];
     Session& client = session(static_cast<std::uint64_t>(id));
     client.exchange = exchange;
     client.answer = &reply;
-    client.client = world_.network().client_of(exchange);
+    client.client = asker;
     client.asked = requests_++;
     const sim::WallTime now = world_.wall_now(node_);
     if (!request.shared || !request.commands.empty() || counterpart_) [[unlikely]]
@@ -259,31 +262,31 @@ void RedisService::record(std::uint64_t by, std::uint64_t label, const P& what) 
 }
 
 void RedisService::report(const redis::Event& event) {
-    const auto number = [](redis::SessionId id) { return static_cast<std::uint64_t>(id); };
     std::visit(
         sim::overloaded{
-            [&](const redis::EntryAdded& added) {
+            [this](const redis::EntryAdded& added) {
                 const std::uint64_t label = added.entry.label;
                 if (!is_dead_letter(label))
-                    return record(number(added.by), label, model::Added{key(added.entry)});
-                record(number(added.by), label, model::DeadLettered{.entry = key(added.entry)});
+                    return record(session_number(added.by), label, model::Added{key(added.entry)});
+                record(session_number(added.by), label,
+                       model::DeadLettered{.entry = key(added.entry)});
             },
-            [&](const redis::EntryDelivered& delivered) {
-                record(number(delivered.to), delivered.entry.label,
+            [this](const redis::EntryDelivered& delivered) {
+                record(session_number(delivered.to), delivered.entry.label,
                        model::Delivered{.entry = key(delivered.entry),
                                         .group = name(delivered.group),
                                         .consumer = name(delivered.consumer),
                                         .delivery_count = count(delivered.delivery_count)});
             },
-            [&](const redis::HistoryRead& read) {
-                record(number(read.to), read.entry.label,
+            [this](const redis::HistoryRead& read) {
+                record(session_number(read.to), read.entry.label,
                        model::Reread{.entry = key(read.entry),
                                      .group = name(read.group),
                                      .consumer = name(read.consumer),
                                      .delivery_count = count(read.delivery_count)});
             },
-            [&](const redis::EntryClaimed& claimed) {
-                record(number(claimed.by), claimed.entry.label,
+            [this](const redis::EntryClaimed& claimed) {
+                record(session_number(claimed.by), claimed.entry.label,
                        model::Claimed{
                            .entry = key(claimed.entry),
                            .from = name(claimed.from),
@@ -291,20 +294,20 @@ void RedisService::report(const redis::Event& event) {
                            .delivery_count = count(claimed.delivery_count),
                            .idle_time_ms = static_cast<std::uint32_t>(claimed.idle_time.count())});
             },
-            [&](const redis::EntryAcknowledged& acknowledged) {
-                record(number(acknowledged.by), acknowledged.entry.label,
+            [this](const redis::EntryAcknowledged& acknowledged) {
+                record(session_number(acknowledged.by), acknowledged.entry.label,
                        model::Acknowledged{.entry = key(acknowledged.entry),
                                            .group = name(acknowledged.group),
                                            .owner = name(acknowledged.owner),
                                            .delivery_count = count(acknowledged.delivery_count)});
             },
-            [&](const redis::EntryRemoved& removed) {
+            [this](const redis::EntryRemoved& removed) {
                 record(nobody, removed.entry.label,
                        model::EntryRemoved{.entry = key(removed.entry),
                                            .unread_by = removed.undelivered_groups,
                                            .pending_in = removed.pending_groups});
             },
-            [&](const redis::PendingDropped& dropped) {
+            [this](const redis::PendingDropped& dropped) {
                 record(nobody, dropped.entry.label,
                        model::PendingDropped{
                            .entry = key(dropped.entry),
@@ -312,11 +315,11 @@ void RedisService::report(const redis::Event& event) {
                            .cause = static_cast<model::PendingDropped::Cause>(dropped.cause),
                            .delivery_count = count(dropped.delivery_count)});
             },
-            [&](const redis::ConsumerDeleted& deleted) {
+            [this](const redis::ConsumerDeleted& deleted) {
                 world_.record(node_, sim::subject_of(node_),
                               model::ConsumerDeleted{.consumer = name(deleted.consumer)});
             },
-            [&](const redis::Forgotten& forgotten) { report_forgotten(forgotten); },
+            [this](const redis::Forgotten& forgotten) { report_forgotten(forgotten); },
             [](const auto&) {},  // Streams, groups and consumers that come and go by themselves.
         },
         event);

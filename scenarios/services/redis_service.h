@@ -89,10 +89,10 @@ private:
     struct Session {
         sim::ExchangeId exchange;
         model::redis::Reply* answer = nullptr;  ///< Where the client will look for it.
-        sim::NodeId client = sim::NodeId::none;
+        std::uint32_t asked = 0;                ///< How many requests came before.
         std::uint32_t replies_to_come = 0;
-        std::uint64_t asked = 0;              ///< How many requests came before.
         sim::StepNumber told = sim::no_step;  ///< The last step of this call that concerns it.
+        sim::NodeId client = sim::NodeId::none;
     };
 
     Session& session(std::uint64_t number);
@@ -121,7 +121,7 @@ private:
     sim::World& world_;
     sim::NodeId node_ = sim::NodeId::none;
     std::uint64_t changes_ = 0;
-    std::uint64_t requests_ = 0;
+    std::uint32_t requests_ = 0;
     Counterpart* counterpart_ = nullptr;
     std::uint32_t memory_limits_ = 0;  // Orders that last.
     /// The deadline that the node's timer stands for.

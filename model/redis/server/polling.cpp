@@ -5,6 +5,12 @@
 
 namespace redeliver::model::redis {
 
+void Server::State::execute_and_finish(SessionId session, const Command& command, sim::WallTime now,
+                                       Output& out) {
+    execute_alone(session, command, now, out);
+    finish_call(now, out);
+}
+
 Server::Submitted Server::submit_shared(SessionId session, const SharedCommand& command,
                                         sim::WallTime now, Output& out) {
     State& state = *state_;
@@ -23,8 +29,7 @@ Server::Submitted Server::submit_shared(SessionId session, const SharedCommand& 
             }
         }
     }
-    state.execute_alone(session, *command, now, out);
-    state.finish_call(now, out);
+    state.execute_and_finish(session, *command, now, out);
     return Submitted::as_usual;
 }
 

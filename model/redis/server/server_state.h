@@ -69,6 +69,8 @@ struct Server::State {
     }
     /// A command outside a transaction that is not refused.
     void execute_alone(SessionId session, const Command& command, sim::WallTime now, Output& out);
+    [[gnu::noinline]] void execute_and_finish(SessionId session, const Command& command,
+                                              sim::WallTime now, Output& out);
     void finish_call(sim::WallTime now, Output& out) {
         if (!is_settled()) settle(now, out);
         sim::ensure(logged.empty(), "what a command propagates has been recorded");
