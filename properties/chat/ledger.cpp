@@ -352,6 +352,7 @@ std::vector<std::uint64_t> Ledger::shares(MessageRange messages) const {
         if (run.given_to != NodeId::none) ++by_worker[run.given_to];
     });
     std::vector<std::uint64_t> shares;
+    shares.reserve(by_worker.size());
     for (const auto& [worker, share] : by_worker) shares.push_back(share);
     std::ranges::sort(shares, std::ranges::greater{});
     return shares;

@@ -140,7 +140,7 @@ void RarePaths::interrupted(const Step& step, sim::OperationKind operation) {
     // A gateway inserts on behalf of the message, and may not know yet what its run is called.
     Message& message = intentions_[model::intention_of(step.subject)];
     if (message.last_run != Subject::none) {
-        Run& run = runs_[message.last_run];
+        const Run& run = runs_[message.last_run];
         if (run.inserted_by == step.actor && !run.is_published)
             return reach(RarePath::insert_without_publish);
     }

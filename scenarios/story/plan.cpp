@@ -466,6 +466,7 @@ std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed)
     if (workload.messages.empty()) return drawn;
     std::vector<Message> messages = workload.messages;
     std::vector<std::uint32_t> taken;
+    taken.reserve(workload.messages.size());
     for (const Message& fixed : workload.messages) taken.push_back(fixed.number);
     std::ranges::sort(taken);
     std::ranges::copy_if(drawn, std::back_inserter(messages), [&](const Message& message) {

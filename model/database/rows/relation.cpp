@@ -71,7 +71,7 @@ Relation::Images Relation::all_images(const Row& row) const {
     return images;
 }
 
-bool Relation::same_key(const Key& key, const Value* left, const Value* right) const {
+bool Relation::same_key(const Key& key, const Value* left, const Value* right) {
     return std::all_of(key.columns.begin(), key.columns.end(), [&](ColumnId column) {
         return left[index(column)] == right[index(column)];
     });

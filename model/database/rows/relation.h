@@ -90,8 +90,8 @@ public:
         return keys_[index(key)].rows.probe(hash);
     }
 
-    /// Whether another row than `row` has the values' key, or may have it.
-    Conflict find_conflict(KeyId key, const Value* values, Holder viewer, RowId row) const;
+    /// Whether another row than `except` has the values' key, or may have it.
+    Conflict find_conflict(KeyId key, const Value* values, Holder viewer, RowId except) const;
 
     struct Draft {
         RowId row;
@@ -207,7 +207,7 @@ private:
     std::pair<std::uint32_t, Image&> take_image();
     void copy_values(const Value* from, Value* to) const;
     Images all_images(const Row& row) const;
-    bool same_key(const Key& key, const Value* left, const Value* right) const;
+    static bool same_key(const Key& key, const Value* left, const Value* right);
     bool has_image_with_key(RowId row, const Key& key, const Value* values) const;
     Conflict judge(const Key& key, RowId row, const Value* values, Holder viewer) const;
     [[gnu::noinline]] Outcome commit_images(RowId row_id, Row& row);

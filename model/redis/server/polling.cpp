@@ -20,13 +20,13 @@ Server::Submitted Server::submit_shared(SessionId session, const SharedCommand& 
     }
     // From 7.2 on a consumer is seen whenever it asks, so no poll leaves all as it was.
     if (!state.configuration.is_at_least(Configuration::Version::v7_2)) {
-        if (const auto* const claim = std::get_if<Xautoclaim>(&*command)) {
-            if (finds_nothing(state.keys, *claim, now)) return Submitted::claims_nothing;
-        } else if (const auto* const read = std::get_if<Xreadgroup>(&*command)) {
-            if (has_to_wait(state.keys, *read)) {
-                state.block(session, command, *read->block, now);
-                return Submitted::waits;
-            }
+        const auto* const claim = std::get_if<Xautoclaim>(&*command);
+        if (claim != nullptr && finds_nothing(state.keys, *claim, now))
+            return Submitted::claims_nothing;
+        const auto* const read = std::get_if<Xreadgroup>(&*command);
+        if (read != nullptr && has_to_wait(state.keys, *read)) {
+            state.block(session, command, *read->block, now);
+            return Submitted::waits;
         }
     }
     state.execute_and_finish(session, *command, now, out);

@@ -31,7 +31,7 @@ public:
     std::string_view value(std::size_t index) const;
 
     /// The value of the first such field; empty when there is none.
-    std::string_view value_of(std::string_view field) const;
+    std::string_view value_of(std::string_view name) const;
 
     /// XXH3 of the lengths and bytes; 0 when absent. Computed once.
     std::uint64_t content_hash() const { return content_ ? content_->hash : 0; }
