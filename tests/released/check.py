@@ -6,9 +6,11 @@
 This folder is frozen: what is in it never changes, but more can come.
 
     own-worker/     a project that uses an installed redeliver; built and run where --prefix names one
+    payments/       the same, with a system of its own and GoogleTest
+    workers/        workers, and the worker files, worker cases and --accept files that `test` wrote for them
     stories/        every story of the catalogue, as a user's own files
     cases/          cases that `run`, `explore` and `explain` wrote with --out
-    traces/         a trace that `report` wrote, with all but two of its neighbours cut out
+    traces/         traces that `report` wrote, in versions 2 and 3
     expected.json   what the released program said of each of them
     surface.json    command lines that it accepted, names that it knew, fields that it answered with
     corrected.json  released results that were wrong, and what is right
@@ -29,6 +31,7 @@ from __future__ import annotations
 import argparse
 import json
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -157,19 +160,48 @@ def answers(program: Program, line: str) -> Answer:
     return answer | {path: "|".join(sorted(kinds)) for path, kinds in types.items()}
 
 
+def worker_test(program: Program, line: str) -> Answer:
+    """The exit code and findings of `redeliver test` in a copy of workers/, and the fields of its JSON."""
+    with tempfile.TemporaryDirectory() as folder:
+        copy = shutil.copytree(HERE / "workers", Path(folder, "workers"))
+        said = program.run(*shlex.split(line), folder=copy)
+    findings = ("LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN")
+    printed = {each.split(" ")[0] for each in said.out.splitlines()}
+    printed |= {each["what"] for each in said.json().get("findings", [])}
+    answer: Answer = {"exit": said.exit, "findings": [each for each in findings if each in printed]}
+    return answer | {f"fields.{path}": kind for path, kind in fields(said.json())}
+
+
+def builds(project: str, prefix: Path, build: str) -> bool:
+    settings = [f"-DCMAKE_PREFIX_PATH={prefix}", "-DCMAKE_BUILD_TYPE=Release"]
+    for command in (
+        ["cmake", "-G", "Ninja", "-S", str(HERE / project), "-B", build, *settings],
+        ["cmake", "--build", build],
+    ):
+        done = subprocess.run(command, capture_output=True, check=False, encoding="utf-8")
+        if done.returncode:
+            print(done.stdout, done.stderr, file=sys.stderr)
+            return False
+    return True
+
+
 def own_worker(prefix: Path) -> Answer:
     with tempfile.TemporaryDirectory() as build:
-        settings = [f"-DCMAKE_PREFIX_PATH={prefix}", "-DCMAKE_BUILD_TYPE=Release"]
-        for command in (
-            ["cmake", "-G", "Ninja", "-S", str(HERE / "own-worker"), "-B", build, *settings],
-            ["cmake", "--build", build],
-        ):
-            done = subprocess.run(command, capture_output=True, check=False, encoding="utf-8")
-            if done.returncode:
-                print(done.stdout, done.stderr, file=sys.stderr)
-                return {"built": False}
+        if not builds("own-worker", prefix, build):
+            return {"built": False}
         said = Program(Path(build, "own-worker")).run()
     return {"built": True, "exit": said.exit, "says": said.out}
+
+
+def payments(prefix: Path) -> Answer:
+    with tempfile.TemporaryDirectory() as build:
+        if not builds("payments", prefix, build):
+            return {"built": False}
+        answer: Answer = {"built": True}
+        for line in ("payments_test", "payments run", "payments explore --only crash"):
+            name, *arguments = line.split()
+            answer[line] = Program(Path(build, name)).run(*arguments, folder=Path(build)).exit
+    return answer
 
 
 def agrees(field: str, was: Any, now: Any) -> bool:
@@ -218,7 +250,7 @@ def laid_out(value: Any, margin: str = "") -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
     parser.add_argument("redeliver", type=Path)
-    parser.add_argument("--prefix", type=Path, help="where redeliver is installed: builds own-worker")
+    parser.add_argument("--prefix", type=Path, help="where redeliver is installed: builds the projects")
     parser.add_argument("--add", action="store_true", help="write down what is not there yet")
     options = parser.parse_args()
     program = Program(options.redeliver.resolve())
@@ -257,11 +289,17 @@ def main() -> int:
     ):
         files = sorted((HERE / folder).iterdir())
         check(expected, group, {each.stem: partial(measure, program, each) for each in files})
-    for group, ask in (("accepted", accepted), ("names", names), ("answers", answers)):
+    for group, ask in (
+        ("accepted", accepted),
+        ("names", names),
+        ("answers", answers),
+        ("workers", worker_test),
+    ):
         check(surface, group, {line: partial(ask, program, line) for line in surface.groups[group]})
     if options.prefix:
         prefix = options.prefix.resolve()
         check(expected, "own-worker", {"own-worker": partial(own_worker, prefix)})
+        check(expected, "payments", {"payments": partial(payments, prefix)})
     if options.add:
         expected.write()
         surface.write()
