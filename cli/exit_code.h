@@ -9,6 +9,7 @@ enum class ExitCode : int {
     inconclusive = 2,     ///< Nothing was wrong, but something was not shown.
     usage = 64,           ///< What was asked for, or a file, cannot be used.
     harness = 70,         ///< redeliver itself failed, or could not write its answer.
+    hung_up = 129,        ///< Like `interrupted`, by SIGHUP.
     interrupted = 130,    ///< By Ctrl-C; what there was by then has been told.
     terminated = 143      ///< The same by SIGTERM.
 };

@@ -262,43 +262,42 @@ Examples:
 docs/modelled.md tells what is there and what is not.)";
 
 const std::string_view after_test =
-    R"(Your worker runs as it is, in any language, against a broker of its own that this program
-holds: a Redis with streams and groups. It is killed, paused and cut off at every step of its
-protocol, one fault at a time. Then its effects are counted: none may be lost or done twice.
+    R"(Runs your worker unchanged, in any language, against a Redis of its own. At every step of its
+protocol the worker is killed, paused or disconnected, one fault in each trial. redeliver then counts
+the effects: no message may be lost or processed twice. The summary lists what was not tested.
 
-The worker finds the broker in REDIS_URL, or in REDIS_HOST and REDIS_PORT; {host}, {port} and
-{name} in its arguments are replaced too, where {name} is worker-1, worker-2 and so on. {service} is
-the address of an HTTP service of this program, to be called in place of that for payments or mails.
+The worker finds Redis in REDIS_URL, or in REDIS_HOST and REDIS_PORT. In its arguments, {host} and
+{port} become that address, {name} becomes worker-1, worker-2 and so on, and {service} becomes the
+URL of an HTTP stub that stands in for a payment or mail service.
 
 Examples:
+  redeliver test --effects-output '^charged' -- python3 worker.py
+      two workers and three messages like order=o-1; an effect is a printed line with the key o-1
   redeliver test -- python3 worker.py
-      two workers, three messages with the field order=o-{n}; effects are what they leave in the
-      broker, such as an entry of another stream
+      effects are the worker's HTTP calls and what it writes to Redis
   redeliver test --effects 'cat charged.txt' --message 'id=p-{n} cents=999' -- node worker.js
-      an effect is a line of this file that has the key of the message, p-1
-  redeliver test --effects 'psql -Atc "select id from payments"' -- ./worker --consumer {name}
-      or a row of a table
-  redeliver test -- env PAYMENTS_URL={service} python3 worker.py
-      or a call of the service that names the message, such as POST /charges with {"order": "o-1"}
+      an effect is a line of this file with the key p-1
+  redeliver test --postgres "$DATABASE_URL" --effects 'select id from payments' -- ./worker {name}
+      an effect is a row, and faults are also injected around INSERT and COMMIT
+  redeliver test --publish 'node publish.js {keys}' --effects-in paid -- node worker.js
+      a library keeps the queue, and your command enqueues the messages
   redeliver test --workers 1 --message 'order=o-{n} account=a-{k}' -- python3 worker.py
-      messages of one account, which must take effect in order
+      the messages of one account must be processed in order
   redeliver test --faults 2 --seconds 600 -- python3 worker.py
-      pairs of faults, too, for ten minutes
+      pairs of faults too, for at most ten minutes
   redeliver test --case out/twice-o-2.json -- python3 worker.py
       one trial again, step by step
-  redeliver test worker.json --seconds 300
-      with all that stands in this file, which 'redeliver init worker' has written; what is typed
-      goes before it
+  redeliver test worker.json
+      options from a file that 'redeliver init worker' wrote
 
-Kinds of fault: killed before, killed after (a step, by SIGKILL), request lost, answer lost, paused
-(until others have claimed its messages), terminated (SIGTERM), renamed (killed, and back under
-another name), forgotten (the broker fails over and lacks the step), memory full; of calls also failed
-(503) and slow (answered when others have claimed the message). Forgotten, memory full and slow are
-tried only when named.
+Kinds of fault: killed-before and killed-after (SIGKILL), request-lost and answer-lost (the
+connection breaks), paused, terminated (SIGTERM), renamed (killed, and restarted under another
+{name}) and failed (HTTP 503). These run only if --only names them: slow (a late HTTP response),
+forgotten (a failover loses the step) and memory-full.
 
-Exit codes: 0 every fault was tried and nothing broke; 1 something did; 2 nothing did, but not every
-fault could be tried; 64 the command cannot be tested, and why.
+Exit codes: 0 every planned fault fired and nothing broke; 1 a violation was confirmed;
+2 inconclusive, because something essential was not tested; 64 the command cannot be tested.
 
-docs/real-workers.md tells how it works.)";
+The manual is docs/real-workers.md.)";
 
 }  // namespace redeliver::cli::help

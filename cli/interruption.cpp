@@ -3,6 +3,7 @@
 #include <array>
 #include <atomic>
 #include <csignal>
+#include <ctime>
 
 #include "explore/trial/trial.h"
 
@@ -10,15 +11,25 @@ namespace redeliver::cli {
 
 namespace {
 
-constexpr std::array ending_signals = {SIGINT, SIGTERM};
+constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};
 
 /// What a handler may touch, and threads that run trials may read.
 std::atomic<int> signal_come = 0;
 static_assert(std::atomic<int>::is_always_lock_free);
 
+std::atomic<long> first_signal_ms = 0;
+
 void note_signal(int signal) {
-    signal_come = signal;
-    for (const int each : ending_signals) std::signal(each, SIG_DFL);
+    ::timespec now{};
+    ::clock_gettime(CLOCK_MONOTONIC, &now);
+    const long ms = now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
+    if (signal_come == 0) {
+        first_signal_ms = ms;
+        signal_come = signal;
+    } else if (ms - first_signal_ms > 1000) {
+        std::signal(signal, SIG_DFL);
+        std::raise(signal);
+    }
 }
 
 void replace(int signal, void (*old_handler)(int), void (*handler)(int)) {
@@ -31,8 +42,9 @@ void replace(int signal, void (*old_handler)(int), void (*handler)(int)) {
 
 }  // namespace
 
-Interruption::Interruption() {
-    for (const int signal : ending_signals) replace(signal, SIG_DFL, note_signal);
+Interruption::Interruption(Hangup hangup) {
+    for (const int signal : ending_signals)
+        if (signal != SIGHUP || hangup == Hangup::handled) replace(signal, SIG_DFL, note_signal);
 }
 
 Interruption::~Interruption() {
@@ -46,6 +58,7 @@ void Interruption::check() {
 }
 
 ExitCode Interruption::exit_code() {
+    if (signal_come == SIGHUP) return ExitCode::hung_up;
     return signal_come == SIGTERM ? ExitCode::terminated : ExitCode::interrupted;
 }
 

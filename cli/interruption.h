@@ -4,11 +4,14 @@
 
 namespace redeliver::cli {
 
-/// While one lives, Ctrl-C and SIGTERM ask for an end with what there is so far; a second one ends
-/// the process at once. What the caller has told this process to ignore stays ignored.
+/// While one lives, Ctrl-C and SIGTERM ask for an end with the results so far. A second signal ends
+/// the process at once, unless it comes within a second: `timeout` sends every signal twice.
+/// Signals that the caller ignores stay ignored.
 class Interruption {
 public:
-    Interruption();
+    enum class Hangup : bool { fatal, handled };
+
+    explicit Interruption(Hangup hangup = Hangup::fatal);
     ~Interruption();
     Interruption(const Interruption&) = delete;
     Interruption& operator=(const Interruption&) = delete;

@@ -3,382 +3,307 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cmath>
-#include <cstdlib>
+#include <exception>
 #include <filesystem>
+#include <utility>
 
-#include "bridge/processes/child.h"
-#include "bridge/processes/laboratory.h"
-#include "bridge/processes/upstream.h"
-#include "bridge/redis_server.h"
+#include "bridge/processes/process_runner.h"
+#include "bridge/redis/real_backend.h"
+#include "bridge/system/not_testable.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
-#include "cli/used_numbers.h"
-#include "cli/worker_effects.h"
+#include "cli/test_progress.h"
 #include "cli/worker_findings.h"
 #include "explore/processes/campaign.h"
+#include "explore/processes/coverage.h"
 #include "explore/processes/findings.h"
 #include "explore/trial/trial.h"
+#include "model/redis/wire/built_in_backend.h"
+#include "model/redis/wire/protocol.h"
 #include "reports/processes/summary.h"
-#include "reports/text/paragraph.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 
 namespace redeliver::cli {
 namespace {
 
-using bridge::Laboratory;
-using processes::Breach;
+using processes::CampaignPlan;
 using processes::CampaignResult;
 using processes::Record;
-using processes::Setup;
 
-using Clock = std::chrono::steady_clock;
+/// Thrown into a running trial when --seconds and a short grace period have passed.
+struct OutOfTime : std::exception {};
 
-/// For what processes say while they are tried; gone with this object.
-class LogFolder {
-public:
-    LogFolder() {
-        std::string name =
-            (std::filesystem::temp_directory_path() / "redeliver-test-XXXXXX").string();
-        if (::mkdtemp(name.data()) == nullptr) throw OutputError("cannot make " + name, errno);
-        path_ = name;
-    }
-    ~LogFolder() {
-        std::error_code ignored;
-        std::filesystem::remove_all(path_, ignored);
-    }
-    LogFolder(const LogFolder&) = delete;
-    LogFolder& operator=(const LogFolder&) = delete;
+std::unique_ptr<model::Broker> make_broker(const processes::Setup& setup,
+                                           std::function<void()> attend) {
+    namespace redis = model::redis::wire;
+    return std::make_unique<redis::RedisProtocol>(
+        setup.redis ? bridge::real_redis_backend(std::move(attend)) : redis::built_in_backend(),
+        redis::RedisProtocol::Options{.stream = setup.stream, .publishes = !setup.publish});
+}
 
-    const std::filesystem::path& path() const { return path_; }
-
-private:
-    std::filesystem::path path_;
-};
-
-/// One call of `redeliver test`.
+/// One run of `redeliver test`.
 class Testing {
 public:
     Testing(const TestOptions& options, Streams& streams)
-        : options_(options),
-          setup_(options.setup),
-          streams_(streams),
-          effects_(setup_, logs_.path()),
-          used_(options.folder),
-          laboratory_(
-              {.command = options.command,
-               .workers = setup_.workers,
-               .messages = setup_.messages,
-               .message = effects_.message(),
-               .poison = effects_.poison(),
-               .first_number = std::max(effects_.first_unused_number(), used_.next(setup_.message)),
-               .stream = setup_.stream,
-               .answer = setup_.answer.value_or(bridge::Service::usual_answer),
-               .broker = setup_.redis ? Laboratory::Options::Broker::real_redis
-                                      : Laboratory::Options::Broker::modelled,
-               .publish = setup_.publish,
-               .database = effects_.database(),
-               .supervised = setup_.is_supervised ? Laboratory::Options::Supervised::yes
-                                                  : Laboratory::Options::Supervised::no,
-               .folder = logs_.path(),
-               .patience = setup_.patience,
-               .effects =
-                   [this](const auto& keys, const auto& data, const auto& calls) {
-                       return effects_.count(keys, data, calls, laboratory_.seen().stream);
-                   },
-               .effect_order = effects_.message().is_ordered()
-                                   ? [this] { return effects_.order(); }
-                                   : std::function<processes::EffectOrder()>(),
-               .attend = Interruption::check}) {}
+        : options_(options), streams_(streams), progress_(streams), files_(options) {}
 
-    Testing(const Testing&) = delete;
-    Testing& operator=(const Testing&) = delete;
-    ~Testing() {
-        // What is seen in the broker or by the service is gone with them.
-        if (!setup_.effects) return;
-        try {
-            used_.set_next(setup_.message, laboratory_.next_number());
-        } catch (const OutputError& error) {
-            streams_.err.print(fmt::format("redeliver: {}\n", error.what()));
-        }
-    }
-
-    ExitCode try_everything() {
-        const auto has_time = [&] {
-            return !options_.seconds ||
-                   seconds_since_begin() < static_cast<double>(*options_.seconds);
-        };
-        CampaignResult result;
-        const auto tell_all = [&] {
-            erase_progress();
-            words_.seconds = seconds_since_begin();
-            note_time(result);
-            tell(result);
-        };
-        try {
-            processes::try_every_fault(
-                [this](const processes::TrialPlan& plan) { return laboratory_.run(plan); },
-                {.faults = options_.faults,
-                 .known = known(),
-                 .enough_findings = options_.enough_findings,
-                 .has_starts = options_.has_starts,
-                 .has_pairs = options_.faults_at_a_time > 1,
-                 .random = options_.random,
-                 .seed = options_.seed,
-                 .expected = effects_.expected(),
-                 .workers = setup_.workers,
-                 .has_time = has_time,
-                 .tell =
-                     [&](std::size_t done, std::size_t of) {
-                         note_time(result);
-                         tell_progress(done, of);
-                     },
-                 .tell_seen_again = [this](const auto& finding) { tell_first(finding); },
-                 .is_hasty = [this] { return is_hasty(); }},
-                [this](const Record& calm) { look_at(calm); }, result);
-        } catch (const scenarios::Interrupted&) {
-            tell_all();
-            streams_.out.flush();  // Nobody else does on this way out.
-            throw;
-        }
-        tell_all();
-        return exit_code(result);
-    }
-
-    /// Runs one trial that has been written down.
-    ExitCode replay(const processes::Case& recorded) {
-        const Record record = laboratory_.run({.fault = recorded.fault,
-                                               .then = recorded.then,
-                                               .processes = processes::Processes::fresh,
-                                               .clock = recorded.clock});
-        streams_.out.print(reports::timeline(record, streams_.look));
-        if (record.ending == Record::Ending::undecided) {
-            line("undecided", record.why);
-            return ExitCode::inconclusive;
-        }
-        if (recorded.fault && !record.was_struck) {
-            line("undecided", "a step at which a fault was to strike did not come");
-            return ExitCode::inconclusive;
-        }
-        const std::vector<Breach> breaches = judge(record, effects_.expected());
-        for (const Breach& breach : breaches) {
-            processes::Finding finding;
-            finding.breach = breach;
-            finding.plan.fault = recorded.fault;
-            finding.plan.then = recorded.then;
-            finding.record = record;
-            const std::string key =
-                breach.message == 0 ? "" : record.keys.at(breach.message - 1) + "  ";
-            line(info_of(breach.promise).breach, key + reports::sentence(finding));
-        }
-        if (breaches.empty())
-            line("held", record.order.empty()
-                             ? "nothing is lost, done twice or left over"
-                             : "nothing is lost, done twice, overtaken or left over");
-        return breaches.empty() ? ExitCode::as_expected : ExitCode::not_as_expected;
+    ExitCode run() try {
+        runner_.emplace(
+            bridge::ProcessRunner::Options{.command = options_.command,
+                                           .setup = options_.setup,
+                                           .folder = options_.folder,
+                                           .attend = [this](auto what) { attend(what); }},
+            make_broker(options_.setup, [this] { attend("the broker"); }));
+        return options_.replayed ? replay(*options_.replayed) : try_everything();
+    } catch (const bridge::NotTestable& error) {
+        report_failure(error);
+        return ExitCode::usage;
+    } catch (const OutOfTime&) {
+        print("result", "inconclusive: --seconds ran out before the first trial");
+        return ExitCode::inconclusive;
     }
 
 private:
-    void line(std::string_view label, const std::string& text) {
-        constexpr std::size_t indent = 11;
-        streams_.out.print(
-            reports::paragraph(reports::painted(reports::Tone::strong, label, streams_.look), label,
-                               indent, scenarios::printable(text), streams_.look));
+    void attend(std::string_view waiting_for) {
+        constexpr double grace_seconds = 2;
+        Interruption::check();
+        if (is_past_deadline(grace_seconds)) throw OutOfTime();
+        progress_.show(waiting_for);
+        if (!waiting_for.empty()) last_wait_ = waiting_for;
     }
 
-    /// Where nothing would be shown by going on, it ends here.
-    void look_at(const Record& calm) {
-        if (calm.ending == Record::Ending::undecided)
-            throw bridge::NotTestable("without any fault: " + calm.why, laboratory_.last_words());
-        effects_.settle(calm, laboratory_.last_words());
-        words_.effects_from = effects_.source();
-        const auto of_first = calm.effects.empty() ? 0 : calm.effects.begin()->second;
-        const bool are_alike = std::ranges::all_of(
-            calm.effects, [&](const auto& each) { return each.second == of_first; });
-        times_each_ = are_alike ? of_first : 0;
-        if (options_.format == Format::json) return;
-        streams_.out.print(reports::calm_line(calm, words_, streams_.look));
+    bool is_past_deadline(double grace) const {
+        return options_.seconds &&
+               progress_.seconds() >= static_cast<double>(*options_.seconds) + grace;
+    }
+
+    ExitCode try_everything() {
+        CampaignResult result;
+        const CampaignPlan plan = campaign_plan(result);
+        std::exception_ptr failure;
+        bool is_interrupted = false;
+        try {
+            processes::try_every_fault([this](const auto& trial) { return run_trial(trial); }, plan,
+                                       [this](const Record& first) { print_baseline(first); },
+                                       result);
+            runner_->stop();
+            if (!result.is_finished && is_past_deadline(0)) words_.stopped = "--seconds ran out";
+        } catch (const OutOfTime&) {
+            words_.stopped = "--seconds ran out";
+            if (!result.is_planned && !last_wait_.empty())
+                words_.stopped += " while waiting for " + last_wait_;
+        } catch (const scenarios::Interrupted&) {
+            words_.stopped = "the run was interrupted";
+            is_interrupted = true;
+        } catch (const bridge::NotTestable& error) {
+            if (result.tried.empty() && result.findings.empty()) throw;
+            words_.stopped = error.what();
+            result.is_finished = false;
+            failure = std::current_exception();
+        }
+        const ExitCode code = report(result, plan);
+        if (is_interrupted) return Interruption::exit_code();
+        if (!failure) return code;
+        try {
+            std::rethrow_exception(failure);
+        } catch (const bridge::NotTestable& error) {
+            report_failure(error);
+        }
+        return code == ExitCode::not_as_expected ? code : ExitCode::usage;
+    }
+
+    CampaignPlan campaign_plan(const CampaignResult& result) {
+        const auto& file = options_.accepted;
+        const bool has_file = file && std::filesystem::exists(*file);
+        return {.faults = options_.faults,
+                .known = has_file ? processes::KnownBreaches(read_file(*file), *file)
+                         : file   ? processes::KnownBreaches()
+                                  : options_.known,
+                .enough_findings = options_.enough_findings,
+                .has_starts = options_.has_starts,
+                .has_pairs = options_.faults_at_a_time > 1,
+                .random = options_.random,
+                .seed = options_.seed,
+                .expected = runner_->expected(),
+                .workers = options_.setup.workers,
+                .has_time = [this] { return !is_past_deadline(0); },
+                .on_planned =
+                    [this, &result] {
+                        progress_.set_stage(fmt::format("0 of {} trials", result.planned));
+                        if (options_.format == Format::text)
+                            print(reports::inferred_line(result.baseline, streams_.look));
+                    },
+                .on_trial =
+                    [this, &result](std::size_t done, std::size_t of) {
+                        account_time(result);
+                        progress_.set_stage(fmt::format("{} of {} trials", done, of));
+                    },
+                .on_confirmed = [this](const processes::Finding& finding) { print_first(finding); },
+                .is_hasty = [this] { return runner_->is_hasty(); }};
+    }
+
+    Record run_trial(const processes::TrialPlan& plan) {
+        Record record = runner_->run(plan);
+        if (record.ending == Record::Ending::undecided && undecided_logs_.empty())
+            undecided_logs_ = record.logs;
+        return record;
+    }
+
+    ExitCode replay(const processes::Case& recorded) {
+        // The trials without faults show what an idle worker and a finished message look like.
+        const auto run = [this](const processes::TrialPlan& plan) { return runner_->run(plan); };
+        const processes::TrialPlan plan = {.fault = recorded.fault,
+                                           .then = recorded.then,
+                                           .processes = processes::Processes::fresh,
+                                           .clock = recorded.clock};
+        Record record = run({.processes = processes::Processes::fresh});
+        if (has_single_message(plan)) processes::find_injection_points(run, record);
+        if (plan.fault || plan.clock == processes::Clock::runs) record = run(plan);
+        runner_->stop();
+        print(reports::timeline(record, streams_.look));
+        if (record.ending == Record::Ending::undecided || (plan.fault && !record.was_struck)) {
+            print("undecided",
+                  record.why.empty() ? "the step of a planned fault never came" : record.why);
+            return ExitCode::inconclusive;
+        }
+        const std::vector<processes::Breach> breaches = judge(record, runner_->expected());
+        for (const processes::Breach& breach : breaches) {
+            const std::string key =
+                breach.message == 0 ? "" : record.keys.at(breach.message - 1) + "  ";
+            print(info_of(breach.promise).breach,
+                  key + reports::sentence({.breach = breach, .plan = plan, .record = record}));
+        }
+        for (const processes::EndedWorker& ended : record.ended)
+            print(reports::output_lines(*ended.log));
+        if (breaches.empty())
+            print("held", record.order.empty()
+                              ? "no message is lost, repeated or left unfinished"
+                              : "no message is lost, repeated, overtaken or left unfinished");
+        return breaches.empty() ? ExitCode::as_expected : ExitCode::not_as_expected;
+    }
+
+    void print(const std::string& lines) {
+        progress_.erase();
+        streams_.out.print(lines);
         streams_.out.flush();
     }
+    void print(std::string_view label, const std::string& text) {
+        print(reports::labelled(label, text, streams_.look));
+    }
 
-    /// There is something to look at while the rest is tried.
-    void tell_first(const processes::Finding& finding) {
+    void print_baseline(const Record& first) {
+        words_.effects_from = runner_->effects().source();
+        const auto repeats = [](const auto& each) { return each.second > 1; };
+        if (std::ranges::all_of(first.effects, repeats))
+            words_.notes.push_back(fmt::format(
+                "without any fault, every message shows more than once in {}: if that is intended, "
+                "choose an effect that shows once",
+                words_.effects_from));
+        if (options_.format == Format::text)
+            print(reports::baseline_line(first, words_, streams_.look));
+    }
+
+    /// The user has something to look at while the remaining trials run.
+    void print_first(const processes::Finding& finding) {
         if (options_.format == Format::json || std::exchange(has_first_, true)) return;
-        erase_progress();
         const std::string key =
-            finding.breach.message == 0 ? "" : effects_.key(finding.breach.message) + " ";
-        line("first",
-             fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
-                         key, std::ceil(seconds_since_begin()), reports::sentence(finding)));
-        streams_.out.flush();
+            finding.breach.message == 0 ? "" : runner_->shown_key(finding.breach.message) + " ";
+        print("first",
+              fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
+                          key, std::ceil(progress_.seconds()), reports::sentence(finding)));
     }
 
-    double seconds_since_begin() const {
-        return std::chrono::duration<double>(Clock::now() - begin_).count();
-    }
-
-    /// What was tried last has taken what has gone by since the others.
-    void note_time(const CampaignResult& result) {
+    /// The group of trials that ran last gets the time since the others.
+    void account_time(const CampaignResult& result) {
         double& latest = !result.random.tried.empty()   ? words_.on_random
                          : !result.pairs.tried.empty()  ? words_.on_pairs
                          : !result.starts.tried.empty() ? words_.on_starts
                                                         : words_.on_singles;
         latest = 0;
-        latest = seconds_since_begin() - words_.on_singles - words_.on_starts - words_.on_pairs -
+        latest = progress_.seconds() - words_.on_singles - words_.on_starts - words_.on_pairs -
                  words_.on_random;
     }
 
-    /// Whether work takes longer than it takes others to claim it.
-    bool is_hasty() const {
-        const Laboratory::Seen& seen = laboratory_.seen();
-        return seen.least_threshold && seen.work >= *seen.least_threshold;
-    }
-
-    /// All that is to be said, as text or as one document.
-    void tell(const CampaignResult& result) {
-        words_.notes = laboratory_.seen().notes;
-        if (!setup_.stream)
-            for (const std::string& stream : laboratory_.seen().other_streams)
-                words_.notes.push_back(fmt::format(
-                    "the workers read '{0}' too: what becomes of its messages shows with "
-                    "--stream '{0}'",
-                    stream));
-        if (times_each_ > 1)
-            words_.notes.push_back(fmt::format(
-                "without any fault each message shows {} times in {}: if its work is to show so, "
-                "let --effects print one of them",
-                times_each_, words_.effects_from));
-        if (!result.is_repeatable)
-            words_.notes.emplace_back(
-                "two trials without any fault had different steps, so that some faults may not be "
-                "reached");
-        if (options_.accepted) keep_known(result);
+    /// Writes the files first: after SIGHUP, nobody may be reading the output.
+    ExitCode report(const CampaignResult& result, const CampaignPlan& plan) {
+        words_.seconds = progress_.seconds();
+        account_time(result);
+        words_.gaps =
+            gaps_of(result, plan, options_.setup, runner_->usage(), options_.has_chosen_faults);
+        words_.passes = passes(result, words_.gaps);
+        for (std::string& note : runner_->notes()) words_.notes.push_back(std::move(note));
+        Writing writing;
         std::vector<reports::ToldFinding> findings;
-        findings.reserve(result.findings.size());
-        for (const processes::Finding& each : result.findings)
-            findings.push_back(keep_finding(each, effects_, options_.command, options_.folder));
-        if (options_.format == Format::json)
-            return streams_.out.print(
-                reports::worker_document(result, words_, options_.command, findings,
-                                         exit_code(result) == ExitCode::as_expected));
-        if (result.planned > 0)
-            streams_.out.print(reports::fault_table(result, words_, streams_.look) +
-                               reports::further_lines(result, words_, streams_.look));
-        for (const std::string& each : words_.notes) line("note", each);
-        for (const reports::ToldFinding& each : findings) tell(each);
+        for (const processes::Finding& each : result.findings) {
+            findings.push_back({.finding = &each});
+            writing.attempt([&] { findings.back() = files_.keep(each, *runner_); });
+        }
+        if (options_.accepted) writing.attempt([&] { write_accepted(result); });
+        if (!undecided_logs_.empty())
+            writing.attempt([&] {
+                words_.notes.push_back(
+                    fmt::format("the workers' output in the first undecided trial is in {}",
+                                fmt::join(files_.keep_logs(undecided_logs_, "undecided"), ", ")));
+            });
+        print(options_.format == Format::json
+                  ? reports::worker_document(result, words_, options_.command, findings)
+                  : reports::summary(result, words_, findings, streams_.look));
+        writing.finish();
+        if (std::ranges::any_of(result.findings, &processes::Finding::is_confirmed))
+            return ExitCode::not_as_expected;
+        return words_.passes ? ExitCode::as_expected : ExitCode::inconclusive;
     }
 
-    void tell(const reports::ToldFinding& told) {
-        const processes::Finding& finding = *told.finding;
-        std::string text = told.key.empty() ? "" : told.key + "  ";
-        if (finding.extent > 0) text += fmt::format("in {}: ", finding.extent);
-        text += reports::sentence(finding);
-        text +=
-            finding.hits == 0
-                ? fmt::format("; not seen again in {} tries with fresh processes", finding.tries)
-                : fmt::format("; {} of {} times with fresh processes", finding.hits, finding.tries);
-        line(info_of(finding.breach.promise).breach, text);
-        if (finding.hits == 0) return;
-        // In one line whatever the width, to be copied.
-        streams_.out.print(fmt::format("replay     {}\npage       {}\n",
-                                       scenarios::printable(told.replay),
-                                       scenarios::printable(told.page)));
-    }
-
-    /// A file that is not there yet is written: with everything that breaks now.
-    void keep_known(const CampaignResult& result) {
-        if (std::filesystem::exists(*options_.accepted)) return;
+    /// A missing --accept file is written with everything that breaks now.
+    void write_accepted(const CampaignResult& result) {
+        if (std::filesystem::exists(*options_.accepted) || result.tried.empty()) return;
         processes::KnownBreaches all;
-        for (const auto* const trials :
-             {&result.tried, &result.starts.tried, &result.pairs.tried, &result.random.tried})
-            for (const processes::Tried& tried : *trials)
-                for (const Breach& breach : tried.breaches)
-                    if (!all.has(breach.promise, plan_of(tried)))
-                        all.add(breach.promise, plan_of(tried));
+        for (const processes::Tried& tried : every_trial(result))
+            for (const processes::Breach& breach : tried.breaches)
+                if (!all.has(breach.promise, plan_of(tried)))
+                    all.add(breach.promise, plan_of(tried));
         write_file(std::filesystem::absolute(*options_.accepted), all.text());
-        words_.notes.push_back(
-            fmt::format("{} holds what breaks now ({}), which is accepted from the next time on",
-                        *options_.accepted, reports::counted(all.size(), "line")));
+        words_.notes.push_back(fmt::format("wrote {} to {}: the next run accepts these violations",
+                                           reports::counted(all.size(), "line"),
+                                           *options_.accepted));
     }
 
-    processes::KnownBreaches known() const {
-        const auto& file = options_.accepted;
-        if (!file) return options_.known;
-        if (!std::filesystem::exists(*file)) return {};
-        return {read_file(*file), *file};
-    }
-
-    static ExitCode exit_code(const CampaignResult& result) {
-        const auto is_sure = [](const processes::Finding& finding) { return finding.hits > 0; };
-        if (std::ranges::any_of(result.findings, is_sure)) return ExitCode::not_as_expected;
-        const auto shows = [](const processes::Tried& tried) {
-            return tried.outcome == processes::Tried::Outcome::as_promised ||
-                   tried.outcome == processes::Tried::Outcome::known;
-        };
-        const auto is_complete = [&](const std::vector<processes::Tried>& tried,
-                                     std::size_t planned) {
-            return tried.size() == planned && std::ranges::all_of(tried, shows);
-        };
-        const bool is_sure_of_all = result.planned > 0 &&
-                                    is_complete(result.tried, result.planned) &&
-                                    is_complete(result.starts.tried, result.starts.planned) &&
-                                    is_complete(result.pairs.tried, result.pairs.planned) &&
-                                    is_complete(result.random.tried, result.random.planned);
-        return is_sure_of_all ? ExitCode::as_expected : ExitCode::inconclusive;
-    }
-
-    void tell_progress(std::size_t done, std::size_t of) {
-        if (!streams_.err_is_terminal) return;
-        streams_.err.print(fmt::format("\r{} of {} trials\x1b[K", done, of));
-        streams_.err.flush();
-        has_progress_ = true;
-    }
-    void erase_progress() {
-        if (!std::exchange(has_progress_, false)) return;
-        streams_.err.print("\r\x1b[K");
+    void report_failure(const bridge::NotTestable& error) {
+        std::string why = error.what();
+        if (runner_)
+            for (const std::string& refusal : runner_->refusals()) why += "; " + refusal;
+        std::string text = "redeliver: " + scenarios::printable(why) + "\n";
+        if (const auto& log = error.log(); log && !log->text().empty()) {
+            text += reports::output_lines(*log);
+            Writing().attempt([&] {
+                text += "log        " +
+                        scenarios::printable(files_.keep_logs({log}, "failed").front()) + "\n";
+            });
+        }
+        progress_.erase();
+        streams_.err.print(text);
         streams_.err.flush();
     }
 
     const TestOptions& options_;
-    const Setup& setup_;
     Streams& streams_;
-    LogFolder logs_;
-    WorkerEffects effects_;
-    UsedNumbers used_;
-    Laboratory laboratory_;
+    TestProgress progress_;
+    WorkerFiles files_;
+    std::optional<bridge::ProcessRunner> runner_;
     reports::CampaignWords words_;
-    const Clock::time_point begin_ = Clock::now();
-    /// How often each message takes effect without any fault; 0 where they differ.
-    std::uint32_t times_each_ = 0;
+    WorkerFiles::Logs undecided_logs_;
+    std::string last_wait_;
     bool has_first_ = false;
-    bool has_progress_ = false;
 };
-
-std::string with_last_words(const bridge::NotTestable& error) {
-    std::string text = error.what();
-    if (error.last_words().empty()) return text;
-    text += "; its last words:";
-    for (const std::string& each : error.last_words()) text += " " + each;
-    return text;
-}
 
 }  // namespace
 
-ExitCode test(const TestOptions& options, Streams& streams) try {
-    const Interruption interruption;
-    Testing testing(options, streams);
-    return options.replayed ? testing.replay(*options.replayed) : testing.try_everything();
-} catch (const bridge::NotTestable& error) {
-    throw UsageError(with_last_words(error));
-} catch (const bridge::CannotStart& error) {
-    throw UsageError(error.what());
-} catch (const bridge::CannotConnect& error) {
-    throw UsageError(error.what());
-} catch (const bridge::CannotListen& error) {
-    throw UsageError(error.what());
+ExitCode test(const TestOptions& options, Streams& streams) {
+    const Interruption interruption(Interruption::Hangup::handled);
+    return Testing(options, streams).run();
 }
 
 }  // namespace redeliver::cli

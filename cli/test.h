@@ -23,7 +23,9 @@ struct TestOptions {
     std::vector<std::string> command;
     processes::Setup setup;
     std::vector<processes::Fault> faults;
-    /// Whether workers are struck while they start, too.
+    /// Whether --only has named them.
+    bool has_chosen_faults = false;
+    /// Whether faults are also injected at start-up.
     bool has_starts = false;
     /// How many strike at a time, where all are tried: 1, or 2 for every pair too.
     std::uint32_t faults_at_a_time = 1;

@@ -4,13 +4,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 
+#include "bridge/postgres/database_address.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
 #include "cli/numbers.h"
 #include "cli/test_file.h"
-#include "cli/worker_effects.h"
+#include "explore/processes/message.h"
+#include "explore/processes/statements.h"
 #include "scenarios/json/nearest.h"
 
 namespace redeliver::cli {
@@ -18,8 +21,8 @@ namespace {
 
 using processes::Fault;
 
-/// What happens to any worker one day. The others are for whoever asks for them: that a broker
-/// forgets is more than most workers can make good.
+/// What happens to every worker one day. The other kinds need --only, because few workers can make
+/// up for a broker that forgets.
 const std::vector<Fault> usual_faults = {
     Fault::answer_lost,  Fault::request_lost, Fault::paused, Fault::killed_before,
     Fault::killed_after, Fault::terminated,   Fault::failed};
@@ -38,94 +41,116 @@ std::uint32_t small_number(const char* option, const std::optional<std::string>&
     return static_cast<std::uint32_t>(parse_number(option, *text, {.least = 1, .most = most}));
 }
 
-/// Whether everything can be had that is wanted of the broker.
 void check_broker(TestOptions& options) {
     processes::Setup& setup = options.setup;
     if (setup.redis && *setup.redis != "real")
-        throw UsageError(fmt::format("--redis: found '{}', allowed is real", *setup.redis));
-    if (setup.publish && setup.publish->find("{keys}") == std::string::npos)
-        throw UsageError(
-            fmt::format("--publish: found '{}', wanted is a command with {{keys}}, "
-                        "such as 'node publish.js {{keys}}'",
-                        *setup.publish));
-    // No other broker has queues that need it.
-    if (setup.publish) setup.redis = "real";
+        throw UsageError(fmt::format("--redis: found '{}', expected real", *setup.redis));
     if (!setup.publish) return;
-    if (setup.poison)
+    if (setup.publish->find("{keys}") == std::string::npos)
         throw UsageError(
-            "--publish: found --poison, which is for messages of a stream: what a message looks "
-            "like only that command knows");
+            fmt::format("--publish: found '{}', expected a command with {{keys}}, such as 'node "
+                        "publish.js {{keys}}'",
+                        *setup.publish));
+    // Queue libraries need commands that the built-in Redis does not have.
+    setup.redis = "real";
+    const auto refuse = [](std::string_view what, std::string_view why) {
+        throw UsageError(fmt::format("--publish cannot be combined with {}: {}", what, why));
+    };
+    if (setup.poison) refuse("--poison", "only your command decides what a message holds");
     if (options.has_starts)
-        throw UsageError(
-            "--publish: found --at-start, which is for messages of a stream: when workers of a "
-            "library have started only that library knows");
+        refuse("--at-start", "redeliver cannot tell where a library's start-up ends");
     if (std::ranges::count(options.faults, Fault::slow) > 0)
+        refuse("the fault 'slow'", "redeliver cannot tell how long a library waits for a worker");
+}
+
+void check_setup(const processes::Setup& setup) {
+    const auto check = [](const char* option, const auto& read) {
+        try {
+            read();
+        } catch (const std::invalid_argument& error) {
+            throw UsageError(fmt::format("{}: {}", option, error.what()));
+        }
+    };
+    check("--message", [&] { return processes::MessageTemplate(setup.message); });
+    if (setup.poison) check("--poison", [&] { return processes::MessageTemplate(*setup.poison); });
+    if (setup.postgres) {
+        check("--postgres", [&] { return bridge::DatabaseAddress(*setup.postgres); });
+        // It may name another server, and the workers and psql would inherit it.
+        ::unsetenv("PGSERVICE");
+    } else if (setup.effects && processes::is_query(*setup.effects)) {
         throw UsageError(
-            "--publish: found the fault 'slow', which is for messages of a stream: how long a "
-            "library waits for a worker only that library knows");
+            "--effects: a query also needs the database, as in --postgres "
+            "postgres://user@localhost/database");
+    }
 }
 
 }  // namespace
 
 TestArguments::TestArguments(Syntax command) {
     command.option("file", "FILE", files_,
-                   "what else would be typed here, as 'redeliver init worker' writes it");
-    command.option("--workers", "N", workers_, "how many processes at a time (default 2)");
-    command.option("--messages", "N", messages_, "how many messages in a trial (default 3)");
+                   "a file with these options, as 'redeliver init worker' writes it");
+    command.option("--workers", "N", workers_, "number of worker processes (default 2)");
+    command.option("--messages", "N", messages_, "number of messages in a trial (default 3)");
     command.option(
         "--message", "FIELDS", message_,
-        "what is in them; {n} is a number of its own for each, {k} one that all share, as "
-        "those of one account: then they must take effect in order (default "
-        "'order=o-{n}')");
+        "the fields of a message (default 'order=o-{n}'); {n} is its unique number; {k} is "
+        "shared by all messages of a trial, and requires them to be processed in order");
     command.option("--poison", "FIELDS", poison_,
-                   "one more message, which comes first, and whose work always fails");
+                   "one more message, which comes first and always fails");
     command.option("--stream", "NAME", stream_,
-                   "where they go (default: the stream that the workers read)");
+                   "the stream for the messages (default: the first one that the workers read)");
     command.option("--redis", "real", redis_,
-                   "a redis-server instead of the broker within, for workers that need Lua or "
-                   "whatever else that lacks");
+                   "start redis-server or valkey-server in place of the built-in Redis, for Lua, "
+                   "blocking list commands or pub/sub");
     command.option("--publish", "COMMAND", publish_,
-                   "a shell command that puts messages into the queue of such a library; {keys} "
-                   "stands for their keys, such as o-1 o-2 o-3");
+                   "a shell command that enqueues messages with your queue library; {keys} becomes "
+                   "their keys, such as o-1 o-2 o-3");
     command.option(
         "--postgres", "URL", postgres_,
-        "the workers' own PostgreSQL on this machine, whose steps are hit too; they find it "
-        "in DATABASE_URL, PGHOST and PGPORT, and as {database}");
-    const Option effects =
-        command.option("--effects", "COMMAND", effects_,
-                       "a shell command that prints a line with the message's key for each effect, "
-                       "or with --postgres a query for them");
+        "the workers' PostgreSQL on this machine; its statements become steps, and workers "
+        "reach it through DATABASE_URL, PGHOST and PGPORT, or {database}");
+    const Option effects = command.option(
+        "--effects", "COMMAND", effects_,
+        "a shell command that prints one line with the message's key for each effect; "
+        "with --postgres it can be a query");
+    const Option effects_in =
+        command
+            .option("--effects-in", "KEY", effects_in_,
+                    "the one place that shows effects: a Redis key (paid, paid:{}) or an HTTP call "
+                    "('POST /charges')")
+            .excludes(effects);
     command
-        .option("--effects-in", "KEY", effects_in_,
-                "the stream, list, set or counters (paid:{}) in the broker that show the effects, "
-                "or the call ('POST /charges')")
-        .excludes(effects);
+        .option("--effects-output", "REGEX", effects_output_,
+                "count each line that a worker prints, if it matches and has a message's key")
+        .excludes(effects)
+        .excludes(effects_in);
     command.option("--answer", "TEXT", answer_,
-                   "what {service} says to each call (default: a JSON object with id and status)");
-    const Option only =
-        command.option("--only", "KIND", only_, "only this kind of fault; see below (repeatable)");
-    const Option at_start = command.flag(
-        "--at-start", at_start_, "strike workers while they start, too, such as at XGROUP CREATE");
+                   "the body of the HTTP stub's responses (default: JSON with id and status)");
+    const Option only = command.option("--only", "KIND", only_,
+                                       "inject only this kind of fault; see below (repeatable)");
+    const Option at_start =
+        command.flag("--at-start", at_start_, "also inject faults while workers start");
     const Option faults = command.option("--faults", "N", faults_,
-                                         "how many at a time: 1, or 2 to try every pair as well");
-    const Option random = command.option(
-        "--random", "N", random_, "try so many drawn trials as well, with up to 3 faults each");
-    command.option("--seed", "SEED", seed_, "of those (default 1)").needs(random);
-    command.flag("--restart", restart_, "start workers again that end by themselves");
+                                         "faults in one trial: 1, or 2 to try every pair as well");
+    const Option random = command.option("--random", "N", random_,
+                                         "also run N random trials with up to 3 faults each");
+    command.option("--seed", "SEED", seed_, "the seed for --random (default 1)").needs(random);
+    command.flag("--restart", restart_, "restart a worker that exits, as a supervisor would");
     command.option("--patience", "SECONDS", patience_,
-                   "how long a worker may be silent before a trial is given up (default 10)");
-    const Option seconds =
-        command.option("--seconds", "N", seconds_, "begin nothing new after so long");
+                   "how long a trial waits without progress (default 10, or 90 with --publish)");
+    command.option("--start-timeout", "SECONDS", start_timeout_,
+                   "how long a worker may take to start (default 60)");
+    const Option seconds = command.option("--seconds", "N", seconds_,
+                                          "stop after this long, and report what was found");
     const Option first = command.option("--first", "[N]", first_,
                                         "stop at the first finding, or at N different ones");
-    const Option accept = command.option(
-        "--accept", "FILE", accept_, "what is known to break; written where it is not there yet");
+    const Option accept = command.option("--accept", "FILE", accept_,
+                                         "violations to accept; a missing file is written");
     const Option out =
-        command.option("--out", "DIR", out_, "folder for cases and pages (default out)");
-    const Option json = command.flag("--json", json_, "as one JSON document");
-    const Option one =
-        command.option("--case", "FILE", case_,
-                       "only the trial of this case; what is typed goes before what it says");
+        command.option("--out", "DIR", out_, "folder for cases, pages and logs (default out)");
+    const Option json = command.flag("--json", json_, "print one JSON document");
+    const Option one = command.option("--case", "FILE", case_,
+                                      "replay the trial of this case; other options override it");
     for (const Option& of_many :
          {only, at_start, faults, random, seconds, first, accept, out, json})
         one.excludes(of_many);
@@ -147,11 +172,11 @@ void TestArguments::take_command(std::vector<std::string>& words) {
 TestOptions TestArguments::options() const {
     TestOptions options;
     if (!files_.empty()) {
-        // Two words, or a program: somebody has forgotten the dashes.
+        // The user has probably forgotten the dashes.
         if (files_.size() > 1 || !files_.front().ends_with(".json"))
             throw UsageError(
-                fmt::format("test: found '{}', allowed is a file that ends in .json, or a command "
-                            "behind --, such as: redeliver test -- python3 worker.py",
+                fmt::format("test: found '{}', expected a file that ends in .json, or a command "
+                            "after --, such as: redeliver test -- python3 worker.py",
                             files_.front()));
         options = read_test_file(files_.front());
     }
@@ -162,7 +187,8 @@ TestOptions TestArguments::options() const {
     add_typed(options);
     if (options.command.empty() || options.command.front().empty())
         throw UsageError(
-            "test: a command behind -- is required, such as: redeliver test -- python3 worker.py");
+            "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
+    options.has_chosen_faults = !options.faults.empty();
     if (options.faults.empty()) {
         options.faults = usual_faults;
         const bool has_names = std::ranges::any_of(options.command, [](const std::string& word) {
@@ -171,8 +197,8 @@ TestOptions TestArguments::options() const {
         if (has_names) options.faults.push_back(Fault::renamed);
     }
     check_broker(options);
-    // Time cannot be made to pass for a library, which takes a minute with usual settings to notice
-    // that a worker is gone.
+    check_setup(options.setup);
+    // With default settings, a library's own timer takes a minute to notice a dead worker.
     constexpr std::chrono::seconds patience_with_libraries{90};
     if (options.setup.publish && !patience_ &&
         options.setup.patience == processes::Setup().patience)
@@ -182,17 +208,17 @@ TestOptions TestArguments::options() const {
 
 InitWorkerOptions TestArguments::init_options() const {
     if (files_.size() > 1)
-        throw UsageError(fmt::format("init worker: found '{}', allowed is one file", files_[1]));
+        throw UsageError(fmt::format("init worker: found '{}', expected one file", files_[1]));
     if (case_ || json_)
-        throw UsageError("init worker: --case and --json are for redeliver test alone");
+        throw UsageError("init worker: --case and --json work only with redeliver test");
     InitWorkerOptions options;
     if (!files_.empty()) options.file = files_.front();
     add_typed(options.test);
-    if (options.test.setup.postgres) read_database(*options.test.setup.postgres);
+    check_setup(options.test.setup);
     return options;
 }
 
-/// What is typed goes before what a file says.
+/// Options on the command line override those of a file.
 void TestArguments::add_typed(TestOptions& options) const {
     const auto put = [](std::optional<std::string>& place, const std::optional<std::string>& text) {
         if (text) place = text;
@@ -209,7 +235,8 @@ void TestArguments::add_typed(TestOptions& options) const {
     put(setup.publish, publish_);
     put(setup.postgres, postgres_);
     put(setup.answer, answer_);
-    if (effects_ || effects_in_) {
+    if (effects_ || effects_in_ || effects_output_) {
+        setup.effects_output = effects_output_;
         setup.effects = effects_;
         setup.effects_in = effects_in_;
     }
@@ -217,6 +244,9 @@ void TestArguments::add_typed(TestOptions& options) const {
     setup.patience = std::chrono::seconds{
         small_number("--patience", patience_, static_cast<std::uint32_t>(setup.patience.count()),
                      processes::most_patience)};
+    if (start_timeout_)
+        setup.start_timeout = std::chrono::seconds{
+            small_number("--start-timeout", start_timeout_, 0, processes::most_patience)};
     if (!only_.empty()) options.faults.clear();
     for (const std::string& each : only_) options.faults.push_back(fault_called(each));
     options.has_starts = options.has_starts || at_start_;
@@ -230,7 +260,7 @@ void TestArguments::add_typed(TestOptions& options) const {
             parse_number("--first", *first_, {.least = 1, .most = most_findings}));
     put(options.accepted, accept_);
     options.folder = out_.value_or(options.folder);
-    if (options.folder.empty()) throw UsageError("--out: found '', allowed is a folder");
+    if (options.folder.empty()) throw UsageError("--out: found '', expected a folder");
     if (json_) options.format = Format::json;
 }
 

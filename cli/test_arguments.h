@@ -40,6 +40,8 @@ private:
     std::optional<std::string> postgres_;
     std::optional<std::string> effects_;
     std::optional<std::string> effects_in_;
+    std::optional<std::string> effects_output_;
+    std::optional<std::string> start_timeout_;
     std::optional<std::string> answer_;
     std::optional<std::string> patience_;
     std::optional<std::string> seconds_;

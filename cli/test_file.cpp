@@ -21,76 +21,80 @@ namespace {
 using processes::Members;
 using scenarios::json::Value;
 
-/// A member of the file, for whoever reads it for the first time.
+/// Version 2 adds `effects_output`, `start_timeout_s` and `{n:WIDTH}`. A file without a version is
+/// of version 1.
+constexpr std::uint32_t worker_file_version = 2;
+
 struct MemberInfo {
     std::string_view key;
-    /// Lines of a comment.
+    /// The lines of its comment.
     std::string_view says;
-    /// Where it is not set.
+    /// Shown as a comment if the member is not set.
     std::string_view example;
 };
 
 constexpr std::array members_of_a_test = {
+    MemberInfo{"worker_file", "The version of this format.", "2"},
     MemberInfo{"command",
-               "One worker: its program and arguments, a text each. {name} stands for worker-1, "
-               "worker-2\nand so on, {host} and {port} for those of the broker, which are in "
-               "REDIS_URL, too; {service} for\na service to call, such as http://127.0.0.1:1234.",
+               "The worker's program and arguments. {name} becomes worker-1, worker-2 and so on. "
+               "{host} and\n"
+               "{port} are the broker's, which is also in REDIS_URL. {service} is the URL of the "
+               "HTTP stub.",
                R"(["python3", "worker.py"])"},
-    MemberInfo{
-        "message",
-        "What is in a message. {n} is a number that no other message has. Whoever writes {k}, "
-        "as in\naccount=a-{k}, gives all of them one account, and wants them to take effect "
-        "in order.",
-        R"("order=o-{n}")"},
+    MemberInfo{"message",
+               "The fields of a message. {n} is its unique number. Use {k}, as in account=a-{k}, "
+               "to require\n"
+               "that messages are processed in the order they were published.",
+               R"("order=o-{n}")"},
     MemberInfo{"redis",
-               "A redis-server instead of the broker within, for workers that need Lua or whatever "
-               "else that lacks.",
+               "Use a real server in place of the built-in Redis, for Lua, blocking list commands "
+               "or pub/sub.",
                R"("real")"},
-    MemberInfo{
-        "publish",
-        "A shell command that puts messages into the queue of a library that keeps one in Redis; "
-        "{keys}\nstands for their keys, such as o-1 o-2.",
-        R"("node publish.js {keys}")"},
+    MemberInfo{"publish",
+               "A shell command that enqueues messages with your queue library. {keys} becomes "
+               "their keys.",
+               R"("node publish.js {keys}")"},
     MemberInfo{
         "postgres",
-        "The workers' own PostgreSQL on this machine, whose steps are hit too. They find it in "
-        "DATABASE_URL.\nA password is taken from PGPASSWORD.",
+        "The workers' PostgreSQL on this machine. Its statements become steps. Workers find it in\n"
+        "DATABASE_URL. Put the password in PGPASSWORD.",
         R"("postgres://user@localhost/database")"},
     MemberInfo{"effects",
-               "A shell command that prints a line with the message's key, such as o-1, for each "
-               "effect; with\npostgres also a query, such as select order_id from payments. "
-               "Without it, effects are calls of {service}, or looked for in the broker.",
+               "A shell command that prints one line with the message's key for each effect. With "
+               "postgres it\n"
+               "can be a query. By default, effects are HTTP calls and data in the broker.",
                R"("cat done.txt")"},
-    MemberInfo{"effects_in",
-               "Which of several places shows them: keys in the broker, or a call such as 'POST "
-               "/charges'.",
-               R"("paid:{}")"},
-    MemberInfo{"answer", "What {service} says to each call.",
+    MemberInfo{
+        "effects_in",
+        "Or the one place that shows effects: a Redis key, or a call such as 'POST /charges'.",
+        R"("paid:{}")"},
+    MemberInfo{"effects_output",
+               "Or a regular expression: each matching line that a worker prints is an effect.",
+               R"("^charged ")"},
+    MemberInfo{"answer", "The body of the HTTP stub's responses.",
                R"("{\"id\": \"ch_1\", \"paid\": true}")"},
-    MemberInfo{"poison",
-               "One more message, which comes first, and whose work always fails: it has to be set "
-               "aside.",
-               R"("order=p-{n} cents=none")"},
-    MemberInfo{"stream", "Where the messages go, if not to the stream that the workers read.",
+    MemberInfo{
+        "poison",
+        "One more message, which comes first and always fails. The workers must set it aside.",
+        R"("order=p-{n} cents=none")"},
+    MemberInfo{"stream",
+               "The stream for the messages. By default, the first one that the workers read.",
                R"("orders")"},
-    MemberInfo{"accept",
-               "What is known to break, and accepted: such lines, or the name of a file with them.",
+    MemberInfo{"accept", "Violations to accept: a list of lines, or the name of a file with them.",
                R"(["TWICE  killed before  XACK"])"},
-    MemberInfo{"workers", "How many at a time.", "2"},
-    MemberInfo{"messages", "How many in a trial.", "3"},
-    MemberInfo{"restarts", "Whether somebody starts workers again that end by themselves.", "true"},
-    MemberInfo{"patience_s", "Seconds that a worker may be silent before a trial is given up.",
-               "10"},
-    MemberInfo{"only", "The kinds of fault; without it, the usual ones.",
-               R"(["killed before", "answer lost"])"},
-    MemberInfo{"at_start", "Strike workers while they start, too, such as at XGROUP CREATE.",
-               "true"},
-    MemberInfo{"faults", "How many at a time: 1, or 2 to try every pair as well.", "2"},
-    MemberInfo{"random", "Try so many drawn trials as well, with up to three faults each.", "100"},
-    MemberInfo{"seed", "What they are drawn by.", "1"},
-    MemberInfo{"seconds", "Begin nothing new after so long.", "600"},
-    MemberInfo{"first", "Stop at so many different findings.", "1"},
-    MemberInfo{"out", "The folder for cases and pages.", R"("out")"},
+    MemberInfo{"workers", "The number of worker processes.", "2"},
+    MemberInfo{"messages", "The number of messages in a trial.", "3"},
+    MemberInfo{"restarts", "Restart a worker that exits, as a supervisor would.", "true"},
+    MemberInfo{"patience_s", "How many seconds a trial waits without progress.", "10"},
+    MemberInfo{"start_timeout_s", "How many seconds a worker may take to start.", "60"},
+    MemberInfo{"only", "Inject only these kinds of fault.", R"(["killed before", "answer lost"])"},
+    MemberInfo{"at_start", "Also inject faults while workers start.", "true"},
+    MemberInfo{"faults", "Faults in one trial: 1, or 2 to try every pair as well.", "2"},
+    MemberInfo{"random", "Also run this many random trials with up to three faults each.", "100"},
+    MemberInfo{"seed", "The seed of the random trials.", "1"},
+    MemberInfo{"seconds", "Stop after this long, and report what was found.", "600"},
+    MemberInfo{"first", "Stop at this many different findings.", "1"},
+    MemberInfo{"out", "The folder for cases, pages and logs.", R"("out")"},
 };
 
 Value list_of(const std::vector<std::string>& texts) {
@@ -104,6 +108,8 @@ Value document_of(const TestOptions& options) {
     using scenarios::json::number_value;
     using scenarios::json::text_value;
     Value document = scenarios::json::object_value();
+    if (processes::needs_new_format(options.setup))
+        processes::put(document, "worker_file", number_value(worker_file_version));
     processes::put(document, "command", list_of(options.command));
     processes::write_setup(options.setup, document);
     Value faults = scenarios::json::list_value();
@@ -123,7 +129,7 @@ Value document_of(const TestOptions& options) {
     return document;
 }
 
-/// However long it is: whoever changes it wants to see it whole.
+/// However long it is, so that it is easy to edit.
 std::string on_one_line(const Value& value) {
     if (value.kind != Value::Kind::list) {
         std::string text = print(value);
@@ -177,6 +183,7 @@ TestOptions read_test_file(const std::string& file) {
     const Value document = scenarios::json::parse(read_file(file), file);
     Members members(document, file, "");
     TestOptions options;
+    members.number("worker_file", 1, worker_file_version, 1);
     members.required("command");
     options.command = members.texts("command");
     if (options.command.empty() || options.command.front().empty())
@@ -186,7 +193,11 @@ TestOptions read_test_file(const std::string& file) {
     if (options.setup.poison) check_message(members, "poison", *options.setup.poison);
     if (options.setup.effects && options.setup.effects_in)
         throw scenarios::BadInput(members.place("effects_in"),
-                                  "found beside 'effects', allowed is one of them");
+                                  "found together with 'effects', expected only one of them");
+    if (options.setup.effects_output && (options.setup.effects || options.setup.effects_in))
+        throw scenarios::BadInput(
+            members.place("effects_output"),
+            "found together with 'effects' or 'effects_in', expected only one of them");
     read_accepted(members, options);
     read_kinds_of_fault(members, options);
     options.has_starts = members.boolean("at_start");
@@ -210,14 +221,14 @@ std::string test_file_text(const TestOptions& options) {
     const Value usual = document_of({});
     const Value document = document_of(options);
     std::string text =
-        "// What `redeliver test` does with this file. Members behind // are examples.\n{\n";
+        "// Options for `redeliver test`. Members that are commented out are examples.\n{\n";
     for (const MemberInfo& info : members_of_a_test) {
         text += text.ends_with("{\n") ? "  // " : "\n  // ";
         for (const char each : info.says) text += each == '\n' ? "\n  // " : std::string(1, each);
         const Value* const value = document.find(info.key);
         const Value* const usual_value = usual.find(info.key);
         const bool is_set = value && !(usual_value && print(*value) == print(*usual_value));
-        // Nobody gets along without the first two.
+        // Every test needs these two.
         const bool is_shown = is_set || info.key == "command" || info.key == "message";
         text += fmt::format("\n  {}\"{}\": {},\n", is_shown ? "" : "// ", info.key,
                             is_set ? on_one_line(*value) : std::string(info.example));

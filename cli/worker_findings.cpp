@@ -1,51 +1,107 @@
 #include "cli/worker_findings.h"
 
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
 #include "cli/files.h"
 #include "explore/processes/case.h"
 #include "reports/exports/exports.h"
 #include "reports/processes/worker_trace.h"
 #include "reports/text/words.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::cli {
 namespace {
 
-std::string in_one_line(const std::vector<std::string>& command) {
-    std::string line;
-    for (const std::string& word : command)
-        line += (line.empty() ? "" : " ") + reports::shell_word(word);
-    return line;
+namespace fs = std::filesystem;
+
+/// A word that stays on one line, and that a shell reads back unchanged.
+std::string one_line_word(const std::string& word) {
+    if (scenarios::printable(word) == word) return reports::shell_word(word);
+    std::string text = "$'";
+    for (const char c : word) {
+        const bool is_plain = c >= ' ' && c <= '~' && c != '\'' && c != '\\';
+        text += is_plain    ? std::string(1, c)
+                : c == '\n' ? "\\n"
+                            : fmt::format("\\{:03o}", static_cast<unsigned char>(c));
+    }
+    return text + "'";
+}
+
+std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::path& folder) {
+    std::map<std::string, std::string> texts;
+    for (const auto& log : logs) {
+        std::string name = log->worker();
+        if (name.find("--publish") != std::string::npos) name = "publish";
+        const auto [text, is_first] = texts.emplace(name, "");
+        text->second += (is_first ? "" : "[redeliver starts it again]\n") + log->text();
+    }
+    std::vector<std::string> paths;
+    for (const auto& [name, text] : texts) {
+        paths.push_back((folder / (name + ".log")).string());
+        write_file(fs::absolute(paths.back()), text);
+    }
+    return paths;
 }
 
 }  // namespace
 
-reports::ToldFinding keep_finding(const processes::Finding& finding, const WorkerEffects& effects,
-                                  const std::vector<std::string>& command,
-                                  const std::filesystem::path& folder) {
+/// Files of an earlier run are replaced. Those written since this run began belong to a run at the
+/// same time, or to another finding, so the name gets a number.
+fs::path WorkerFiles::claim_folder(const std::string& name) const {
+    for (int number = 1;; ++number) {
+        const fs::path folder =
+            (fs::path(options_.folder) / (number == 1 ? name : fmt::format("{}.{}", name, number)))
+                .lexically_normal();
+        std::error_code error;
+        if (fs::create_directories(folder, error) || error) return folder;
+        if (fs::last_write_time(folder, error) >= began_) continue;
+        for (const auto& entry : fs::directory_iterator(folder, error))
+            if (entry.path().extension() == ".log") fs::remove(entry.path(), error);
+        fs::last_write_time(folder, fs::file_time_type::clock::now(), error);
+        return folder;
+    }
+}
+
+std::vector<std::string> WorkerFiles::keep_logs(const Logs& logs, const std::string& name) const {
+    return write_logs(logs, claim_folder(name));
+}
+
+reports::ToldFinding WorkerFiles::keep(const processes::Finding& finding,
+                                       const bridge::ProcessRunner& runner) const {
     reports::ToldFinding told;
     told.finding = &finding;
-    if (finding.breach.message > 0) told.key = effects.key(finding.breach.message);
-    if (finding.hits == 0) return told;
-    const std::string name = reports::file_name(finding, told.key);
-    told.case_file = (folder / (name + ".json")).lexically_normal().string();
-    told.page = (folder / name / "report.html").lexically_normal().string();
-    const std::string worker = in_one_line(command);
-    told.replay = "redeliver test --case " + reports::shell_word(told.case_file) + " -- " + worker;
+    if (finding.breach.message > 0) told.key = runner.shown_key(finding.breach.message);
+    for (const std::uint32_t message : finding.others)
+        told.other_keys.push_back(runner.shown_key(message));
+    const fs::path folder = claim_folder(reports::file_name(finding, told.key));
+    told.case_file = folder.string() + ".json";
+    told.page = (folder / "report.html").string();
+    std::string command;
+    for (const std::string& word : options_.command)
+        command += (command.empty() ? "" : " ") + one_line_word(word);
+    told.replay = "redeliver test --case " + one_line_word(told.case_file) + " -- " + command;
 
-    processes::Setup setup = effects.setup();
+    processes::Setup setup = options_.setup;
+    if (!setup.effects_in)
+        setup.effects_in = runner.effects().option_for(place_of(finding.breach, finding.record));
     if (finding.plan.messages > 0) setup.messages = finding.plan.messages - (setup.poison ? 1 : 0);
+    if (has_single_message(finding.plan)) setup.messages = 1;
     if (finding.plan.workers > 0) setup.workers = finding.plan.workers;
-    write_file(std::filesystem::absolute(told.case_file),
-               processes::write_case({.setup = setup,
-                                      .fault = finding.plan.fault,
-                                      .then = finding.plan.then,
-                                      .clock = finding.plan.clock,
-                                      .breach = finding.breach}));
+    write_file(fs::absolute(told.case_file), processes::write_case({.setup = setup,
+                                                                    .fault = finding.plan.fault,
+                                                                    .then = finding.plan.then,
+                                                                    .clock = finding.plan.clock,
+                                                                    .breach = finding.breach}));
     processes::Finding shown = finding;
-    // Numbers go on from trial to trial; whoever reads about one counts from 1.
     for (std::uint32_t i = 0; i < shown.record.keys.size(); ++i)
-        shown.record.keys[i] = effects.key(i + 1);
-    write_file(std::filesystem::absolute(told.page),
-               reports::html(reports::worker_trace(shown, worker, told.replay)));
+        shown.record.keys[i] = runner.shown_key(i + 1);
+    write_file(fs::absolute(told.page),
+               reports::html(reports::worker_trace(shown, runner.broker().description(), command,
+                                                   told.replay)));
+    told.logs = write_logs(finding.record.logs, folder);
     return told;
 }
 

@@ -1,19 +1,34 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "cli/worker_effects.h"
-#include "explore/processes/campaign.h"
+#include "bridge/processes/process_runner.h"
+#include "cli/test.h"
 #include "reports/processes/worker_document.h"
 
 namespace redeliver::cli {
 
-/// Writes the case and the page of a finding into the folder, and says where they are. What did not
-/// come again with fresh processes has none.
-reports::ToldFinding keep_finding(const processes::Finding& finding, const WorkerEffects& effects,
-                                  const std::vector<std::string>& command,
-                                  const std::filesystem::path& folder);
+/// The files of one run of `redeliver test` in its output folder.
+class WorkerFiles {
+public:
+    using Logs = std::vector<std::shared_ptr<const processes::WorkerLog>>;
+
+    explicit WorkerFiles(const TestOptions& options) : options_(options) {}
+
+    /// Writes the case, the page and the workers' logs, and says where they are.
+    reports::ToldFinding keep(const processes::Finding& finding,
+                              const bridge::ProcessRunner& runner) const;
+    /// Writes one file for each worker into a folder with this name, and returns their paths.
+    std::vector<std::string> keep_logs(const Logs& logs, const std::string& name) const;
+
+private:
+    std::filesystem::path claim_folder(const std::string& name) const;
+
+    const TestOptions& options_;
+    std::filesystem::file_time_type began_ = std::filesystem::file_time_type::clock::now();
+};
 
 }  // namespace redeliver::cli

@@ -6,6 +6,7 @@ find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS context)
 find_package(fmt 9 CONFIG REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(CLI11 2 CONFIG REQUIRED)
+find_package(ZLIB REQUIRED)
 
 # For the program alone, which does without where there is none.
 find_library(REDELIVER_JEMALLOC libjemalloc_pic.a)

@@ -42,6 +42,16 @@ TEST(Layering, NoFoldersIncludeEachOtherInACircle) {
     EXPECT_THAT(folder_circles(read_files(source_root(), layers, {".h", ".cpp"})), IsEmpty());
 }
 
+// Another broker must be able to run on the same trial loop.
+TEST(Layering, TrialsOfRealWorkersKnowNoBroker) {
+    const auto files =
+        read_files(source_root(), {"bridge/processes", "explore/processes", "reports/processes"},
+                   {".h", ".cpp"});
+    ASSERT_THAT(files, testing::Not(IsEmpty()));
+    for (const SourceFile& file : files)
+        EXPECT_EQ(file.text.find("redis/"), std::string::npos) << file.path;
+}
+
 TEST(Layering, HeadersCanBeReadOnlyOnce) { EXPECT_THAT(breaches_of(header_breaches), IsEmpty()); }
 
 TEST(Layering, EverySourceIsListedInACMakeListsFile) {

@@ -1,4 +1,4 @@
-// One trial: its loop, when it is over, and what is written down of it.
+// The loop of a trial: whose turn it is, and what is recorded.
 
 #include "bridge/processes/trial.h"
 
@@ -7,180 +7,216 @@
 
 #include <fmt/format.h>
 
-#include "bridge/processes/trial_times.h"
-
 namespace redeliver::bridge {
-using namespace trial_times;
 using namespace std::chrono_literals;
-using model::redis::EntryId;
-using model::redis::GroupSnapshot;
-using model::redis::PendingSnapshot;
 using processes::Event;
 
-Trial::Trial(Gate& gate, Workforce& workforce, const Laboratory::Options& options,
-             Laboratory::Seen& seen)
-    : WorkerTrial(gate, workforce, options, seen) {}
+Trial::Trial(const TrialContext& context, processes::TrialPlan plan, std::uint32_t messages)
+    : TrialContext(context),
+      plan_(std::move(plan)),
+      message_count_(messages),
+      ahead_(faults_of(plan_)),
+      clock_runs_(!is_tracked() || plan_.clock == processes::Clock::runs) {}
 
-processes::Record Trial::run(std::uint32_t messages, std::uint64_t first_number,
-                             const processes::TrialPlan& plan) {
-    begin(messages, plan);
-    first_number_ = first_number;
-    clock_set_ = begin_;
-    look_at_data();
+Trial::~Trial() {
+    if (publisher_) gate.remove_client(publisher_->client);
+}
+
+processes::Record Trial::run() {
+    began_ = moved_ = last_step_ = ticked_ = now();
+    broker_time_ = sim::WallTime(std::chrono::duration_cast<sim::Duration>(
+        std::chrono::system_clock::now().time_since_epoch()));
+    broker.rewind(broker_time_);
+    gate.next_trial();
+    effects.next_trial();
+    for (model::Protocol* const protocol : protocols) protocol->next_trial();
+    for (Worker& worker : pool.workers()) {
+        worker.last_turn = 0;
+        worker.in_hand.clear();
+        worker.is_retrying = false;
+        if (worker.child) record_.logs.push_back(worker.log);
+    }
+    name_messages();
+
+    // Every wait has its own limit. This one ends workers that make progress for ever.
+    const auto limit = setup.start_timeout.value_or(60s) + (20 + message_count_) * setup.patience;
     while (!is_over_) {
-        if (options_.attend) options_.attend();
-        if (!slow_ && machine_now() - moved_ > 3 * options_.patience) {
-            give_up("the workers do not come to rest, and nothing moves any more");
-            break;
-        }
-        gate_.attend(std::exchange(pause_, 0ms));
-        look_for_ends();
-        let_time_run();
-        sort_requests();
-        if (awaits_somebody()) {
-            pause_ = together;
-            continue;
-        }
-        if (serve_next() || let_in_newcomers() || is_service_slow()) continue;
-        if (!is_quiet()) {
-            pause_ = together;
-            continue;
-        }
-        if (conclude()) is_over_ = true;
+        attend(waiting_for_);
+        serve();
+        if (poll_timeout_ > 0ms && turns_.empty() && to_publish_.empty() && !is_over_) settle();
+        if (now() - began_ > limit && !is_over_)
+            give_up(fmt::format("the workers were still busy after {} s", limit.count()));
     }
-    if (is_memory_full_) gate_.fill_memory(false);
-    return take_record();
+    if (paused_) resume();
+    if (memory_full_) broker.heal(model::ServerFault::memory_full);
+    if (slow_ && gate.find(slow_->first)) gate.answer(slow_->first);
+    if (!message.is_ordered()) record_.order.clear();
+    record_.took = std::chrono::duration_cast<std::chrono::microseconds>(now() - began_);
+    return std::move(record_);
 }
 
-bool Trial::is_quiet() {
-    const Moment now = machine_now();
-    for (const Worker& worker : workforce_.workers()) {
-        if (!worker.is_present() || is_idle(worker)) continue;
-        // What a paused worker holds is free when it goes on.
-        if (held_ && waits_for_lock(worker)) continue;
-        if (now - std::max(worker.heard, moved_) > options_.patience)
-            give_up(
-                fmt::format("a worker has not come back to read for {} s",
-                            std::chrono::ceil<std::chrono::seconds>(options_.patience).count()));
-        return false;
-    }
-    // What a dead worker has asked of the database may still take effect, or be taken back.
-    if (!held_ && gate_.has_database_to_finish()) {
-        if (now - moved_ > options_.patience)
-            give_up("the database is still at work on what a worker has asked for that is gone");
-        return false;
-    }
-    return now - moved_ >= together;
+/// Serves whatever is there. Leaves `poll_timeout_` at 0 if more may be there at once.
+void Trial::serve() {
+    poll();
+    if (is_over_) return;
+    if (take_turn()) poll_timeout_ = 0ms;
 }
 
-bool Trial::conclude() {
-    see_off_leavers();
-    const std::vector<std::uint32_t> unfinished = left();
-    if (held_) return go_on_after_pause(unfinished.empty());
-    if (std::exchange(is_memory_full_, false)) {
-        gate_.fill_memory(false);
-        return false;
+/// Serves everything but steps, which it collects in `turns_`.
+void Trial::poll() {
+    std::vector<int> descriptors = pool.descriptors();
+    if (publisher_)
+        for (const int descriptor : publisher_->child->descriptors())
+            descriptors.push_back(descriptor);
+    gate.poll(poll_timeout_, descriptors);
+    poll_timeout_ = quiet() < 100ms ? 2ms : 5ms;
+    tick();
+    pool.read_output();
+    check_for_exits();
+    turns_.clear();
+    if (publisher_) serve_publisher();
+    if (publisher_ && publisher_->holds_workers && publisher_->first_write) return;
+
+    // The worker that has waited longest gets the next message, as in a real broker.
+    std::multimap<std::uint64_t, std::pair<ConnectionId, Worker*>> in_order;
+    for (Worker& worker : pool.workers()) {
+        worker.waiting.clear();
+        if (!worker.is_served()) continue;
+        for (const ConnectionId id : gate.connections_of(worker.client))
+            in_order.emplace(gate.find(id)->number - 1, std::pair(id, &worker));
     }
-    if (unfinished.empty()) return has_all_effects();
-    const auto& workers = workforce_.workers();
-    const bool has_workers = std::ranges::any_of(workers, &Worker::is_present);
-    if (has_workers && !all_hands_are_empty()) {
-        pause_ = together;
+    for (const auto& [number, each] : in_order) serve_connection(each.first, *each.second);
+    // A fault at a late step may have ended a worker or a connection meanwhile.
+    const auto is_gone = [&](ConnectionId id) { return gate.find(id) == nullptr; };
+    std::erase_if(turns_, [&](const Turn& turn) {
+        return is_gone(turn.connection) || !turn.worker->is_served();
+    });
+    for (Worker& worker : pool.workers()) std::erase_if(worker.waiting, is_gone);
+}
+
+bool Trial::take_turn() {
+    const auto& workers = pool.workers();
+    if (turns_.empty() && to_publish_.empty()) return false;
+    // Turns are given once every worker has shown its next request, so that their order does not
+    // depend on which process was quicker.
+    if (plan_.clock == processes::Clock::stands &&
+        std::ranges::any_of(workers, [&](const Worker& each) { return awaits_next_request(each); }))
         return false;
-    }
-    if (has_workers && (let_readers_on() || is_look_due())) return false;
-    if (has_workers && idle_jumps_ < enough_idle_jumps && jumps_ < enough_jumps) {
-        jump();
-        return false;
-    }
-    if (has_workers && has_onlooker_) {
-        give_up(
-            "a worker looks at a message again and again and leaves it, whatever time has "
-            "passed for the broker: what goes by the worker's own clock is not tested");
+    const auto next = std::ranges::min_element(turns_, {}, [&](const Turn& turn) {
+        return std::tie(turn.worker->last_turn, turn.worker->name, turn.name,
+                        exchanges_.at(turn.connection).messages);
+    });
+    // All messages but one come at once, so that a worker that takes batches gets one. The last
+    // message comes while the workers are busy.
+    if (!to_publish_.empty() && (to_publish_.size() > 1 || next == turns_.end() ||
+                                 producers_turn_ <= next->worker->last_turn)) {
+        publish_next();
         return true;
     }
-    record_.ending = processes::Record::Ending::unfinished;
-    record_.left = unfinished;
-    has_all_effects();
+    const ConnectionId id = next->connection;
+    Worker& worker = *next->worker;
+    // The timeline of a finding shows between which steps an effect came.
+    if (effects.runs_a_command() && !effects.is_slow() &&
+        plan_.processes == processes::Processes::fresh)
+        count_effects({});
+    // A request that was served after this one had been queued may have changed what it will do.
+    const model::Request* const request = gate.request(id);
+    if (!request || request->item_ids != exchanges_.at(id).item_ids) return true;
+    worker.waited += now() - std::max(gate.find(id)->asked_at, began_);
+    const auto fault = begin_step(id, worker, *request, false);
+    if (is_over_) return true;
+    if (fault)
+        inject(*fault, id, worker);
+    else
+        gate.execute(id);
+    if (gate.find(id) && gate.find(id)->state == Gate::Connection::State::answered)
+        finish_request(id, worker);
     return true;
 }
 
-std::vector<std::uint32_t> Trial::left() const {
-    std::vector<std::uint32_t> numbers;
-    const auto stream = data_.streams.find(seen_.stream);
-    if (stream == data_.streams.end()) return numbers;
-    const GroupSnapshot* const group = group_in(data_, {seen_.stream, seen_.group, {}});
-    for (std::uint32_t i = 0; i < published_.size(); ++i) {
-        const EntryId id = published_[i].id;
-        const bool is_there =
-            std::ranges::count(stream->second.entries, id, &model::redis::Entry::id) > 0;
-        const bool is_unread = is_there && (!group || id > group->last_delivered_id);
-        const bool is_pending =
-            group && std::ranges::count(group->pending, id, &PendingSnapshot::id) > 0;
-        if (is_unread || is_pending) numbers.push_back(i + 1);
-    }
-    return numbers;
+bool Trial::awaits_next_request(const Worker& worker) const {
+    // Requests of one process that belong together arrive within this time.
+    constexpr auto together = 2ms;
+    const auto silence = now() - worker.heard;
+    if (!worker.is_served() || silence > 300ms) return false;
+    const bool has_turn = std::ranges::count(turns_, &worker, &Turn::worker) > 0;
+    const bool sleeps_between_polls =
+        !worker.last_waiting && worker.in_hand.empty() && silence > 10ms;
+    return silence < together || !(has_turn || is_idle(worker) || sleeps_between_polls);
 }
 
-/// Work may go on when all is acknowledged: before a message counts as lost, it gets some time.
-bool Trial::has_all_effects() {
-    if (!options_.effects || messages_ == 0) return true;
-    look_for_effects();
-    const std::uint32_t first = options_.poison ? 2 : 1;
-    bool has_all = true;
-    bool is_any_put_off = false;
-    for (std::uint32_t i = first; i <= messages_; ++i) {
-        if (record_.effects.contains(i)) continue;
-        has_all = false;
-        is_any_put_off |= is_put_off(i);
-    }
-    const auto since = std::chrono::ceil<std::chrono::milliseconds>(machine_now() - moved_);
-    if (has_all) seen_.lateness = std::max(seen_.lateness, since);
-    std::chrono::milliseconds enough = std::max({3 * seen_.work, 3 * seen_.lateness, 250ms});
-    if (seen_.work == 0ms) enough = unknown_work;
-    if (plan_.processes == processes::Processes::fresh)
-        enough = std::max<std::chrono::milliseconds>(enough, late_work);
-    if (is_any_put_off) enough = std::max(enough, options_.patience);
-    if (has_all || since > enough) return true;
-    pause_ = 20ms;
-    // It may be due by the broker's clock.
-    if (is_any_put_off) gate_.pass(pause_);
-    return false;
+void Trial::tick() {
+    const Moment moment = now();
+    const auto elapsed = moment - std::exchange(ticked_, moment);
+    if (!clock_runs_) return;
+    broker_time_ += std::chrono::duration_cast<sim::Duration>(elapsed);
+    broker.set_time(broker_time_);
+    if (plan_.clock != processes::Clock::runs || !seen.shortest_threshold) return;
+    // Once a message is old enough to be claimed, the waiting workers must get to look.
+    for (const Worker& holder : pool.workers())
+        for (const auto& [number, hold] : holder.in_hand) {
+            if (moment - hold.since <= *seen.shortest_threshold ||
+                std::ranges::count(sought_, number) > 0)
+                continue;
+            sought_.push_back(number);
+            for (Worker& worker : pool.workers()) wake_readers(worker, false);
+        }
 }
 
-/// A sorted set has it, as those do in which work waits to be tried again.
-bool Trial::is_put_off(std::uint32_t message) const {
-    const std::string& key = published_[message - 1].key;
-    for (const auto& [name, sorted] : data_.sorted_sets)
-        for (const auto& [score, member] : sorted.set.members())
-            if (processes::names(member, key)) return true;
-    return false;
+void Trial::count_effects(const std::function<void()>& meanwhile) {
+    const processes::Effects before = record_.effects;
+    const std::string problem = effects.count(record_, [&] {
+        attend("the --effects command");
+        if (meanwhile) meanwhile();
+    });
+    if (!problem.empty() && meanwhile && record_.effects.size() < expected_.size())
+        give_up(problem);
+    Messages messages;
+    for (const auto& [number, times] : record_.effects)
+        if (!before.contains(number) || times > before.at(number)) messages.push_back(number);
+    const auto& order = record_.order;
+    std::ranges::stable_sort(messages, {}, [&](std::uint32_t number) {
+        return std::ranges::find(order.rbegin(), order.rend(), number).base();
+    });
+    for (const std::uint32_t number : messages) {
+        const auto is_by_worker = [&](const Event& event) {
+            return event.message == number && !event.who.empty() &&
+                   event.kind != Event::Kind::published;
+        };
+        const auto last =
+            std::find_if(record_.events.rbegin(), record_.events.rend(), is_by_worker);
+        const std::string who = last == record_.events.rend() ? "" : last->who;
+        const std::uint32_t known = before.contains(number) ? before.at(number) : 0;
+        if (known == 0) log_event(Event::Kind::took_effect, who, number, "takes effect");
+        if (record_.effects.at(number) > 1)
+            log_event(Event::Kind::took_effect, who, number, "takes effect again");
+    }
 }
 
-void Trial::look_for_effects() {
-    if (!options_.effects) return;
-    const processes::Effects now = options_.effects(record_.keys, data_, gate_.service().calls());
-    std::vector<std::uint32_t> messages;
-    for (const auto& [message, times] : now) messages.push_back(message);
-    if (options_.effect_order) {
-        // Several may have taken effect since anybody looked.
-        const processes::EffectOrder order = options_.effect_order();
-        std::ranges::stable_sort(messages, {}, [&](std::uint32_t message) {
-            return std::ranges::find(order.rbegin(), order.rend(), message).base();
-        });
-    }
-    for (const std::uint32_t message : messages) {
-        const std::uint32_t before = record_.effects[message];
-        if (now.at(message) <= before) continue;
-        const auto hand = in_hand_.find(published_[message - 1].id);
-        const Worker* const worker =
-            hand == in_hand_.end() ? nullptr : workforce_.find(hand->second.life);
-        tell(Event::Kind::took_effect, worker ? worker->name : "", message,
-             before == 0 ? "takes effect" : "takes effect again");
-    }
-    record_.effects = now;
+void Trial::give_up(std::string why) {
+    record_.ending = processes::Record::Ending::undecided;
+    record_.why = std::move(why);
+    is_over_ = true;
 }
 
-void Trial::look_at_data() { data_ = gate_.snapshot(); }
+Event& Trial::log_event(Event::Kind kind, const std::string& who, std::uint32_t number,
+                        std::string what) {
+    const auto at = std::chrono::duration_cast<std::chrono::microseconds>(now() - began_);
+    return record_.events.emplace_back(Event{.kind = kind,
+                                             .at = at + record_.skipped,
+                                             .who = who,
+                                             .message = number,
+                                             .what = std::move(what)});
+}
+
+std::vector<model::Place> Trial::used_places() {
+    relocate();
+    std::vector<model::Place> places;
+    for (const auto& [number, list] : locations_)
+        for (const processes::Location& location : list)
+            places.push_back(
+                {.kind = location.kind, .name = location.place, .database = location.database});
+    return places;
+}
 
 }  // namespace redeliver::bridge

@@ -1,114 +1,242 @@
 #pragma once
 
-#include <functional>
+#include <chrono>
+#include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
-#include "bridge/processes/laboratory.h"
-#include "bridge/processes/purpose.h"
-#include "bridge/processes/worker_trial.h"
-#include "bridge/processes/workforce.h"
+#include "bridge/processes/trial_context.h"
+#include "explore/processes/message_tracker.h"
+#include "explore/processes/record.h"
 
 namespace redeliver::bridge {
 
-/// One trial: from the first message until nothing moves any more. Without messages it lets the
-/// workers in, and ends when all of them wait for some.
-class Trial : private WorkerTrial {
+/// One trial of real workers, for any broker: it publishes the messages, lets one step through at a
+/// time, injects the planned faults, and waits until nothing more will happen.
+///
+/// If redeliver publishes, the broker tracks each delivery, and its clock stands still while
+/// anybody works. With --publish a library keeps the queue: the clock runs, and a message is
+/// finished when it is only where the first trial left its messages. In both cases time is skipped
+/// when the workers are idle and a message is unfinished.
+class Trial : private TrialContext {
 public:
-    Trial(Gate& gate, Workforce& workforce, const Laboratory::Options& options,
-          Laboratory::Seen& seen);
+    /// With no messages, the trial only waits until the workers have started.
+    Trial(const TrialContext& context, processes::TrialPlan plan, std::uint32_t messages);
+    ~Trial();
 
-    /// The first message has this number.
-    processes::Record run(std::uint32_t messages, std::uint64_t first_number,
-                          const processes::TrialPlan& plan);
+    /// Lets a fault also fire at a request that covers its message in a batch.
+    void match_batches() { matches_batches_ = true; }
+    processes::Record run();
+    /// The places that still hold this trial's messages.
+    std::vector<model::Place> used_places();
 
 private:
-    /// An entry that was given to a process, and not acknowledged since.
-    struct InHand {
-        Life life{};
-        Moment since{};
-        /// What its process had waited for its turns until then.
-        Moment::duration waited{};
-        /// Whether others have been told to look for it, as its time is over.
-        bool is_sought = false;
+    using Messages = processes::Messages;
+    using Milliseconds = std::chrono::milliseconds;
+
+    /// What the trial knows about the current request of a connection.
+    struct Exchange {
+        /// The gate's number of the request that the next members describe.
+        std::uint64_t number = 0;
+        std::string shape = {};
+        std::vector<std::string> item_ids = {};
+        Messages messages = {};
+        bool is_inferred = false;
+        bool has_checkpoint = false;
+        /// Set once the request has become a step.
+        std::optional<processes::Step> step = {};
+        /// A fault that fires when the reply is there.
+        std::optional<processes::Fault> fault_after = {};
+        /// The reply has been looked at, and is only held back.
+        bool is_finished = false;
+    };
+    /// The messages of a connection's open transaction.
+    struct Transaction {
+        Messages messages = {};
+        bool is_inferred = false;
+    };
+    struct Turn {
+        ConnectionId connection{};
+        Worker* worker = nullptr;
+        std::string name;
+    };
+    struct Publisher {
+        ClientId client{};
+        std::shared_ptr<processes::WorkerLog> log;
+        std::unique_ptr<Child> child = {};
+        std::vector<model::Place> before = {};
+        std::optional<Moment> first_write = {};
+        /// Workers wait from its first write until the ids of the messages are learnt.
+        bool holds_workers = true;
     };
 
-    // The loop, in its order.
-    void sort_requests();
-    void sort(SessionId number, Worker& worker);
-    bool awaits_somebody() const;
-    bool serve_next();
-    bool is_quiet();
-    /// Whether the trial is over.
-    bool conclude();
+    // trial.cpp: the loop and the record.
+    void serve();
+    void poll();
+    bool take_turn();
+    bool awaits_next_request(const Worker& worker) const;
+    void tick();
+    void count_effects(const std::function<void()>& meanwhile);
+    void give_up(std::string why);
+    processes::Event& log_event(processes::Event::Kind kind, const std::string& who,
+                                std::uint32_t number, std::string what);
+    bool is_baseline() const { return !plan_.fault && plan_.clock == processes::Clock::stands; }
+    /// Whether the broker knows the state of each message.
+    bool is_tracked() const { return !setup.publish; }
+    bool has_messages() const { return !published_.empty(); }
+    static Moment now() { return std::chrono::steady_clock::now(); }
+    Moment::duration quiet() const { return now() - moved_; }
 
-    bool is_struck_at_start(SessionId number, Worker& worker, const Purpose& purpose);
-    void pass(SessionId number, Worker& worker, const model::redis::resp::Words* words);
-    void serve(const Asked& asked);
-    void carry_out(const Asked& asked, bool is_heard) override;
-    void publish();
-    void jump();
-    bool let_readers_on();
-    bool is_look_due();
-    void let_time_run();
-    bool wake_readers();
+    // trial_publishing.cpp
+    void name_messages();
+    std::uint32_t add_message(std::uint64_t number, bool is_poison, bool is_expected);
+    void publish_next();
+    void start_publisher();
+    void serve_publisher();
+    void learn_publication();
 
-    bool is_idle(const Worker& worker) const;
-    bool has_request(const Worker& worker) const;
-    bool is_anybody_locked_out();
-    bool all_hands_are_empty();
-    void learn(const model::redis::resp::Words& words, const Purpose& purpose,
-               const Worker& worker);
-    void learn_stream(const std::string& stream, const std::string& group);
-    std::string name_of(const std::string& consumer) const;
-    void note(const std::string& sentence);
-    void note_changes(const Worker& worker, const model::redis::Snapshot& before, bool is_heard,
-                      std::size_t first_event);
-    processes::Event* event_about(const model::redis::EntryId& id, std::size_t first_event);
-    void note_taken(const model::redis::PendingSnapshot& row, const Worker& by);
-    void look_at_data();
-    std::vector<std::uint32_t> left() const;
-    bool has_all_effects();
-    bool is_put_off(std::uint32_t message) const;
-    void see_off_leavers();
-    bool go_on_after_pause(bool is_complete);
-    void strike_broker(const Asked& asked) override;
-    void begin_slow_answer(const Asked& asked);
-    bool is_service_slow();
-    void look_for_effects();
+    // trial_requests.cpp: which requests are steps.
+    void serve_connection(ConnectionId id, Worker& worker);
+    bool begin_request(ConnectionId id, Worker& worker, const model::Request& request);
+    void observe_request(Worker& worker, const model::Request& request);
+    void attribute(ConnectionId id, const model::Request& request);
+    bool wants_turn(const Exchange& exchange, const Worker& worker, const model::Request& request);
+    void finish_request(ConnectionId id, Worker& worker);
+    bool attribute_by_result(ConnectionId id, const Worker& worker, const Messages& moved);
+    void count_skipped(const Gate::Connection& connection, const Exchange& exchange,
+                       Worker& worker);
+    std::string name_of(const Exchange& exchange, const model::Request& request) const;
 
-    std::uint64_t first_number_ = 0;
+    // trial_steps.cpp: what a step does to its messages.
+    std::optional<processes::Fault> begin_step(ConnectionId id, Worker& worker,
+                                               const model::Request& request, bool is_late);
+    void finish_step(ConnectionId id, Worker& worker, const processes::Locations& before,
+                     const Messages& moved);
+    bool note_departure(std::uint32_t number, const processes::Locations& before,
+                        const processes::Step& step, bool is_by_holder);
+    void note_holder(Worker& worker, std::uint32_t number, bool is_fetch, bool settles);
+    Messages relocate();
+    bool is_with_live_worker(std::uint32_t number) const;
 
-    model::redis::Snapshot data_;
-    std::vector<PublishedMessage> published_;
-    std::vector<Asked> asked_;
-    /// By its turn, what has been asked for at the start.
-    std::set<std::uint64_t> begun_;
-    /// Reads that wait in front of the broker for messages.
-    std::map<SessionId, Purpose> waiting_;
-    /// A call whose answer takes its time, and since when.
-    std::optional<std::pair<SessionId, Moment>> slow_;
-    /// Whether somebody has looked at a message that nobody takes, although enough time has passed.
-    bool has_onlooker_ = false;
-    /// Whether somebody has looked for what others have left since time has passed.
-    bool has_looked_ = false;
-    /// Who has come back from a read with a message in hand since anything changed.
-    std::set<Life> let_on_;
-    /// Which worker calls itself how.
-    std::map<std::string, std::string> consumers_;
-    std::map<model::redis::EntryId, InHand> in_hand_;
-    /// What time was made to pass for, although somebody might still have had it.
-    std::map<model::redis::EntryId, Life> outdated_;
+    // trial_faults.cpp: faults, and workers that start and end.
+    void inject(processes::Fault fault, ConnectionId id, Worker& worker);
+    void inject_after(processes::Fault fault, ConnectionId id, Worker& worker);
+    void log_fault(processes::Fault fault, ConnectionId id, const Worker& worker);
+    void disturb(Worker& worker);
+    void resume();
+    void restart(Worker& worker);
+    void check_for_exits();
+    bool awaits_lasting_fault();
+    bool awaits_processes();
+    bool has_started(Worker& worker);
 
+    // trial_settling.cpp: when the trial is over.
+    void settle();
+    void settle_start_up();
+    bool awaits_servers();
+    bool awaits_readers();
+    bool may_be_working(bool counts_all);
+    void settle_effects();
+    bool awaits_missing_effects(const Messages& missing, Moment::duration waited);
+    void learn_resting_places();
+    Messages unfinished() const;
+    bool is_unfinished(const processes::Location& location) const;
+    void leave_unfinished(const Messages& left);
+    static bool is_idle(const Worker& worker);
+    /// True while the trial has been quiet for less than `limit`.
+    bool waits(Moment::duration limit, std::string_view what);
+    /// The same, but only `short_limit` once a wait with this name has come to nothing.
+    bool waits_once(const std::string& name, Moment::duration limit, Moment::duration short_limit,
+                    std::string_view what);
+    Milliseconds work_time() const;
+
+    // trial_time.cpp: skipping time.
+    bool offers_recovery(const Messages& left);
+    bool offers_claims(const Messages& left);
+    bool offers_library_recovery(const Messages& left);
+    bool wakes_batching_reader();
+    void skip_time(Milliseconds time);
+    void skip_past_threshold();
+    void wake_readers(Worker& worker, bool wakes_all);
+    bool blocks_for_ever(const Worker& worker);
+    bool is_anybody_awake();
+
+    processes::TrialPlan plan_;
+    std::uint32_t message_count_;
+    bool matches_batches_ = false;
+    processes::Record record_;
+    bool is_over_ = false;
+    std::string waiting_for_;
+    /// How long the next poll may wait.
+    Milliseconds poll_timeout_{0};
+
+    processes::MessageTracker tracker_;
+    processes::Locations locations_;
+    /// Whether the broker holds too much to look at after every write.
+    bool has_much_data_ = false;
+    /// The number of each message in its template, and whether it is the poison.
+    std::vector<std::pair<std::uint64_t, bool>> numbers_;
+    Messages to_publish_;
+    Messages published_;
+    Messages expected_;
+    std::optional<Publisher> publisher_;
+    /// Whether every request that is not background belongs to the trial's only message.
+    bool is_single_ = false;
+
+    std::map<ConnectionId, Exchange> exchanges_;
+    std::map<ConnectionId, Transaction> transactions_;
+    std::vector<Turn> turns_;
+    std::uint64_t turn_count_ = 0;
     std::uint64_t producers_turn_ = 0;
-    Moment clock_set_{};
-    std::uint32_t idle_jumps_ = 0;
-    std::uint32_t jumps_ = 0;
-    std::uint32_t jumps_in_pause_ = 0;
-    bool is_memory_full_ = false;
+    std::map<std::tuple<std::string, std::uint32_t, bool>, std::uint32_t> occurrences_;
+    std::map<std::pair<std::string, std::uint32_t>, std::uint32_t> former_occurrences_;
+    /// Which process had the first step of each name for a message.
+    std::map<std::pair<std::string, std::uint32_t>, ClientId> first_senders_;
+    std::set<std::pair<ClientId, std::uint32_t>> touched_;
+    /// Requests about messages that changed nothing: how often, and their last reply.
+    std::map<std::tuple<ClientId, std::string, Messages>, std::pair<std::uint32_t, std::string>>
+        fruitless_;
+    /// The worker behind each consumer name.
+    std::map<std::string, std::string> consumers_;
+
+    std::vector<processes::PlannedFault> ahead_;
+    std::optional<std::pair<Worker*, Worker::State>> paused_;
+    std::optional<std::pair<ConnectionId, Moment>> slow_;
+    /// When the memory became full, and after how many steps.
+    std::optional<std::pair<Moment, std::size_t>> memory_full_;
+    Moment terminated_at_{};
+    std::uint32_t restarts_ = 0;
+    std::set<ClientId> disturbed_;
+
+    Moment began_{};
+    /// When a worker last made progress.
+    Moment moved_{};
+    Moment last_step_{};
+    Moment next_count_{};
+    bool has_counted_ = false;
+    Moment next_lock_check_{};
+    Moment next_wake_{};
+
+    sim::WallTime broker_time_{};
+    Moment ticked_{};
+    bool clock_runs_ = false;
+    std::uint32_t skips_ = 0;
+    /// Since a step last changed anything.
+    std::uint32_t idle_skips_ = 0;
+    std::uint32_t skips_in_pause_ = 0;
+    /// Whether a worker has looked for abandoned messages since time was skipped.
+    bool has_looked_ = false;
+    /// Whether a worker has seen an unfinished message since then, and has left it.
+    bool has_onlooker_ = false;
+    /// Whether workers have sent anything but plain polls since the last progress.
+    bool has_background_ = false;
+    std::set<ClientId> woken_batchers_;
+    Messages sought_;
 };
 
 }  // namespace redeliver::bridge

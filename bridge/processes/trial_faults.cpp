@@ -1,6 +1,4 @@
-// What happens to workers, and how they come back.
-
-#include "bridge/processes/trial.h"
+// Faults, and workers that start and end.
 
 #include <algorithm>
 #include <csignal>
@@ -8,92 +6,238 @@
 
 #include <fmt/format.h>
 
-#include "bridge/processes/trial_times.h"
+#include "bridge/processes/trial.h"
 
 namespace redeliver::bridge {
-using namespace trial_times;
 using namespace std::chrono_literals;
-using model::redis::resp::Words;
+using model::ServerFault;
 using processes::Event;
 using processes::Fault;
 
-void Trial::strike_broker(const Asked& asked) {
-    switch (struck_) {
-    case Fault::forgotten:
-        gate_.part_from_replica();
-        carry_out(asked, true);
-        tell_fault(asked, Event::Kind::other_fault);
-        return gate_.fail_over(1);
+/// The request of a late step has been executed already. Any other request has not.
+void Trial::inject(Fault fault, ConnectionId id, Worker& worker) {
+    model::Protocol& server = *gate.find(id)->protocol;
+    const bool is_executed = gate.find(id)->state != Gate::Connection::State::reading;
+    Exchange& exchange = exchanges_.at(id);
+    const bool fires_after =
+        fault == Fault::killed_after || fault == Fault::answer_lost || fault == Fault::forgotten;
+    if (!fires_after) log_fault(fault, id, worker);
+    switch (fault) {
+    case Fault::renamed:
+        pool.stop(worker);
+        pool.rename(worker);
+        return restart(worker);
+    case Fault::killed_before: return restart(worker);
+    case Fault::request_lost: disturb(worker); return gate.cut(id);
+    case Fault::paused:
+        // One at a time, so that another worker is there to take over.
+        if (paused_) resume();
+        worker.child->signal(SIGSTOP);
+        paused_.emplace(&worker, std::exchange(worker.state, Worker::State::paused));
+        skips_in_pause_ = 0;
+        return;
+    case Fault::terminated:
+        worker.child->signal(SIGTERM);
+        worker.state = Worker::State::leaving;
+        terminated_at_ = now();
+        break;
+    case Fault::failed:
+        server.inject(ServerFault::failed, id);
+        disturb(worker);
+        break;
     case Fault::memory_full:
-        tell_fault(asked, Event::Kind::other_fault);
-        is_memory_full_ = true;
-        gate_.fill_memory(true);
-        return carry_out(asked, true);
-    default: return begin_slow_answer(asked);
+        server.inject(ServerFault::memory_full, id);
+        memory_full_.emplace(now(), record_.steps.size());
+        disturb(worker);
+        break;
+    case Fault::slow:
+        server.inject(ServerFault::slow, id);
+        exchange.fault_after = fault;
+        break;
+    case Fault::forgotten:
+        if (!is_executed) broker.checkpoint();
+        [[fallthrough]];
+    case Fault::killed_after:
+    case Fault::answer_lost: exchange.fault_after = fault; break;
+    }
+    if (!is_executed) gate.execute(id);
+}
+
+void Trial::inject_after(Fault fault, ConnectionId id, Worker& worker) {
+    exchanges_.at(id).fault_after.reset();
+    if (fault == Fault::slow) {
+        if (slow_ && gate.find(slow_->first)) gate.answer(slow_->first);
+        slow_.emplace(id, now());
+        // The worker's own timeout follows the machine's clock, so the broker's must do so too.
+        clock_runs_ = true;
+        plan_.clock = processes::Clock::runs;
+        return;
+    }
+    log_fault(fault, id, worker);
+    if (fault == Fault::killed_after) return restart(worker);
+    disturb(worker);
+    if (fault == Fault::answer_lost) return gate.cut(id);
+    gate.answer(id);
+    for (Worker& each : pool.workers()) {
+        if (!each.child) continue;
+        if (!each.waiting.empty()) disturb(each);
+        for (const ConnectionId other : gate.connections_of(each.client))
+            if (gate.find(other)->protocol == &broker) gate.cut(other);
+    }
+    broker.roll_back();
+    relocate();
+}
+
+void Trial::log_fault(Fault fault, ConnectionId id, const Worker& worker) {
+    const processes::Step& step = *exchanges_.at(id).step;
+    const bool kills =
+        fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
+    const bool cuts = fault == Fault::request_lost || fault == Fault::answer_lost;
+    const Event::Kind kind = kills                    ? Event::Kind::crashed
+                             : cuts                   ? Event::Kind::cut
+                             : fault == Fault::paused ? Event::Kind::paused
+                                                      : Event::Kind::other_fault;
+    log_event(kind, worker.name, step.message,
+              fmt::format("{}: {}", info_of(fault).name, step.command));
+}
+
+/// The worker has seen an error. It may back off, and the trial is not over before it is back.
+void Trial::disturb(Worker& worker) {
+    worker.must_read_again = worker.has_read;
+    worker.forget_polls();
+    worker.heard = moved_ = now();
+    disturbed_.insert(worker.client);
+}
+
+void Trial::resume() {
+    const auto [worker, state] = *std::exchange(paused_, std::nullopt);
+    if (worker->state != Worker::State::paused) return;
+    worker->child->signal(SIGCONT);
+    worker->state = state;
+    worker->forget_polls();
+    worker->heard = moved_ = now();
+    idle_skips_ = 0;
+    log_event(Event::Kind::resumed, worker->name, 0, "resumes");
+}
+
+void Trial::restart(Worker& worker) {
+    pool.stop(worker);
+    pool.start(worker);
+    record_.logs.push_back(worker.log);
+    moved_ = now();
+    log_event(Event::Kind::started, worker.name, 0, "starts");
+}
+
+void Trial::check_for_exits() {
+    for (Worker& worker : pool.workers()) {
+        const auto end = worker.child ? worker.child->end() : std::nullopt;
+        if (!end) continue;
+        // What it sent just before it exited is still on its way to the server.
+        const auto has_request = [&](ConnectionId id) {
+            if (!gate.find(id)) return false;
+            const model::Request* const request = gate.request(id);
+            return request && request->role != model::Request::Role::waiting;
+        };
+        if (worker.is_served() &&
+            std::ranges::any_of(gate.connections_of(worker.client), has_request))
+            continue;
+        log_event(Event::Kind::ended, worker.name, 0, "exits with " + text(*end));
+        moved_ = now();
+        const bool was_leaving = worker.state == Worker::State::leaving;
+        pool.stop(worker);
+        constexpr std::uint32_t max_restarts = 15;
+        // Many workers exit if their start-up fails, and leave the rest to a supervisor.
+        constexpr std::uint32_t max_failed_starts = 3;
+        const bool is_supervised =
+            setup.is_supervised && message_count_ > 0 && restarts_++ < max_restarts;
+        const bool may_start_again =
+            message_count_ == 0 && record_.was_struck && restarts_++ < max_failed_starts;
+        seen.was_restarted |= is_supervised && !was_leaving;
+        if (was_leaving || is_supervised || may_start_again)
+            restart(worker);
+        else
+            record_.ended.push_back({worker.name, text(*end), worker.log});
     }
 }
 
-/// Only the machine's clock tells how long a worker waits for the service, so the broker's has to
-/// go along with it from here on.
-void Trial::begin_slow_answer(const Asked& asked) {
-    tell_fault(asked, Event::Kind::other_fault);
-    gate_.execute(asked.connection);
-    if (slow_ && gate_.connections().contains(slow_->first)) gate_.answer(slow_->first);
-    slow_.emplace(asked.connection, machine_now());
-    clock_set_ = begin_;
-    plan_.clock = processes::Clock::runs;
-}
-
-/// The answer comes once others have claimed the message, unless the worker gives up before.
-bool Trial::is_service_slow() {
+/// Ends the faults that last for a while. Returns whether one still does.
+bool Trial::awaits_lasting_fault() {
+    if (memory_full_) {
+        const auto [since, steps] = *memory_full_;
+        if (now() - since < 250ms && record_.steps.size() < steps + 10) return true;
+        broker.heal(ServerFault::memory_full);
+        memory_full_.reset();
+        moved_ = now();
+    }
     if (!slow_) return false;
-    const auto [connection, since] = *slow_;
-    const auto enough = seen_.threshold ? *seen_.threshold + 1s : options_.patience;
-    const bool is_awaited = gate_.connections().contains(connection);
-    if (is_awaited && machine_now() - since < enough) {
-        pause_ = together;
-        return true;
-    }
+    const auto [id, since] = *slow_;
+    const Gate::Connection* const connection = gate.find(id);
+    const auto duration = seen.longest_threshold ? *seen.longest_threshold + 1s : setup.patience;
+    waiting_for_ = "the idle threshold, to end a slow reply";
+    if (connection && !connection->has_left && now() - since < duration) return true;
+    for (model::Protocol* const protocol : protocols) protocol->heal(ServerFault::slow);
     slow_.reset();
-    moved_ = machine_now();
-    if (is_awaited) gate_.answer(connection);
+    moved_ = now();
+    if (connection) gate.answer(id);
     return true;
 }
 
-/// They have been told to go. One that waits for messages notices when its read ends.
-void Trial::see_off_leavers() {
-    for (Worker& worker : workforce_.workers()) {
-        if (worker.state != Worker::State::leaving) continue;
-        if (machine_now() - left_at_ > grace) {
-            restart(worker);
-            continue;
+/// Returns whether a worker is still shutting down or starting up.
+bool Trial::awaits_processes() {
+    bool awaits = false;
+    for (Worker& worker : pool.workers()) {
+        if (worker.state == Worker::State::leaving) {
+            // Ten seconds, as with `docker stop`.
+            const bool is_known_to_stay = seen.futile_waits.contains("SIGTERM");
+            if (now() - terminated_at_ > (is_known_to_stay ? work_time() + 1s : 10s)) {
+                seen.futile_waits.insert("SIGTERM");
+                restart(worker);
+            } else if (now() > next_wake_) {
+                // A worker in a blocking read notices the signal when the read ends.
+                wake_readers(worker, true);
+                next_wake_ = now() + 20ms;
+            }
+            waiting_for_ = worker.name + " to exit after SIGTERM";
+            awaits = true;
+        } else if (worker.state == Worker::State::starting) {
+            // Newcomers go last, so that it does not matter how long they took to start.
+            if (quiet() > 300ms || std::ranges::none_of(pool.workers(), [&](const Worker& other) {
+                    return other.is_ready && awaits_next_request(other);
+                }))
+                worker.state = Worker::State::working;
+            awaits = true;
+        } else if (worker.is_served() && !has_started(worker)) {
+            waiting_for_ = worker.name + " to start";
+            awaits = true;
         }
-        for (const auto& [number, purpose] : std::exchange(waiting_, {})) {
-            const auto& connection = gate_.connections().at(number);
-            if (connection.life != worker.life) continue;
-            const Words at_once = without_block(*connection.request);
-            pass(number, worker, &at_once);
-        }
-        pause_ = together;
     }
+    return awaits;
 }
 
-/// The others get the time to claim what a paused worker has, and to work on it; then it wakes.
-bool Trial::go_on_after_pause(bool is_complete) {
-    const bool has_passed = jumps_in_pause_ > 0;
-    const bool can_pass = jumps_in_pause_ < 2 && !is_complete;
-    if (!is_anybody_locked_out() && (!has_passed || can_pass)) {
-        if (!all_hands_are_empty()) {
-            pause_ = together;
-            return false;
-        }
-        if (let_readers_on()) return false;
-        ++jumps_in_pause_;
-        jump();
-        return false;
+bool Trial::has_started(Worker& worker) {
+    if (worker.is_ready) return true;
+    if (!worker.connected && gate.has_connected(worker.client, broker)) worker.connected = now();
+    const auto since = now() - worker.connected.value_or(now());
+    // A worker that polls slowly, or only subscribes, shows nothing but that it has gone quiet.
+    const bool is_silent = !is_tracked() && since > 2s && now() - worker.heard > 1s;
+    worker.is_ready = worker.has_read || (worker.repeats >= 3 && since > 300ms) ||
+                      (is_silent && !worker.child->activity().runs);
+    if (worker.is_ready) {
+        moved_ = now();
+        return true;
     }
-    idle_jumps_ = 0;
-    resume();
+    const auto timeout =
+        setup.start_timeout.value_or(std::max<std::chrono::seconds>(60s, setup.patience));
+    if (now() - worker.started > timeout)
+        give_up(
+            worker.connected
+                ? fmt::format("{} did not ask for messages within {} s of its start: if it needs "
+                              "longer, raise --start-timeout",
+                              worker.name, timeout.count())
+                : fmt::format("{} did not connect to {} within {} s: it must use the address in "
+                              "{}, and if it needs longer, raise --start-timeout",
+                              worker.name, broker.name(), timeout.count(),
+                              broker.address_variable()));
     return false;
 }
 

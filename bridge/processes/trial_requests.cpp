@@ -1,194 +1,282 @@
-// What is asked, and who has not said yet what comes next.
-
-#include "bridge/processes/trial.h"
+// Which requests are steps, and of which message.
+//
+// A request is a step if it names a message, by its key or by an id. It is a late step if only its
+// result shows a message: the reply has one, or one has moved in the broker. In a trial with a
+// single message, any other request that does something is an inferred step, unless it is
+// background.
 
 #include <algorithm>
-#include <functional>
-#include <set>
-#include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "bridge/processes/trial_times.h"
+#include "bridge/processes/trial.h"
 
 namespace redeliver::bridge {
-using namespace trial_times;
 using namespace std::chrono_literals;
-using model::redis::resp::Words;
+namespace {
 
-void Trial::sort_requests() {
-    asked_.clear();
-    waiting_.clear();
-    std::vector<SessionId> all;
-    for (const auto& [number, connection] : gate_.connections())
-        if (connection.request || connection.has_answer) all.push_back(number);
-    for (const SessionId number : all) {
-        const auto found = gate_.connections().find(number);
-        // What a real Redis says when others have written is for nobody to hold back here.
-        if (found != gate_.connections().end() && found->second.has_answer) gate_.answer(number);
-        if (found == gate_.connections().end() || !found->second.request) continue;
-        Worker* const worker = workforce_.find(found->second.life);
-        if (worker && worker->is_present()) sort(number, *worker);
-    }
-}
+using Role = model::Request::Role;
+using Meaning = model::Request::Meaning;
+using Skipped = processes::RequestHistory::Skipped;
 
-void Trial::sort(SessionId number, Worker& worker) {
-    const Gate::Connection& connection = gate_.connections().at(number);
-    const Words& words = *connection.request;
-    worker.heard = std::max(worker.heard, connection.asked_at);
-    Purpose purpose;
-    switch (connection.peer) {
-    case Peer::broker: purpose = purpose_of(words, data_, published_); break;
-    case Peer::service: purpose = purpose_of_call(words, published_); break;
-    case Peer::database: purpose = purpose_of_statement(words, published_); break;
-    }
-    look_into_transaction(number, purpose);
-    learn(words, purpose, worker);
-    if (connection.peer == Peer::broker && messages_ == 0 &&
-        is_struck_at_start(number, worker, purpose))
-        return;
-    switch (purpose.what) {
-    case Purpose::What::concerns: asked_.push_back({number, &worker, std::move(purpose)}); return;
-    case Purpose::What::passes:
-        // Whoever asks for a lock again and again does nothing until it gets it.
-        if (connection.peer == Peer::broker && ++worker.repeated[words] > enough_polls) {
-            worker.vain_polls = enough_polls;
-            worker.looks_in_vain = true;
-            worker.has_waited = false;
+/// How many steps of one name a message may have. A batch of rows repeats one statement thousands
+/// of times, and each repeat would cost a trial for every kind of fault.
+std::uint32_t max_occurrences(bool is_inferred) { return is_inferred ? 3 : 50; }
+
+}  // namespace
+
+void Trial::serve_connection(ConnectionId id, Worker& worker) {
+    using State = Gate::Connection::State;
+    // A client that sends without end must not keep the loop from its other duties.
+    constexpr int burst = 200;
+    for (int i = 0; i < burst; ++i) {
+        const Gate::Connection* const connection = gate.find(id);
+        if (!connection || !worker.is_served() || is_over_ || connection->state == State::running)
+            return;
+        if (connection->state == State::answered) {
+            if (slow_ && slow_->first == id) return;
+            finish_request(id, worker);
+        } else if (const model::Request* const request = gate.request(id);
+                   !request || !begin_request(id, worker, *request)) {
+            return;
         }
-        return pass(number, worker, nullptr);
-    case Purpose::What::in_vain:
-        // The short form shows no single message.
-        if (purpose.command == "XPENDING" && words.size() > 3 && idle_jumps_ > 0 && !left().empty())
-            has_onlooker_ = true;
-        ++worker.vain_polls;
-        worker.looks_in_vain = true;
-        // Its reader is gone, and whoever looks after what others have left goes on.
-        if (machine_now() - worker.last_wait > reader_is_gone) worker.has_waited = false;
-        return pass(number, worker, nullptr);
-    case Purpose::What::waits: break;
     }
-    worker.has_waited = true;
-    worker.last_wait = machine_now();
-    if (connection.has_left) return gate_.cut(number);
-    const auto waited = machine_now() - connection.asked_at;
-    const bool is_late = *purpose.block > 0ms && waited > *purpose.block;
-    if (!is_late) {
-        waiting_.emplace(number, std::move(purpose));
-        return;
-    }
-    // The clock stands still, but the client's own patience ends by the machine's.
-    const Words at_once = without_block(words);
-    pass(number, worker, &at_once);
+    poll_timeout_ = 0ms;
 }
 
-/// Writes the step down, but for what clients do on their own with every connection.
-bool Trial::is_struck_at_start(SessionId number, Worker& worker, const Purpose& purpose) {
-    static const std::set<std::string, std::less<>> greetings = {"HELLO", "AUTH", "SELECT", "PING",
-                                                                 "INFO"};
-    const std::string& command = purpose.command;
-    if (greetings.contains(command) || command.starts_with("CLIENT") ||
-        command.starts_with("COMMAND") ||
-        !begun_.insert(gate_.connections().at(number).turn).second)
+/// Returns whether the request was executed.
+bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request& request) {
+    const Gate::Connection& connection = *gate.find(id);
+    Exchange& exchange = exchanges_[id];
+    if (exchange.step && exchange.number == connection.number) {
+        // It was held while its worker was paused.
+        gate.execute(id);
+        return true;
+    }
+    if (exchange.number != connection.number) {
+        exchange = {.number = connection.number, .shape = processes::shape_of(request)};
+        seen.servers.emplace(connection.protocol->name());
+        if (connection.protocol == &broker) pool.check_reach(worker, connection);
+        observe_request(worker, request);
+        if (message_count_ == 0 && connection.protocol == &broker && request.role != Role::setup &&
+            plan_.idle_for == 0ms)
+            if (const auto fault = begin_step(id, worker, request, false)) {
+                inject(*fault, id, worker);
+                return true;
+            }
+        attribute(id, request);
+    } else if (exchange.item_ids != request.item_ids) {
+        attribute(id, request);
+    }
+
+    if (request.role == Role::waiting) {
+        worker.last_waiting = now();
+        worker.has_read = true;
+        worker.must_read_again = false;
+        if (connection.has_left) {
+            gate.cut(id);
+            return false;
+        }
+        // The broker's clock may stand still, but the client's own timeouts do not.
+        if (!request.timeout || now() - connection.asked_at < *request.timeout) {
+            worker.waiting.push_back(id);
+            return false;
+        }
+    } else if (wants_turn(exchange, worker, request)) {
+        turns_.push_back({id, &worker, request.name});
         return false;
-    record_.steps.push_back({command, 0, ++occurrences_[{command, 0}]});
-    if (!is_due()) return false;
-    strike({number, &worker, purpose});
+    }
+    if (is_over_) return false;
+    // If it turns out to be the step of a planned fault, it must be taken back.
+    if (connection.protocol == &broker && broker.can_undo() && request.role != Role::setup &&
+        std::ranges::any_of(ahead_, [&](const processes::PlannedFault& fault) {
+            return fault.at.command == request.name;
+        })) {
+        broker.checkpoint();
+        exchange.has_checkpoint = true;
+    }
+    gate.execute(id);
     return true;
 }
 
-void Trial::pass(SessionId number, Worker& worker, const Words* words) {
-    const std::string command = gate_.connections().at(number).request->front();
-    const std::string_view answer = gate_.execute(number, words);
-    if (answer.starts_with("-ERR unknown command"))
-        note(fmt::format("the broker does not know the command {}", command));
-    gate_.answer(number);
-    worker.heard = machine_now();
-    look_at_data();
-}
-
-/// What concerns the messages of this trial, and what a reader of its results should know.
-void Trial::learn(const Words& words, const Purpose& purpose, const Worker& worker) {
-    if (purpose.threshold || purpose.command.starts_with("XPENDING")) {
-        has_looked_ = true;
-        seen_.has_claims = true;
+void Trial::observe_request(Worker& worker, const model::Request& request) {
+    if (message_count_ == 0) seen.requests.add_background(request);
+    for (const std::string& text : request.texts) numbers.avoid(text);
+    if (request.meaning == Meaning::reads || seen.fetches.contains(request.name)) {
+        worker.has_read = true;
+        worker.must_read_again = false;
     }
-    if (purpose.threshold && *purpose.threshold > 0ms)
-        seen_.threshold =
-            std::max(seen_.threshold.value_or(0ms), std::chrono::milliseconds(*purpose.threshold));
-    if (purpose.threshold && purpose.reader)
-        seen_.least_threshold = std::min<std::chrono::milliseconds>(
-            seen_.least_threshold.value_or(*purpose.threshold), *purpose.threshold);
-    constexpr std::size_t start = 4;
-    if (purpose.command == "XGROUP CREATE" && words.size() > start && words[start] == "$")
-        note(
-            fmt::format("the group '{}' begins at $: what is published before a worker has first "
-                        "started is never read",
-                        words[start - 1]));
-    if (purpose.reader) consumers_[purpose.reader->consumer] = worker.name;
-    for (const std::string& stream : purpose.streams) learn_stream(stream, purpose.reader->group);
+    if (request.idle_threshold || request.meaning == Meaning::claims ||
+        request.meaning == Meaning::lists_pending)
+        has_looked_ = seen.has_claims = true;
+    if (request.meaning == Meaning::lists_pending) {
+        has_onlooker_ |= idle_skips_ > 0;
+        // What it does with these messages next is recovery, and not work that was under way.
+        for (auto& [number, hold] : worker.in_hand) hold.is_outdated = false;
+    }
+    if (const auto threshold = request.idle_threshold) {
+        if (*threshold > 0ms)
+            seen.longest_threshold = std::max(seen.longest_threshold.value_or(0ms), *threshold);
+        if (request.meaning != Meaning::lists_pending)
+            seen.shortest_threshold =
+                std::min(seen.shortest_threshold.value_or(*threshold), *threshold);
+    }
 }
 
-/// The first one that fits is where the messages go.
-void Trial::learn_stream(const std::string& stream, const std::string& group) {
-    if (stream == seen_.stream) return;
-    if (!seen_.group.empty() || (options_.stream && stream != *options_.stream)) {
-        if (std::ranges::count(seen_.other_streams, stream) == 0)
-            seen_.other_streams.push_back(stream);
+void Trial::attribute(ConnectionId id, const model::Request& request) {
+    Exchange& exchange = exchanges_.at(id);
+    exchange.item_ids = request.item_ids;
+    if (!request.continues_transaction) transactions_.erase(id);
+    if (request.role != Role::ordinary || !has_messages()) {
+        exchange.messages.clear();
         return;
     }
-    const Reader reader{stream, group, {}};
-    seen_.stream = stream;
-    seen_.group = group;
-    if (group_in(data_, reader)) return;
-    gate_.ask({"XGROUP", "CREATE", reader.stream, reader.group, "0", "MKSTREAM"});
-    look_at_data();
-    note(fmt::format("no worker makes the group '{}' of '{}', so it was made for them",
-                     reader.group, reader.stream));
-}
-
-/// Of the worker that calls itself so.
-std::string Trial::name_of(const std::string& consumer) const {
-    const auto found = consumers_.find(consumer);
-    return found == consumers_.end() ? consumer : found->second;
-}
-
-void Trial::note(const std::string& sentence) {
-    if (std::ranges::count(seen_.notes, sentence) == 0) seen_.notes.push_back(sentence);
-}
-
-bool Trial::has_request(const Worker& worker) const {
-    return std::ranges::any_of(asked_, [&](const Asked& asked) { return asked.worker == &worker; });
-}
-
-bool Trial::is_anybody_locked_out() {
-    return std::ranges::any_of(workforce_.workers(),
-                               [&](const Worker& worker) { return waits_for_lock(worker); });
-}
-
-bool Trial::is_idle(const Worker& worker) const {
-    if (has_request(worker) || waits_for_lock(worker)) return false;
-    for (const auto& [number, connection] : gate_.connections())
-        if (connection.life == worker.life && (connection.is_blocked || waiting_.contains(number)))
-            return true;
-    return !worker.has_waited && worker.vain_polls >= enough_polls;
-}
-
-/// Turns are given once everybody has said what comes next, so that they do not hang on who was
-/// quicker this time.
-bool Trial::awaits_somebody() const {
-    if (plan_.clock == processes::Clock::runs) return false;
-    const Moment now = machine_now();
-    for (const Worker& worker : workforce_.workers()) {
-        if (!worker.is_present()) continue;
-        const auto silence = now - worker.heard;
-        if (silence > short_silence) continue;
-        const bool has_spoken = has_request(worker) || is_idle(worker) || waits_for_lock(worker) ||
-                                (worker.looks_in_vain && !worker.has_waited);
-        if (!has_spoken || silence < together) return true;
+    exchange.messages = tracker_.named_by(request);
+    std::erase_if(exchange.messages,
+                  [&](auto number) { return record_.unpublished.contains(number); });
+    exchange.is_inferred = false;
+    if (!exchange.messages.empty()) {
+        transactions_[id] = {exchange.messages, false};
+    } else if (const auto open = transactions_.find(id); open != transactions_.end()) {
+        // What follows in a transaction is about the same message, and its commit most of all.
+        exchange.messages = open->second.messages;
+        exchange.is_inferred = open->second.is_inferred;
+    } else if (is_single_ && plan_.fault && !seen.requests.is_background(exchange.shape) &&
+               seen.requests.is_inferred_step(processes::inferred_name(request))) {
+        exchange.messages = published_;
+        exchange.is_inferred = true;
+        transactions_[id] = {exchange.messages, true};
     }
+}
+
+bool Trial::wants_turn(const Exchange& exchange, const Worker& worker,
+                       const model::Request& request) {
+    if (exchange.messages.empty() || request.role != Role::ordinary) return false;
+    // Asking again and again for something that does not change is a poll, whatever it names.
+    const auto fruitless = fruitless_.find({worker.client, exchange.shape, exchange.messages});
+    if (fruitless != fruitless_.end() && fruitless->second.first >= 2) return false;
+    const std::string name = name_of(exchange, request);
+    if (occurrences_[{name, exchange.messages.front(), exchange.is_inferred}] <
+        max_occurrences(exchange.is_inferred))
+        return true;
+    const bool is_delivery =
+        request.meaning == Meaning::reads || request.meaning == Meaning::claims;
+    if (!is_delivery && (is_baseline() || exchange.is_inferred)) seen.frequent.insert(name);
+    if (!seen.frequent.contains(name))
+        give_up(fmt::format(
+            "a worker sends {} for one message again and again, and gets no further", name));
+    seen.requests.add_skipped(name, Skipped::repeated);
     return false;
+}
+
+std::string Trial::name_of(const Exchange& exchange, const model::Request& request) const {
+    if (exchange.is_inferred) return processes::inferred_name(request);
+    const bool has_path = request.name.find(" /") != std::string::npos;
+    return has_path ? processes::without_path_ids(tracker_.generalised(request.name))
+                    : request.name;
+}
+
+void Trial::finish_request(ConnectionId id, Worker& worker) {
+    const Gate::Connection& connection = *gate.find(id);
+    Exchange& exchange = exchanges_[id];
+    if (exchange.number != connection.number) exchange = {.number = connection.number};
+    if (std::exchange(exchange.is_finished, true) || connection.request.role == Role::setup) {
+        if (!worker.is_ready) worker.heard = now();
+        return gate.answer(id);
+    }
+
+    const bool moves = has_messages() && connection.protocol == &broker &&
+                       connection.reply.changed_data && (exchange.step || !has_much_data_);
+    const processes::Locations before = moves ? locations_ : processes::Locations();
+    const Messages moved = moves ? relocate() : Messages();
+    std::optional<processes::Fault> late_fault;
+    if (!exchange.step && has_messages() && attribute_by_result(id, worker, moved))
+        late_fault = begin_step(id, worker, connection.request, true);
+    if (!exchange.step || message_count_ == 0) count_skipped(connection, exchange, worker);
+
+    using processes::Fault;
+    if (late_fault == Fault::killed_before || late_fault == Fault::request_lost ||
+        late_fault == Fault::renamed) {
+        if (exchange.has_checkpoint) broker.roll_back();
+        relocate();
+        return inject(*late_fault, id, worker);
+    }
+    if (exchange.step && message_count_ > 0) finish_step(id, worker, before, moved);
+    if (late_fault) inject(*late_fault, id, worker);
+    if (exchange.fault_after) return inject_after(*exchange.fault_after, id, worker);
+    if (worker.state != Worker::State::paused) gate.answer(id);
+}
+
+/// Returns whether the result of a request shows that it was a step.
+bool Trial::attribute_by_result(ConnectionId id, const Worker& worker, const Messages& moved) {
+    const model::Request& request = gate.find(id)->request;
+    const model::Response& reply = gate.find(id)->reply;
+    Exchange& exchange = exchanges_.at(id);
+    Messages messages = exchange.messages;
+    if (!messages.empty()) {
+        // It was taken for a poll or a repeat.
+        const auto last = fruitless_.find({worker.client, exchange.shape, messages});
+        if (last == fruitless_.end() ||
+            (!reply.changed_data && last->second.second == processes::masked(reply.content)))
+            return false;
+    } else if (messages = moved; messages.empty()) {
+        // A query or a poll also returns messages that other workers are processing.
+        messages = tracker_.named_by(reply);
+        std::erase_if(messages, [&](auto number) {
+            return is_with_live_worker(number) || std::ranges::count(published_, number) == 0;
+        });
+    }
+    if (messages.empty() && request.role == Role::ordinary && !plan_.fault &&
+        !seen.requests.is_background(exchange.shape)) {
+        const bool is_new = seen.requests.is_new(request, reply);
+        if (is_single_ && (is_new || reply.changed_data)) {
+            messages = published_;
+            exchange.is_inferred = true;
+        }
+    }
+    if (messages.empty()) return false;
+    exchange.messages = std::move(messages);
+    transactions_[id] = {exchange.messages, exchange.is_inferred};
+    const std::string name = name_of(exchange, request);
+    if (occurrences_[{name, exchange.messages.front(), exchange.is_inferred}] <
+        max_occurrences(exchange.is_inferred))
+        return true;
+    seen.requests.add_skipped(name, Skipped::repeated);
+    return false;
+}
+
+void Trial::count_skipped(const Gate::Connection& connection, const Exchange& exchange,
+                          Worker& worker) {
+    const model::Request& request = connection.request;
+    const bool is_background = seen.requests.is_background(exchange.shape);
+    const bool is_named = !exchange.messages.empty();
+    const bool is_poll = request.role != Role::ordinary || seen.fetches.contains(request.name);
+    constexpr std::size_t max_shapes = 10'000;
+    if (worker.polls.size() > max_shapes) worker.polls.clear();
+    const std::uint32_t repeats = ++worker.polls[exchange.shape];
+    const std::string name = is_named ? name_of(exchange, request) : request.name;
+
+    // Work that is no step still shows that the worker is busy. Only a write about a message counts
+    // for ever: anything else that repeats may be a heartbeat.
+    const bool is_work = has_messages() && !is_poll && !is_background &&
+                         (is_named ? connection.reply.changed_data : repeats <= 3);
+    if (is_work) moved_ = now();
+    if (is_work || repeats == 1) worker.heard = now();
+    if (!is_work) worker.repeats = std::max(worker.repeats, repeats);
+    if (!is_work && is_named) worker.is_retrying = true;
+    has_background_ |= !is_poll || request.is_script;
+    if (is_baseline() && is_work)
+        seen.slowest_request = std::max(
+            seen.slowest_request, std::chrono::ceil<Milliseconds>(now() - connection.asked_at));
+
+    if (is_poll || (is_named && !is_work))
+        seen.requests.add_skipped(name, Skipped::poll);
+    else if (!worker.is_ready)
+        seen.requests.add_skipped(name, Skipped::start_up);
+    else if (!is_named)
+        seen.requests.add_skipped(processes::inferred_name(request),
+                                  is_background ? Skipped::background : Skipped::no_message);
 }
 
 }  // namespace redeliver::bridge

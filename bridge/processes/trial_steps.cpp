@@ -1,206 +1,256 @@
-// Steps that concern a message: whose turn it is, and what each of them changes.
-
-#include "bridge/processes/trial.h"
+// What a step does to its messages, and which worker holds which message.
 
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "bridge/processes/trial_times.h"
+#include "bridge/processes/trial.h"
 
 namespace redeliver::bridge {
-using namespace trial_times;
 using namespace std::chrono_literals;
-using model::redis::EntryId;
-using model::redis::GroupSnapshot;
-using model::redis::PendingSnapshot;
-using model::redis::Snapshot;
-using model::redis::resp::Words;
-using processes::Event;
 namespace {
 
-/// Rows of all groups, by their place.
-using Rows = std::map<std::tuple<std::string, std::string, EntryId>, PendingSnapshot>;
+using processes::Fault;
+using processes::Location;
+using processes::Locations;
 
-Rows rows_of(const Snapshot& data) {
-    Rows rows;
-    for (const auto& [key, stream] : data.streams)
-        for (const GroupSnapshot& group : stream.groups)
-            for (const PendingSnapshot& row : group.pending)
-                rows.emplace(std::tuple(key, group.name, row.id), row);
-    return rows;
+/// The locations that only a request can change, and that still matter.
+std::vector<Location> lasting(const Locations& locations, std::uint32_t message) {
+    const auto found = locations.find(message);
+    if (found == locations.end()) return {};
+    std::vector<Location> list = found->second;
+    std::erase_if(list, [](const Location& location) {
+        return location.expires || location.state == model::Item::State::settled;
+    });
+    return list;
 }
 
-Event::Kind kind_of(const Purpose& purpose) {
-    if (purpose.threshold) return Event::Kind::claimed;
-    if (purpose.reader) return Event::Kind::delivered;
-    return purpose.command == "XACK" ? Event::Kind::acknowledged : Event::Kind::asked;
+/// Null if the broker does not track a delivery of the message.
+const Location* delivery_in(const std::vector<Location>& locations) {
+    const auto found =
+        std::ranges::find(locations, model::Item::State::delivered, &Location::state);
+    return found == locations.end() ? nullptr : &*found;
 }
 
-/// The id that XADD answers with.
-EntryId id_in(std::string_view answer) {
-    const auto begin = answer.find('\n') + 1;
-    const auto end = answer.find('\r', begin);
-    return model::redis::parse_entry_id(answer.substr(begin, end - begin), 0).value();
+Fault fault_of(model::ServerFault fault) {
+    switch (fault) {
+    case model::ServerFault::forgotten: return Fault::forgotten;
+    case model::ServerFault::memory_full: return Fault::memory_full;
+    case model::ServerFault::failed: return Fault::failed;
+    case model::ServerFault::slow: break;
+    }
+    return Fault::slow;
 }
 
 }  // namespace
 
-bool Trial::serve_next() {
-    const auto is_before = [](const Asked& one, const Asked& other) {
-        const auto order = [](const Asked& asked) {
-            return std::tuple(asked.worker->last_turn, asked.worker->name,
-                              std::string_view(asked.purpose.command), asked.purpose.message);
-        };
-        return order(one) < order(other);
-    };
-    const auto next = std::ranges::min_element(asked_, is_before);
-    // All but one come at once, so that workers which take several get several; the last one comes
-    // while they are at work.
-    if (published_.size() + 1 < messages_) {
-        publish();
-        return true;
+/// Records the step, and returns the fault that is planned for it.
+std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
+                                       const model::Request& request, bool is_late) {
+    Exchange& exchange = exchanges_.at(id);
+    const model::Protocol& server = *gate.find(id)->protocol;
+    const std::string name = name_of(exchange, request);
+    const std::uint32_t first = exchange.messages.empty() ? 0 : exchange.messages.front();
+    const processes::Step step = {name, first, ++occurrences_[{name, first, exchange.is_inferred}],
+                                  exchange.is_inferred};
+    // An idle worker polls for as long as its start-up is watched.
+    if (first == 0 && step.occurrence > 1) return {};
+    record_.steps.push_back(step);
+
+    processes::StepTraits& traits = record_.traits[step];
+    // Later trials know an inferred step by its name, before it is executed.
+    traits.is_late = is_late && !exchange.is_inferred;
+    traits.server = server.name();
+    for (const model::ServerFault fault : request.faults)
+        traits.server_faults.insert(fault_of(fault));
+    std::vector<processes::Step> addresses = {step};
+    for (const std::string& each : request.former_names) {
+        const std::string former = tracker_.generalised(each);
+        if (exchange.is_inferred || std::ranges::count(traits.former_names, former) > 0) continue;
+        addresses.push_back({former, first, ++former_occurrences_[{former, first}]});
+        if (former != name) traits.former_names.push_back(former);
     }
-    const bool can_publish = published_.size() < messages_;
-    if (can_publish && (next == asked_.end() || producers_turn_ <= next->worker->last_turn)) {
-        publish();
-        return true;
+    if (matches_batches_)
+        for (const std::uint32_t number : exchange.messages)
+            if (number != first) addresses.push_back({name, number, 1, exchange.is_inferred});
+    if (exchange.is_inferred && !plan_.fault && step.occurrence == 1)
+        seen.requests.add_inferred(name);
+
+    if (first > 0) {
+        exchange.step = step;
+        if (is_baseline() && !exchange.is_inferred)
+            seen.gap = std::max(seen.gap, std::chrono::ceil<Milliseconds>(now() - last_step_));
+        moved_ = last_step_ = now();
+        worker.last_turn = ++turn_count_;
+        worker.is_ready = true;
     }
-    if (next == asked_.end()) return false;
-    serve(*next);
+    const auto due = std::ranges::find_if(ahead_, [&](const processes::PlannedFault& fault) {
+        return std::ranges::count(addresses, fault.at) > 0;
+    });
+    if (due == ahead_.end()) return {};
+    const Fault fault = due->fault;
+    const bool needs_undo = fault == Fault::killed_before || fault == Fault::request_lost ||
+                            fault == Fault::renamed || fault == Fault::forgotten;
+    const bool needs_notice =
+        fault == Fault::memory_full || fault == Fault::failed || fault == Fault::slow;
+    // The step was early in the baseline. The fault is too late now, and counts as not fired.
+    if (is_late && ((needs_undo && !exchange.has_checkpoint) || needs_notice)) return {};
+    exchange.step = step;
+    ahead_.erase(due);
+    record_.was_struck = ahead_.empty();
+    return fault;
+}
+
+void Trial::finish_step(ConnectionId id, Worker& worker, const Locations& before,
+                        const Messages& moved) {
+    using Meaning = model::Request::Meaning;
+    using Kind = processes::Event::Kind;
+    const Gate::Connection& connection = *gate.find(id);
+    const model::Request& request = connection.request;
+    const model::Response& reply = connection.reply;
+    const Exchange& exchange = exchanges_.at(id);
+    const processes::Step& step = *exchange.step;
+    processes::StepTraits& traits = record_.traits.at(step);
+    const bool delivers = request.meaning == Meaning::reads || request.meaning == Meaning::claims;
+    const Messages returned = tracker_.named_by(reply);
+
+    // One request may finish a message and fetch the next.
+    Messages messages = delivers ? tracker_.named_by(request) : exchange.messages;
+    for (const std::uint32_t number : moved)
+        if (std::ranges::count(returned, number) > 0 && std::ranges::count(messages, number) == 0)
+            messages.push_back(number);
+    bool settles_any = false;
+    for (const std::uint32_t number : messages) {
+        const bool is_named = std::ranges::count(exchange.messages, number) > 0;
+        const bool is_returned = std::ranges::count(returned, number) > 0;
+        const bool is_known = touched_.contains({worker.client, number});
+        const bool is_fetch =
+            delivers || !is_named ||
+            (traits.is_late && !is_known && (is_returned || !is_with_live_worker(number)));
+        const bool departs =
+            !before.empty() && note_departure(number, before, step, is_known || is_fetch);
+        settles_any |= departs;
+        if (number == step.message) traits.is_fetch = is_fetch;
+
+        const auto hold = worker.in_hand.find(number);
+        if (hold != worker.in_hand.end() && hold->second.is_outdated && !is_fetch &&
+            reply.changed_data)
+            return give_up(
+                "a worker was still processing a message after redeliver had taken it for idle and "
+                "skipped time");
+        const bool is_claim = request.idle_threshold.has_value();
+        if (is_claim && plan_.clock == processes::Clock::runs && !plan_.fault &&
+            std::ranges::count(expected_, number) > 0)
+            for (const Worker& other : pool.workers())
+                if (other.is_served() && other.in_hand.contains(number) &&
+                    other.in_hand.at(number).was_fetched)
+                    record_.taken.push_back({number, other.name, worker.name});
+        const bool settles =
+            !is_fetch && (request.meaning == Meaning::settles || (is_tracked() && departs) ||
+                          seen.settles.contains(step.command));
+        note_holder(worker, number, is_fetch, settles);
+
+        const Kind kind = !is_fetch ? (settles ? Kind::acknowledged : Kind::asked)
+                          : request.meaning == Meaning::claims ? Kind::claimed
+                                                               : Kind::delivered;
+        processes::Event& event = log_event(kind, worker.name, number, step.command);
+        const std::vector<Location> now_in = lasting(locations_, number);
+        const std::vector<Location> was_in = lasting(before, number);
+        if (const Location* const delivery = delivery_in(now_in); delivery && is_fetch) {
+            event.deliveries = delivery->deliveries;
+            if (const Location* const earlier = delivery_in(was_in))
+                event.from = consumers_[earlier->consumer];
+            consumers_[delivery->consumer] = worker.name;
+        }
+        // Where the fetch has put a message, it is in progress. That place shows no effect.
+        for (const Location& location : now_in)
+            if (is_fetch && !is_tracked() && !before.empty() && is_baseline() &&
+                std::ranges::count(was_in, location.place, &Location::place) == 0)
+                effects.add_queue(location.pattern);
+    }
+
+    traits.changes_broker = connection.protocol == &broker && reply.changed_data;
+    traits.can_undo =
+        traits.is_late && !traits.is_fetch && connection.protocol == &broker && broker.can_undo();
+    const ClientId first_sender =
+        first_senders_.emplace(std::pair(step.command, step.message), worker.client).first->second;
+    traits.is_incidental = (first_sender != worker.client && !reply.changed_data) ||
+                           (traits.is_late && !traits.is_fetch && !settles_any &&
+                            seen.requests.is_background(exchange.shape));
+    if (is_baseline()) {
+        if (traits.is_fetch) seen.fetches.insert(step.command);
+        seen.slowest_request =
+            std::max(seen.slowest_request, std::chrono::ceil<Milliseconds>(now() - last_step_));
+    }
+
+    if (reply.changed_data) {
+        fruitless_.clear();
+        woken_batchers_.clear();
+        idle_skips_ = 0;
+        has_onlooker_ = has_background_ = false;
+    } else {
+        auto& [times, answer] = fruitless_[{worker.client, exchange.shape, exchange.messages}];
+        times += exchange.fault_after ? 0 : 1;
+        answer = processes::masked(reply.content);
+        has_onlooker_ |= idle_skips_ > 0 && connection.protocol == &broker;
+    }
+    worker.forget_polls();
+    worker.is_retrying = false;
+    moved_ = last_step_ = worker.heard = now();
+    if (!effects.runs_a_command() && !has_much_data_) count_effects({});
+}
+
+/// Returns whether the step took the message out of a place, which may be what settles it.
+bool Trial::note_departure(std::uint32_t number, const Locations& before,
+                           const processes::Step& step, bool is_by_holder) {
+    const std::vector<Location> now_in = lasting(locations_, number);
+    const std::vector<Location> was_in = lasting(before, number);
+    bool leaves_record = false;
+    bool leaves_queue = false;
+    for (const Location& location : was_in) {
+        if (is_tracked() && location.state == model::Item::State::untracked) continue;
+        if (std::ranges::count(now_in, location.place, &Location::place) <
+            std::ranges::count(was_in, location.place, &Location::place))
+            (location.is_own ? leaves_record : leaves_queue) = true;
+    }
+    // Deleting the job's record, or a clean-up by another worker, comes after the settlement.
+    const bool is_first = !record_.settled_by.contains(number);
+    if (!(leaves_queue && (is_by_holder || is_first)) && !(leaves_record && is_first)) return false;
+    record_.settled_by[number] = step.command;
     return true;
 }
 
-void Trial::publish() {
-    const std::uint64_t number = first_number_ + published_.size();
-    Words words = {"XADD", seen_.stream, "*"};
-    const auto& message =
-        options_.poison && published_.empty() ? *options_.poison : options_.message;
-    for (const auto& [name, value] : message.fields(number)) {
-        words.push_back(name);
-        words.push_back(value);
+void Trial::note_holder(Worker& worker, std::uint32_t number, bool is_fetch, bool settles) {
+    const bool is_new = touched_.emplace(worker.client, number).second;
+    if (is_fetch || is_new)
+        worker.in_hand[number] = {.since = now(), .waited = worker.waited, .was_fetched = is_fetch};
+    const auto hold = worker.in_hand.find(number);
+    if (hold == worker.in_hand.end()) return;
+    if (is_baseline() && hold->second.was_fetched && !is_fetch && skips_ == 0) {
+        const auto held = now() - hold->second.since - (worker.waited - hold->second.waited);
+        seen.hold = std::max(seen.hold, std::chrono::ceil<Milliseconds>(held));
     }
-    const EntryId id = id_in(gate_.ask(words));
-    published_.push_back({message.key(number), id});
-    gate_.service().expect(published_.back().key);
-    record_.keys.push_back(published_.back().key);
-    producers_turn_ = ++turns_;
-    moved_ = machine_now();
-    look_at_data();
-    tell(Event::Kind::published, "producer", static_cast<std::uint32_t>(published_.size()), "XADD");
+    if (settles) worker.in_hand.erase(hold);
 }
 
-void Trial::serve(const Asked& asked) {
-    const Purpose& purpose = asked.purpose;
-    if (!begin_step(asked)) return;
-    // Whoever reads about this trial wants to know when its effects came.
-    if (plan_.processes == processes::Processes::fresh) look_for_effects();
-    const auto outdated = outdated_.find(published_[purpose.message - 1].id);
-    if (outdated != outdated_.end() && outdated->second == asked.worker->life && !purpose.reader)
-        return give_up(
-            "a worker was still at work on a message when its time was over: it needs more "
-            "--patience");
-    asked.worker->last_turn = ++turns_;
-    asked.worker->waited += machine_now() - gate_.connections().at(asked.connection).asked_at;
-    asked.worker->looks_in_vain = false;
-    for (Worker& worker : workforce_.workers()) worker.forget_polls();
-    const Peer peer = gate_.connections().at(asked.connection).peer;
-    const bool is_done_elsewhere =
-        peer == Peer::service || (peer == Peer::database && !purpose.command.starts_with("SELECT"));
-    const std::uint64_t changes = gate_.changes();
-    if (is_due()) {
-        jumps_in_pause_ = 0;
-        strike(asked);
-    } else {
-        carry_out(asked, true);
-    }
-    moved_ = machine_now();
-    // Who only looks, and leaves things as they are, may do so for ever.
-    if (is_done_elsewhere || gate_.changes() != changes) {
-        idle_jumps_ = 0;
-        has_onlooker_ = false;
-        let_on_.clear();
-    } else if (idle_jumps_ > 0) {
-        has_onlooker_ = true;
-    }
+/// Looks at the broker again, and returns the messages that have moved.
+processes::Messages Trial::relocate() {
+    constexpr std::size_t much_data = 5000;
+    const std::vector<model::Place>& places = broker.places();
+    std::size_t items = 0;
+    for (const model::Place& place : places) items += place.items.size();
+    has_much_data_ = items > much_data;
+    const Locations before = std::exchange(locations_, tracker_.locate(places));
+    for (const std::uint32_t number : record_.unpublished) locations_.erase(number);
+    Messages moved;
+    for (const std::uint32_t number : published_)
+        if (lasting(before, number) != lasting(locations_, number)) moved.push_back(number);
+    return moved;
 }
 
-void Trial::carry_out(const Asked& asked, bool is_heard) {
-    const Snapshot before = data_;
-    const Words words = without_block(*gate_.connections().at(asked.connection).request);
-    gate_.execute(asked.connection, asked.purpose.reader ? &words : nullptr);
-    look_at_data();
-    const std::size_t first_event = record_.events.size();
-    const Purpose& purpose = asked.purpose;
-    tell(kind_of(purpose), asked.worker->name, purpose.message, purpose.command);
-    for (const std::uint32_t message : purpose.others)
-        tell(kind_of(purpose), asked.worker->name, message, purpose.command);
-    note_changes(*asked.worker, before, is_heard, first_event);
-    if (is_heard) gate_.answer(asked.connection);
-    asked.worker->heard = machine_now();
-}
-
-/// What the step that was written down from this event on has to say of this message, if it is one.
-/// A read or a transaction may be about more of them than it names.
-Event* Trial::event_about(const EntryId& id, std::size_t first_event) {
-    const auto found = std::ranges::find(published_, id, &PublishedMessage::id);
-    if (found == published_.end()) return nullptr;
-    const auto message = static_cast<std::uint32_t>(found - published_.begin()) + 1;
-    auto& events = record_.events;
-    for (std::size_t i = first_event; i < events.size(); ++i)
-        if (events[i].message == message) return &events[i];
-    Event event = events[first_event];
-    event.message = message;
-    event.deliveries = 0;
-    event.from.clear();
-    events.push_back(std::move(event));
-    return &events.back();
-}
-
-/// Who has which entry in hand now.
-void Trial::note_changes(const Worker& worker, const Snapshot& before, bool is_heard,
-                         std::size_t first_event) {
-    const Rows old_rows = rows_of(before);
-    const Rows rows = rows_of(data_);
-    for (const auto& [place, row] : rows) {
-        const auto old = old_rows.find(place);
-        if (old != old_rows.end() && old->second.delivery_count == row.delivery_count &&
-            old->second.consumer == row.consumer && old->second.delivered_at == row.delivered_at)
-            continue;
-        outdated_.erase(row.id);
-        if (Event* const event = event_about(row.id, first_event)) {
-            event->deliveries = static_cast<std::uint32_t>(row.delivery_count);
-            if (old != old_rows.end()) event->from = name_of(old->second.consumer);
-        }
-        note_taken(row, worker);
-        if (is_heard)
-            in_hand_[row.id] = {worker.life, machine_now(), worker.waited};
-        else
-            in_hand_.erase(row.id);
-    }
-    for (const auto& [place, row] : old_rows) {
-        if (rows.contains(place)) continue;
-        event_about(row.id, first_event);
-        const auto had = in_hand_.find(row.id);
-        if (had == in_hand_.end()) continue;
-        const auto work = machine_now() - had->second.since - (worker.waited - had->second.waited);
-        if (!plan_.fault && had->second.life == worker.life)
-            seen_.work = std::max(seen_.work, std::chrono::ceil<std::chrono::milliseconds>(work));
-        in_hand_.erase(had);
-    }
-}
-
-/// Whoever had it may still be at work on it. A paused one is: that is what the pause is for.
-void Trial::note_taken(const PendingSnapshot& row, const Worker& by) {
-    const auto had = in_hand_.find(row.id);
-    // Nor does it matter under a fault, where effects decide.
-    if (plan_.clock != processes::Clock::runs || plan_.fault || had == in_hand_.end()) return;
-    const Worker* const from = workforce_.find(had->second.life);
-    const auto message = std::ranges::find(published_, row.id, &PublishedMessage::id);
-    if (!from || !from->is_present() || message == published_.end()) return;
-    const auto number = static_cast<std::uint32_t>(message - published_.begin()) + 1;
-    record_.taken.push_back({.message = number, .from = from->name, .by = by.name});
+bool Trial::is_with_live_worker(std::uint32_t number) const {
+    return std::ranges::any_of(pool.workers(), [&](const Worker& worker) {
+        return worker.is_served() && touched_.contains({worker.client, number});
+    });
 }
 
 }  // namespace redeliver::bridge

@@ -1,125 +1,162 @@
-// How time passes for the broker, and when it may.
-
-#include "bridge/processes/trial.h"
+// Skipping time, so that idle thresholds, leases and locks pass at once.
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 
-#include "bridge/processes/trial_times.h"
+#include "bridge/processes/trial.h"
 
 namespace redeliver::bridge {
-using namespace trial_times;
 using namespace std::chrono_literals;
-using model::redis::resp::Words;
-using processes::Event;
+namespace {
 
-/// Whoever has a message and could still be at work on it has been silent for long enough.
-bool Trial::all_hands_are_empty() {
-    const Moment now = machine_now();
-    const auto enough = !plan_.fault && seen_.work == 0ms ? std::chrono::milliseconds(unknown_work)
-                                                          : std::max(3 * seen_.work, 250ms);
-    for (const auto& [id, hand] : in_hand_) {
-        const Worker* const worker = workforce_.find(hand.life);
-        if (!worker || !worker->is_present() || worker->child->waits_for_one_answer()) continue;
-        // A part of it may ask for what others have left, whatever this message comes to.
-        const Moment heard = worker->looks_in_vain ? moved_ : std::max(worker->heard, moved_);
-        if (now - heard < enough || worker->child->is_busy()) return false;
-    }
-    return true;
+/// Each skip is ten times as long as the one before. After this many, no worker will react.
+constexpr std::uint32_t max_idle_skips = 3;
+/// A message that fails at every delivery is given up after this many.
+constexpr std::uint32_t max_skips = 30;
+
+}  // namespace
+
+/// Gives the workers the chance to recover messages. Returns false once they have had every chance.
+bool Trial::offers_recovery(const Messages& left) {
+    const bool has_workers = std::ranges::any_of(pool.workers(), &Worker::is_served);
+    if (!has_workers && paused_ && skips_in_pause_ == 0) skip_past_threshold();
+    if (!has_workers) return false;
+    return is_tracked() ? offers_claims(left) : offers_library_recovery(left);
 }
 
-/// Whoever waits for more with a message in hand comes back to it when its BLOCK ends, which is
-/// long before others may claim it.
-bool Trial::let_readers_on() {
-    const Purpose* next = nullptr;
-    SessionId reader{};
-    for (const auto& [number, purpose] : waiting_) {
-        const Life life = gate_.connections().at(number).life;
-        const bool has_message = std::ranges::any_of(
-            in_hand_, [&](const auto& each) { return each.second.life == life; });
-        if (!has_message || *purpose.block == 0ms || let_on_.contains(life)) continue;
-        if (next && *next->block <= *purpose.block) continue;
-        next = &purpose;
-        reader = number;
+bool Trial::offers_claims(const Messages& left) {
+    if (wakes_batching_reader()) return true;
+    // Many workers look for abandoned messages by a timer, which follows the machine's clock.
+    if (idle_skips_ > 0 && !has_looked_ && !left.empty() && is_anybody_awake() &&
+        waits_once("claim", setup.patience, seen.has_claims ? 1s : 0s,
+                   "a worker to claim a pending message"))
+        return true;
+    if (paused_ && skips_in_pause_ >= 2) return false;
+    if (idle_skips_ < max_idle_skips && skips_ < max_skips) {
+        skip_past_threshold();
+        return true;
+    }
+    // A message that nobody has read needs no claim, only a reader that is backing off.
+    for (const std::uint32_t number : left)
+        if (std::ranges::count(locations_.at(number), model::Item::State::unread,
+                               &processes::Location::state) > 0)
+            return !paused_ && is_anybody_awake() &&
+                   waits_once("unread", setup.patience, 1s,
+                              "a worker to read " + record_.keys[number - 1]);
+    return false;
+}
+
+bool Trial::offers_library_recovery(const Messages& left) {
+    const Milliseconds interval = std::max<Milliseconds>(2 * seen.gap, 1s);
+    std::string place;
+    for (const processes::Location& location : locations_[left.front()])
+        if (place.empty() || is_unfinished(location)) place = location.pattern;
+    const std::string name = (paused_ ? "pause " : "recovery ") + place;
+    // A finding is confirmed only by the full wait.
+    const bool is_short = seen.futile_waits.contains(name) &&
+                          (paused_ || plan_.processes == processes::Processes::kept);
+    const Milliseconds limit = std::min<Milliseconds>(
+        setup.patience, is_short || !is_anybody_awake() ? 4 * interval : 24h);
+    // The last skip also expires records that must outlast the library's own timers, so it is late.
+    const Milliseconds due =
+        idle_skips_ + 1 == max_idle_skips ? limit / 2 : std::min(idle_skips_ * interval, limit / 3);
+    if (idle_skips_ < max_idle_skips && skips_ < max_skips && quiet() >= due) {
+        skip_past_threshold();
+        return true;
+    }
+    if (waits(limit, fmt::format("a worker to recover {} from '{}'", record_.keys[left.front() - 1],
+                                 place)))
+        return true;
+    seen.futile_waits.insert(name);
+    return false;
+}
+
+/// A worker that collects a batch returns to its messages when its blocking read ends, which is
+/// long before others may claim them.
+bool Trial::wakes_batching_reader() {
+    Worker* next = nullptr;
+    Milliseconds shortest = Milliseconds::max();
+    for (Worker& worker : pool.workers()) {
+        if (!worker.is_served() || worker.in_hand.empty() ||
+            woken_batchers_.contains(worker.client))
+            continue;
+        for (const ConnectionId id : worker.waiting)
+            if (const auto timeout = gate.request(id)->timeout; timeout && *timeout < shortest) {
+                next = &worker;
+                shortest = *timeout;
+            }
     }
     if (!next) return false;
-    const Gate::Connection& connection = gate_.connections().at(reader);
-    let_on_.insert(connection.life);
-    gate_.pass(*next->block);
-    const Words at_once = without_block(*connection.request);
-    pass(reader, *workforce_.find(connection.life), &at_once);
-    moved_ = machine_now();
+    woken_batchers_.insert(next->client);
+    skip_time(shortest);
+    wake_readers(*next, false);
+    moved_ = now();
     return true;
 }
 
-/// Many look for what others have left by a timer, which goes by the machine's clock.
-bool Trial::is_look_due() {
-    if (idle_jumps_ == 0 || has_looked_) return false;
-    Moment::duration enough = options_.patience;
-    if (seen_.is_left_alone) enough = seen_.has_claims ? late_work : 0s;
-    if (machine_now() - moved_ > enough) {
-        seen_.is_left_alone = true;
-        return false;
-    }
-    pause_ = together;
-    return true;
+void Trial::skip_time(Milliseconds time) {
+    if (!broker.has_own_clock()) return;
+    effects.keep_expiring([&] { broker.set_time(broker_time_ += time); });
+    record_.skipped += time;
 }
 
-void Trial::jump() {
+void Trial::skip_past_threshold() {
+    // Where no claim has shown a threshold, a worker may still have one.
+    Milliseconds time = std::min<Milliseconds>(seen.longest_threshold.value_or(60s), 24h * 365);
+    for (std::uint32_t i = 0; i < idle_skips_; ++i) time *= 10;
+    time += 1s;
+    skip_time(time);
+    ++skips_;
+    ++idle_skips_;
+    ++skips_in_pause_;
     has_looked_ = false;
-    // Where nobody has named a threshold, somebody may have one all the same.
-    std::chrono::milliseconds threshold = seen_.threshold.value_or(usual_threshold);
-    for (std::uint32_t i = 0; i < idle_jumps_; ++i) threshold *= 10;
-    gate_.pass(threshold + 1s);
-    ++jumps_;
-    ++idle_jumps_;
-    tell(Event::Kind::time_passed, "", 0,
-         fmt::format("{} s pass", std::chrono::ceil<std::chrono::seconds>(threshold + 1s).count()));
-    for (const auto& [id, hand] : in_hand_)
-        if (const Worker* const worker = workforce_.find(hand.life); worker && worker->is_present())
-            outdated_[id] = hand.life;
-    look_at_data();
-    bool has_woken = wake_readers();
-    for (Worker& worker : workforce_.workers()) {
+    fruitless_.clear();
+    if (broker.has_own_clock())
+        log_event(processes::Event::Kind::time_passed, "", 0,
+                  fmt::format("{} s pass", std::chrono::ceil<std::chrono::seconds>(time).count()));
+    bool will_look = false;
+    for (Worker& worker : pool.workers()) {
+        if (!worker.is_served()) continue;
+        will_look |= !blocks_for_ever(worker);
         worker.forget_polls();
-        if (!worker.has_waited) has_woken = true;
+        wake_readers(worker, false);
+        for (auto& [number, hold] : worker.in_hand)
+            hold.is_outdated = is_tracked() && hold.was_fetched && !worker.is_retrying &&
+                               worker.child->activity().threads > 1;
     }
-    // Who waits for ever looks at old messages only when a new one comes, as it does in production.
-    if (!has_woken && !seen_.group.empty()) publish();
-    moved_ = machine_now();
+    if (!is_tracked()) return;
+    moved_ = now();
+    // A worker that blocks for ever looks at old messages only when a new one arrives.
+    if (!will_look && std::ranges::any_of(pool.workers(), &Worker::is_served))
+        to_publish_.push_back(add_message(numbers.reserve(1), false, false));
 }
 
-/// Reads end as if their time were over, but for those that wait for ever.
-bool Trial::wake_readers() {
-    bool has_woken = false;
-    for (const auto& [number, purpose] : std::exchange(waiting_, {})) {
-        if (*purpose.block == 0ms) continue;
-        const auto& connection = gate_.connections().at(number);
-        const Words at_once = without_block(*connection.request);
-        pass(number, *workforce_.find(connection.life), &at_once);
-        has_woken = true;
-    }
-    return has_woken;
+/// Ends blocking reads as if their time were over. Unless `wakes_all`, only those with a timeout.
+void Trial::wake_readers(Worker& worker, bool wakes_all) {
+    std::erase_if(worker.waiting, [&](ConnectionId id) {
+        const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+        if (!request || request->role != model::Request::Role::waiting) return true;
+        if (!request->timeout && !wakes_all) return false;
+        gate.execute(id);
+        worker.heard = now();
+        poll_timeout_ = 0ms;
+        return true;
+    });
 }
 
-/// Where the question is whether work takes longer than others wait, the clock goes on. Once a
-/// message is old enough to be claimed, somebody looks.
-void Trial::let_time_run() {
-    if (plan_.clock != processes::Clock::runs) return;
-    const Moment now = machine_now();
-    gate_.pass(std::chrono::duration_cast<sim::Duration>(now - std::exchange(clock_set_, now)));
-    look_at_data();
-    for (auto& [id, hand] : in_hand_) {
-        const auto threshold = seen_.least_threshold.value_or(usual_threshold);
-        if (hand.is_sought || now - hand.since <= threshold) continue;
-        hand.is_sought = true;
-        sort_requests();
-        wake_readers();
-        return;
-    }
-    pause_ = together;
+bool Trial::blocks_for_ever(const Worker& worker) {
+    return !worker.waiting.empty() && std::ranges::none_of(worker.waiting, [&](ConnectionId id) {
+        return gate.request(id)->timeout.has_value();
+    });
+}
+
+/// False if every worker is a single thread in a read without a timeout. No timer can fire there.
+bool Trial::is_anybody_awake() {
+    return std::ranges::any_of(pool.workers(), [&](const Worker& worker) {
+        return worker.is_served() &&
+               !(blocks_for_ever(worker) && worker.child->activity().awaits_one_reply);
+    });
 }
 
 }  // namespace redeliver::bridge

@@ -1,6 +1,7 @@
 #include "explore/processes/campaign.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -16,92 +17,124 @@ using Outcome = Tried::Outcome;
 
 constexpr std::size_t most_faults = 3;
 
-std::vector<Step> sorted_steps(const Record& record) {
-    std::vector<Step> steps = record.steps;
-    std::ranges::sort(steps);
-    return steps;
-}
-
 class Campaign {
 public:
     Campaign(const RunTrial& run, const CampaignPlan& plan, CampaignResult& result)
         : run_(run), plan_(plan), result_(result), findings_(run, plan) {}
 
-    void try_everything(const std::function<void(const Record& calm)>& look);
+    void try_everything(const std::function<void(Record& first)>& inspect);
 
 private:
-    // One after the other; each puts its first finding into the result, for whoever ends it before
-    // the others are there.
-    void try_singles();
-    void try_starts();
+    /// Each group of trials has its own finding for a promise.
+    enum class Group : std::uint8_t { no_fault, singles, starts, combined };
+    struct Slot {
+        /// Its place in the result's findings.
+        std::size_t index = 0;
+        std::uint32_t confirmations_tried = 0;
+    };
+
+    /// Returns whether a violation is confirmed.
+    bool check_without_faults(const TrialPlan& trial, const Record& record);
+    void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried);
     void try_pairs();
     void try_random();
-    /// Runs it and writes down what came of it. Returns whether that is enough.
+    void confirm_all();
+    /// Runs a trial and records its outcome. Returns whether there are enough findings.
     bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
-    bool has_enough() const {
-        return plan_.enough_findings > 0 && broken_.size() >= plan_.enough_findings;
-    }
+    void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
+                     const Record& record);
+    bool has_enough() const;
+    bool has_time();
 
     Tried outcome_of(const TrialPlan& trial, const Record& record) const;
-    /// Takes what could show nothing new from what can be tried.
+    /// Removes the faults that could show nothing new.
     void narrow(Sequel& sequel) const;
 
     const RunTrial& run_;
     const CampaignPlan& plan_;
     CampaignResult& result_;
     Findings findings_;
-    /// What breaks something alone.
+    /// Faults that break a promise alone, with the names of their steps.
     std::set<std::pair<Fault, std::string>> guilty_;
-    /// Where more can strike.
     std::vector<Sequel> sequels_;
-    std::set<Promise> broken_;
-    std::uint32_t looks_ = 0;
-    bool is_found_ = false;
+    std::map<std::pair<Group, Promise>, Slot> slots_;
+    bool is_out_of_time_ = false;
 };
 
-void Campaign::try_everything(const std::function<void(const Record& calm)>& look) {
+void Campaign::try_everything(const std::function<void(Record& first)>& inspect) {
     result_.calm = run_({.processes = Processes::fresh});
-    look(result_.calm);
-    result_.findings = findings_.of({}, result_.calm);
-    if (!result_.findings.empty()) return;
-    const Record second = run_({});
-    result_.is_repeatable = sorted_steps(second) == sorted_steps(result_.calm);
-    std::vector<Finding> findings;
+    inspect(result_.calm);
+    if (check_without_faults({}, result_.calm)) return;
+    std::vector<std::pair<TrialPlan, Record>> others;
+    const auto run_and_keep = [&](const TrialPlan& trial) {
+        return others.emplace_back(trial, run_(trial)).second;
+    };
+    result_.baseline = find_injection_points(run_and_keep, result_.calm);
+    for (const auto& [trial, record] : others)
+        if (trial.idle_for.count() == 0 && check_without_faults(trial, record)) return;
     if (plan_.is_hasty()) {
         const TrialPlan hasty = {.clock = Clock::runs};
-        findings = findings_.of(hasty, run_(hasty));
-        result_.findings = findings;
-        for (const Finding& each : findings)
-            if (each.hits > 0) broken_.insert(each.breach.promise);
+        check_without_faults(hasty, run_(hasty));
         if (has_enough()) return;
     }
-    try_singles();
-    const auto goes_on = [&] { return !is_found_ || !has_enough(); };
-    if (goes_on() && plan_.has_starts) try_starts();
-    if (goes_on() && plan_.has_pairs) try_pairs();
-    if (goes_on() && plan_.random > 0) try_random();
+    const auto singles = plan_singles(result_.baseline.points, plan_.faults, plan_.expected);
+    const auto starts = plan_starts(result_.calm, plan_.faults);
+    result_.planned = singles.size();
+    result_.is_planned = true;
+    plan_.on_planned();
+    try_each(singles, result_.tried);
+    if (!has_enough() && plan_.has_starts) {
+        result_.starts.planned = starts.size();
+        try_each(starts, result_.starts.tried);
+    }
+    if (!has_enough() && plan_.has_pairs) try_pairs();
+    if (!has_enough() && plan_.random > 0) try_random();
+    confirm_all();
+    result_.is_finished = !is_out_of_time_;
+}
+
+bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record) {
+    std::vector<std::size_t> added;
+    for (const Breach& breach : judge(record, plan_.expected)) {
+        const Slot slot = {.index = result_.findings.size()};
+        if (!slots_.emplace(std::pair(Group::no_fault, breach.promise), slot).second) continue;
+        result_.findings.push_back({.breach = breach, .plan = trial, .record = record});
+        added.push_back(slot.index);
+    }
+    for (const std::size_t index : added)
+        findings_.repeat(result_.findings[index], plan_.tries_of_a_finding);
+    return std::ranges::any_of(result_.findings, &Finding::is_confirmed);
+}
+
+void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried) {
+    for (const PlannedFault& fault : faults)
+        if (!has_time() || try_out({.fault = fault}, tried, faults.size())) return;
+}
+
+void Campaign::confirm_all() {
     std::vector<Tried> combined = result_.pairs.tried;
     combined.insert(combined.end(), result_.random.tried.begin(), result_.random.tried.end());
-    for (const auto* const tried : {&result_.tried, &result_.starts.tried, &combined})
-        for (const PromiseInfo& promise : every_promise())
-            if (auto finding = findings_.among(*tried, promise.promise))
-                findings.push_back(std::move(*finding));
-    result_.findings = std::move(findings);
+    for (const auto& [key, slot] : slots_) {
+        const auto [group, promise] = key;
+        Finding& finding = result_.findings[slot.index];
+        if (group == Group::no_fault || (is_out_of_time_ && finding.is_confirmed())) continue;
+        findings_.simplify(group == Group::singles  ? result_.tried
+                           : group == Group::starts ? result_.starts.tried
+                                                    : combined,
+                           finding);
+    }
 }
 
-void Campaign::try_singles() {
-    const std::vector<PlannedFault> all = plan_singles(result_.calm, plan_.faults, plan_.expected);
-    result_.planned = all.size();
-    for (const PlannedFault& fault : all)
-        if (!plan_.has_time() || try_out({.fault = fault}, result_.tried, all.size())) return;
+bool Campaign::has_enough() const {
+    std::set<Promise> broken;
+    for (const Finding& finding : result_.findings) broken.insert(finding.breach.promise);
+    return plan_.enough_findings > 0 && broken.size() >= plan_.enough_findings &&
+           std::ranges::any_of(result_.findings, &Finding::is_confirmed);
 }
 
-void Campaign::try_starts() {
-    const std::vector<PlannedFault> all = plan_starts(result_.calm, plan_.faults);
-    result_.starts.planned = all.size();
-    for (const PlannedFault& fault : all)
-        if (!plan_.has_time() || try_out({.fault = fault}, result_.starts.tried, all.size()))
-            return;
+bool Campaign::has_time() {
+    is_out_of_time_ = is_out_of_time_ || !plan_.has_time();
+    return !is_out_of_time_;
 }
 
 /// Every kind of pair comes once before anything else, as it is with single ones.
@@ -122,7 +155,7 @@ void Campaign::try_pairs() {
     all.insert(all.end(), others.begin(), others.end());
     result_.pairs.planned = all.size();
     for (const TrialPlan& pair : all)
-        if (!plan_.has_time() || try_out(pair, result_.pairs.tried, all.size())) return;
+        if (!has_time() || try_out(pair, result_.pairs.tried, all.size())) return;
 }
 
 /// Each adds a fault to a trial that has been seen, so that its step is known to come.
@@ -135,7 +168,7 @@ void Campaign::try_random() {
     // Where few trials are left to be drawn, most draws come again.
     const std::uint32_t enough_draws = 20 * plan_.random;
     for (std::uint32_t draw = 0; draw < enough_draws && !sequels_.empty(); ++draw) {
-        if (result_.random.tried.size() == plan_.random || !plan_.has_time()) return;
+        if (result_.random.tried.size() == plan_.random || !has_time()) return;
         const auto drawn = [&](sim::Label label, std::size_t size) {
             return sim::below(size, choices.bits(label, sim::SubjectKey{0}, draw));
         };
@@ -152,7 +185,8 @@ void Campaign::try_random() {
 bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned) {
     const Record record = run_(trial);
     tried.push_back(outcome_of(trial, record));
-    plan_.tell(tried.size(), planned);
+    for (const Step& step : record.steps)
+        if (step.message > 0) result_.recovery_steps.insert(step.command);
     const Outcome outcome = tried.back().outcome;
     const bool can_go_on = outcome == Outcome::as_promised || outcome == Outcome::known;
     const std::size_t faults = trial.then.size() + 1;
@@ -162,17 +196,33 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
         sequels_.push_back(sequel_of(trial, record, result_.calm, plan_.faults));
         narrow(sequels_.back());
     }
-    if (outcome != Outcome::broken) return false;
-    if (faults == 1 && !is_start) guilty_.emplace(trial.fault->fault, trial.fault->at.command);
+    const Group group = is_start ? Group::starts : faults == 1 ? Group::singles : Group::combined;
+    if (outcome == Outcome::broken && group == Group::singles)
+        guilty_.emplace(trial.fault->fault, trial.fault->at.command);
+    std::set<Promise> broken;
     for (const Breach& breach : tried.back().breaches)
-        if (!plan_.known.has(breach.promise, trial)) broken_.insert(breach.promise);
-    if (is_found_) return has_enough();
-    if (looks_ == Findings::most_culprits) return false;
-    ++looks_;
-    Finding finding = findings_.first_look(tried.back());
-    is_found_ = finding.hits > 0;
-    if (is_found_) result_.findings.push_back(std::move(finding));
-    return is_found_ && has_enough();
+        if (!plan_.known.has(breach.promise, trial) && broken.insert(breach.promise).second)
+            add_finding(group, trial, breach, record);
+    // Confirming now means that a campaign that is cut short still has a result.
+    for (const Promise promise : broken) {
+        Slot& slot = slots_.at({group, promise});
+        Finding& finding = result_.findings[slot.index];
+        if (!finding.is_confirmed() && slot.confirmations_tried++ < Findings::most_culprits)
+            findings_.repeat(finding, 1);
+    }
+    plan_.on_trial(tried.size(), planned);
+    return has_enough();
+}
+
+void Campaign::add_finding(Group group, const TrialPlan& trial, const Breach& breach,
+                           const Record& record) {
+    const auto [slot, is_new] =
+        slots_.emplace(std::pair(group, breach.promise), Slot{.index = result_.findings.size()});
+    if (is_new) result_.findings.emplace_back();
+    Finding& finding = result_.findings[slot->second.index];
+    ++finding.extent;
+    if (finding.is_confirmed()) return;
+    finding = {.breach = breach, .plan = trial, .extent = finding.extent, .record = record};
 }
 
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
@@ -208,9 +258,16 @@ void Campaign::narrow(Sequel& sequel) const {
 
 }  // namespace
 
+std::vector<Tried> every_trial(const CampaignResult& result) {
+    std::vector<Tried> all = result.tried;
+    for (const Further* const further : {&result.starts, &result.pairs, &result.random})
+        all.insert(all.end(), further->tried.begin(), further->tried.end());
+    return all;
+}
+
 void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
-                     const std::function<void(const Record& calm)>& look, CampaignResult& result) {
-    Campaign(run, plan, result).try_everything(look);
+                     const std::function<void(Record& first)>& inspect, CampaignResult& result) {
+    Campaign(run, plan, result).try_everything(inspect);
 }
 
 }  // namespace redeliver::processes

@@ -2,11 +2,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "explore/processes/baseline.h"
 #include "explore/processes/fault.h"
 #include "explore/processes/judgement.h"
 #include "explore/processes/known.h"
@@ -14,83 +14,89 @@
 
 namespace redeliver::processes {
 
-using RunTrial = std::function<Record(const TrialPlan&)>;
-
-/// What came of one fault at one step, or of several.
+/// The outcome of one trial with faults.
 struct Tried {
     enum class Outcome : std::uint8_t {
         as_promised,
         broken,
-        known,        ///< broken in a way that is accepted
-        not_reached,  ///< this time the step did not come
+        known,        ///< broken in a way that --accept allows
+        not_reached,  ///< a planned fault never fired
         undecided
     };
     PlannedFault fault;
     Outcome outcome = Outcome::as_promised;
     std::vector<Breach> breaches = {};
-    std::string why = {};  ///< Of what is undecided.
-    /// What struck besides.
+    std::string why = {};  ///< Why it is undecided.
+    /// Further faults in the same trial.
     std::vector<PlannedFault> then = {};
 };
 
-/// Trials that only some ask for: with more than one fault each, or while workers start.
+/// Trials that need an option: with several faults, or with faults at start-up.
 struct Further {
     std::size_t planned = 0;
-    /// Those that could show nothing new: one of the faults breaks something alone, or strikes a
-    /// message that the others have left as it was.
+    /// Trials that could show nothing new: one of the faults breaks a promise alone, or it would
+    /// hit a message that the other faults have not disturbed.
     std::size_t left_out = 0;
     std::vector<Tried> tried = {};
 };
 
-/// A promise that broke, with the simplest trial that does it.
+/// A broken promise, with the simplest trial that breaks it.
 struct Finding {
     Breach breach;
-    /// Maybe without any fault.
+    /// It may have no fault.
     TrialPlan plan;
-    /// How many of the faults break this promise.
+    /// How many trials broke this promise.
     std::uint32_t extent = 0;
-    /// Tried again with fresh processes: how often, and how often it broke.
+    /// How often the trial was repeated with fresh processes, and how often it broke again.
     std::uint32_t tries = 0;
     std::uint32_t hits = 0;
-    /// Of one of those, or of the first time.
+    /// A trial that shows the violation.
     Record record;
+    /// Other messages that the same fault harmed in the same way.
+    std::vector<std::uint32_t> others = {};
+
+    bool is_confirmed() const { return hits > 0; }
 };
 
 struct CampaignPlan {
     std::vector<Fault> faults = {};
     /// What may break without being a finding.
     KnownBreaches known = {};
-    /// Stops when so many promises are broken, and one of them was seen to break again; 0 never
-    /// does.
+    /// Stop when this many promises are broken and one finding is confirmed. 0 never stops.
     std::uint32_t enough_findings = 0;
-    /// At most: less often where that takes long.
+    /// A finding whose trials are slow is repeated less often.
     std::uint32_t tries_of_a_finding = 5;
-    /// Whether workers are struck while they start, too.
     bool has_starts = false;
-    /// Whether every pair of faults is tried, too.
     bool has_pairs = false;
-    /// How many trials are drawn that have up to three faults, and by which seed.
+    /// How many random trials with up to three faults to run, and their seed.
     std::uint32_t random = 0;
     std::uint64_t seed = 1;
-    /// How often each message is to take effect.
+    /// How often each message must take effect.
     Effects expected = {};
     std::uint32_t workers = 1;
-    /// Asked before each trial: whether there is time for it.
+    /// Asked before each trial with faults.
     std::function<bool()> has_time = [] { return true; };
-    /// Told after each trial.
-    std::function<void(std::size_t done, std::size_t of)> tell = [](std::size_t, std::size_t) {};
-    /// Told when a broken promise breaks again with fresh processes, which is long before all has
-    /// been tried. The same promise may come more than once.
-    std::function<void(const Finding& finding)> tell_seen_again = [](const Finding&) {};
-    /// Whether workers take so long that others claim what they have in hand: then that is shown by
-    /// a trial in which the clock runs.
+    /// Called once the injection points are known.
+    std::function<void()> on_planned = [] {};
+    /// Called after each trial with faults.
+    std::function<void(std::size_t done, std::size_t of)> on_trial = [](std::size_t, std::size_t) {
+    };
+    /// Called whenever a finding is confirmed, which is long before the campaign ends.
+    std::function<void(const Finding& finding)> on_confirmed = [](const Finding&) {};
+    /// Whether work takes longer than the idle threshold. A trial with a running clock then shows
+    /// what follows.
     std::function<bool()> is_hasty = [] { return false; };
 };
 
 struct CampaignResult {
+    /// The first trial without faults.
     Record calm;
-    /// Whether two trials without fault had the same steps.
-    bool is_repeatable = true;
+    Baseline baseline;
+    /// Names of steps in trials with faults.
+    std::set<std::string> recovery_steps;
+    bool is_planned = false;
+    /// Whether it was stopped neither by time nor by an exception.
+    bool is_finished = false;
     std::size_t planned = 0;
     std::vector<Tried> tried;
     Further starts;
@@ -99,12 +105,14 @@ struct CampaignResult {
     std::vector<Finding> findings;
 };
 
-/// Two trials without a fault, then every fault at every step, one at a time; then each broken
-/// promise again. Where that is wanted, several faults at a time follow. What breaks without any
-/// fault ends it there. `look` sees the first trial, and may throw where it shows nothing.
+std::vector<Tried> every_trial(const CampaignResult& result);
+
+/// Runs trials without faults, then every fault at every step, then the further trials that the
+/// plan asks for, and then confirms each finding. A promise that breaks without any fault ends the
+/// campaign. `inspect` sees the first trial, and throws if the workers cannot be tested.
 ///
-/// `result` is as complete as can be when something is thrown.
+/// If anything throws, `result` has all trials and findings so far, confirmed or not.
 void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
-                     const std::function<void(const Record& calm)>& look, CampaignResult& result);
+                     const std::function<void(Record& first)>& inspect, CampaignResult& result);
 
 }  // namespace redeliver::processes

@@ -32,7 +32,7 @@ PlannedFault read_fault(const Value& planned, const std::string& file, const std
     std::vector<std::string_view> faults;
     for (const FaultInfo& info : every_fault()) faults.push_back(info.name);
     PlannedFault read{.at = {fault.text("command"), fault.number("message", 0, any),
-                             fault.number("occurrence", 1, any)},
+                             fault.number("occurrence", 1, any), fault.boolean("inferred")},
                       .fault = fault.named<Fault>("kind", fault_named, faults)};
     fault.finish();
     return read;
@@ -44,11 +44,17 @@ Value fault_value(const PlannedFault& planned) {
     put(fault, "command", text_value(planned.at.command));
     put(fault, "message", number_value(planned.at.message));
     put(fault, "occurrence", number_value(planned.at.occurrence));
+    if (planned.at.is_inferred)
+        put(fault, "inferred", Value{.kind = Value::Kind::boolean, .text = "true"});
     return fault;
 }
 
-/// Version 2 came with several faults, those at the start, and messages that are overtaken.
+/// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
+/// OVERTAKEN. Version 3 adds inferred steps and newer options.
 std::uint64_t version_of(const Case& recorded) {
+    if (needs_new_format(recorded.setup) ||
+        has_single_message({.fault = recorded.fault, .then = recorded.then}))
+        return 3;
     const bool is_new = !recorded.then.empty() ||
                         (recorded.fault && recorded.fault->at.message == 0) ||
                         recorded.breach.promise == Promise::none_overtaken;
@@ -81,9 +87,11 @@ Case read_case(std::string_view text, const std::string& file) {
     Members members(document, file, "");
     const std::uint32_t version = members.number(version_key, 1, any);
     if (version > case_version)
-        throw BadInput({file, document.find(version_key)->line, 0, "/worker_case"},
-                       fmt::format("found version {}, this program knows {}: take a newer one",
-                                   version, case_version));
+        throw BadInput(
+            {file, document.find(version_key)->line, 0, "/worker_case"},
+            fmt::format(
+                "found version {}, but this program reads up to version {}: upgrade redeliver",
+                version, case_version));
     Case recorded;
     recorded.setup = read_setup(members);
     if (members.optional("clock"))
@@ -97,7 +105,7 @@ Case read_case(std::string_view text, const std::string& file) {
         recorded.fault = read_fault(*planned, file, "/fault");
     if (const Value* const then = members.optional("then")) {
         if (then->kind != Value::Kind::list || !recorded.fault)
-            members.refuse("then", "a list of faults behind 'fault'");
+            members.refuse("then", "a list of faults, together with 'fault'");
         for (std::size_t i = 0; i < then->children.size(); ++i)
             recorded.then.push_back(
                 read_fault(then->children[i], file, fmt::format("/then/{}", i)));

@@ -1,17 +1,19 @@
 #include "explore/processes/effects.h"
 
+#include <algorithm>
 #include <charconv>
+#include <span>
+#include <utility>
 
 #include <fmt/format.h>
 
-#include "explore/processes/message.h"
+#include "explore/processes/decoding.h"
+#include "explore/processes/request_history.h"
 
 namespace redeliver::processes {
 namespace {
 
-using namespace model::redis;
-
-/// The number that a counter shows; anything else is there once.
+/// The value of a counter. Any other value counts once.
 std::uint32_t counted(const std::string& value) {
     std::uint32_t number = 0;
     const char* const last = value.data() + value.size();
@@ -19,120 +21,103 @@ std::uint32_t counted(const std::string& value) {
     return error == std::errc{} && end == last ? number : 1;
 }
 
-std::string without_key(std::string name, std::string_view key) {
-    return name.replace(name.find(key), key.size(), "{}");
+EffectOrder mentioned_in(std::string_view text, const std::vector<std::string>& keys) {
+    const DecodedText decoded(text);
+    EffectOrder messages;
+    for (std::uint32_t i = 0; i < keys.size(); ++i)
+        if (decoded.mentions(keys[i])) messages.push_back(i + 1);
+    return messages;
 }
 
-/// Collects what is known of one message.
-struct Search {
-    std::map<Place, Effects>& found;
-    std::uint32_t message;
-    std::string_view key;
-
-    void add(Place::Kind kind, const std::string& name, std::uint32_t times) {
-        if (times > 0) found[{kind, name}][message] += times;
+EffectPlace::Kind effect_kind(model::Place::Kind kind) {
+    switch (kind) {
+    case model::Place::Kind::calls: return EffectPlace::Kind::call;
+    case model::Place::Kind::stream: return EffectPlace::Kind::stream;
+    case model::Place::Kind::list: return EffectPlace::Kind::list;
+    case model::Place::Kind::value:
+    case model::Place::Kind::map: return EffectPlace::Kind::counter;
+    case model::Place::Kind::set:
+    case model::Place::Kind::sorted_set: break;
     }
+    return EffectPlace::Kind::member;
+}
 
-    void look_at(const std::string& name, const StreamSnapshot& stream) {
-        std::uint32_t times = 0;
-        for (const Entry& entry : stream.entries)
-            for (std::size_t i = 0; i < entry.body.size(); ++i)
-                if (names(entry.body.value(i), key) || names(entry.body.field(i), key)) {
-                    ++times;
-                    break;
-                }
-        add(Place::Kind::stream, name, times);
-    }
-
-    void look_at(const std::string& name, const StringSnapshot& string) {
-        if (names(name, key))
-            add(Place::Kind::counter, without_key(name, key), counted(string.value));
-    }
-
-    void look_at(Place::Kind kind, const std::string& name, const StringsSnapshot& strings) {
-        std::uint32_t times = 0;
-        for (const std::string& each : strings.strings) times += names(each, key) ? 1 : 0;
-        add(kind, name, times);
-    }
-
-    /// A field that names the message counts as often as its number says; a hash of its own is
-    /// there once.
-    void look_at(const std::string& name, const HashSnapshot& hash) {
-        if (names(name, key)) return add(Place::Kind::counter, without_key(name, key), 1);
-        std::uint32_t times = 0;
-        for (const auto& [field, value] : hash.fields)
-            if (names(field, key)) times += counted(value);
-        add(Place::Kind::counter, name, times);
-    }
-
-    void look_at(const std::string& name, const SortedSetSnapshot& sorted) {
-        std::uint32_t times = 0;
-        for (const auto& [score, member] : sorted.set.members())
-            times += names(member, key) ? 1 : 0;
-        add(Place::Kind::member, name, times);
-    }
-};
+/// How often a place that is named after a message shows its effect.
+std::uint32_t times_in_own(const model::Place& place) {
+    if (place.kind == model::Place::Kind::value) return counted(place.items.front().text);
+    const bool repeats = effect_kind(place.kind) < EffectPlace::Kind::counter;
+    return repeats ? static_cast<std::uint32_t>(place.items.size()) : 1;
+}
 
 }  // namespace
 
-Effects effects_in_lines(std::string_view text, const std::vector<std::string>& keys) {
-    Effects effects;
-    while (!text.empty()) {
-        const auto end = std::min(text.find('\n'), text.size());
-        const std::string_view line = text.substr(0, end);
-        for (std::uint32_t i = 0; i < keys.size(); ++i)
-            if (names(line, keys[i])) ++effects[i + 1];
-        text.remove_prefix(std::min(end + 1, text.size()));
-    }
-    return effects;
+Tally tally_lines(const std::vector<std::string>& lines, const std::vector<std::string>& keys) {
+    Tally tally{.order = EffectOrder()};
+    for (const std::string& line : lines)
+        for (const std::uint32_t message : mentioned_in(line, keys)) {
+            ++tally.effects[message];
+            tally.order->push_back(message);
+        }
+    return tally;
 }
 
-std::string text(const Place& place) {
+std::string text(const EffectPlace& place) {
     switch (place.kind) {
-    case Place::Kind::call: return fmt::format("the calls '{}'", place.name);
-    case Place::Kind::stream: return fmt::format("the stream '{}'", place.name);
-    case Place::Kind::list: return fmt::format("the list '{}'", place.name);
-    case Place::Kind::counter: return fmt::format("the keys '{}'", place.name);
-    case Place::Kind::member: return fmt::format("the set '{}'", place.name);
+    case EffectPlace::Kind::call: return fmt::format("the calls '{}'", place.name);
+    case EffectPlace::Kind::stream: return fmt::format("the stream '{}'", place.name);
+    case EffectPlace::Kind::list: return fmt::format("the list '{}'", place.name);
+    case EffectPlace::Kind::counter: return fmt::format("the keys '{}'", place.name);
+    case EffectPlace::Kind::member: return fmt::format("the set '{}'", place.name);
     }
     return place.name;
 }
 
-std::map<Place, Effects> effects_in_broker(const Snapshot& data, std::string_view source,
-                                           const std::vector<std::string>& keys) {
-    std::map<Place, Effects> found;
-    for (std::uint32_t i = 0; i < keys.size(); ++i) {
-        Search search{found, i + 1, keys[i]};
-        for (const auto& [name, stream] : data.streams)
-            if (name != source && !stream.expires_at) search.look_at(name, stream);
-        for (const auto& [name, string] : data.strings)
-            if (!string.expires_at) search.look_at(name, string);
-        for (const auto& [name, list] : data.lists)
-            if (!list.expires_at) search.look_at(Place::Kind::list, name, list);
-        for (const auto& [name, set] : data.sets)
-            if (!set.expires_at) search.look_at(Place::Kind::member, name, set);
-        for (const auto& [name, hash] : data.hashes)
-            if (!hash.expires_at) search.look_at(name, hash);
-        for (const auto& [name, sorted] : data.sorted_sets)
-            if (!sorted.expires_at) search.look_at(name, sorted);
+void PlaceCounter::count(const std::vector<model::Place>& places,
+                         const std::vector<std::string>& keys, Tallies& tallies) {
+    std::map<EffectPlace, std::multimap<std::uint64_t, std::uint32_t>> sequences;
+    for (const model::Place& place : places) {
+        EffectPlace name = {effect_kind(place.kind), place.name};
+        const EffectOrder owners = mentioned_in(place.name, keys);
+        for (const std::uint32_t owner : owners)
+            name.name = with_placeholder(std::move(name.name), keys[owner - 1]);
+        name.name = without_path_ids(name.name);
+        const auto add = [&](std::uint32_t message, std::uint32_t times) {
+            if (times == 0) return;
+            tallies[name].effects[message] += times;
+            tallies[name].expires = place.expires_in.has_value();
+        };
+        if (!owners.empty() && place.kind != model::Place::Kind::calls) {
+            for (const std::uint32_t owner : owners) add(owner, times_in_own(place));
+            continue;
+        }
+        // A value such as `last_order` is overwritten, so it shows no effect.
+        if (place.kind == model::Place::Kind::value) continue;
+        for (const model::Item& item : place.items)
+            for (const std::uint32_t message : mentioned_in(item.text, keys)) {
+                add(message, place.kind == model::Place::Kind::map ? counted(item.value) : 1);
+                if (name.kind < EffectPlace::Kind::counter)
+                    sequences[name].emplace(item.sequence, message);
+            }
     }
-    return found;
+    for (const auto& [name, sequence] : sequences) {
+        EffectOrder order;
+        for (const auto& [number, message] : sequence) order.push_back(message);
+        tallies[name].order =
+            name.kind == EffectPlace::Kind::list ? order_of_list(name.name, order) : order;
+    }
 }
 
-std::string call_name(std::string_view method, std::string_view target, std::string_view key) {
-    std::string path(target.substr(0, target.find('?')));
-    if (!key.empty() && names(path, key)) path = without_key(path, key);
-    return fmt::format("{} {}", method, path);
-}
-
-std::map<Place, Effects> effects_in_calls(const std::vector<Call>& calls,
-                                          const std::vector<std::string>& keys) {
-    std::map<Place, Effects> found;
-    for (const Call& call : calls)
-        for (std::uint32_t i = 0; i < keys.size(); ++i)
-            if (names(call.text, keys[i]))
-                ++found[{Place::Kind::call, call_name(call.method, call.target, keys[i])}][i + 1];
-    return found;
+std::optional<EffectOrder> PlaceCounter::order_of_list(const std::string& name, EffectOrder items) {
+    ListGrowth& list = lists_[name];
+    const EffectOrder before = std::exchange(list.items, items);
+    if (!before.empty() && before.size() < items.size()) {
+        const bool is_at_start = std::ranges::equal(before, std::span(items).first(before.size()));
+        const bool is_at_end = std::ranges::equal(before, std::span(items).last(before.size()));
+        if (is_at_start != is_at_end) list.is_newest_first = is_at_end;
+    }
+    if (!list.is_newest_first && items.size() > 1) return {};
+    if (list.is_newest_first == true) std::ranges::reverse(items);
+    return items;
 }
 
 }  // namespace redeliver::processes

@@ -1,49 +1,60 @@
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "explore/processes/record.h"
-#include "model/redis/server/snapshot.h"
+#include "model/protocol.h"
 
 namespace redeliver::processes {
 
-/// In how many lines each key stands.
-Effects effects_in_lines(std::string_view text, const std::vector<std::string>& keys);
-
-/// What a worker has asked of the service beside the broker, and what was done.
-struct Call {
-    std::string method;  ///< `POST`
-    std::string target;  ///< `/charges?order=o-1`
-    std::string text;    ///< All of it.
+/// What one place shows of the messages of a trial.
+struct Tally {
+    Effects effects = {};
+    /// Nothing if the place does not show an order, like a counter or a set.
+    std::optional<EffectOrder> order = {};
+    bool expires = false;
 };
 
-/// `POST /charges/{}`: what calls have in common that are about different messages.
-std::string call_name(std::string_view method, std::string_view target, std::string_view key);
+/// Counts the lines that mention each key.
+Tally tally_lines(const std::vector<std::string>& lines, const std::vector<std::string>& keys);
 
-/// Where workers leave a trace of each message: calls of the service, or a place in the broker.
-struct Place {
-    /// Those of the first kinds can hold a message more than once, those of the last cannot.
+/// A place where workers leave a trace of each message.
+struct EffectPlace {
     enum class Kind : std::uint8_t { call, stream, list, counter, member };
     Kind kind = Kind::stream;
     /// `POST /charges`, `done`, `paid:{}`
     std::string name;
-    friend auto operator<=>(const Place&, const Place&) = default;
+    friend auto operator<=>(const EffectPlace&, const EffectPlace&) = default;
 };
 
 /// `the stream 'done'`
-std::string text(const Place& place);
+std::string text(const EffectPlace& place);
 
-/// All places that know a message, but for the stream that it came with, and for what expires.
-std::map<Place, Effects> effects_in_broker(const model::redis::Snapshot& data,
-                                           std::string_view source,
-                                           const std::vector<std::string>& keys);
+using Tallies = std::map<EffectPlace, Tally>;
 
-/// By their names.
-std::map<Place, Effects> effects_in_calls(const std::vector<Call>& calls,
-                                          const std::vector<std::string>& keys);
+/// Counts effects in the places of the servers, again and again.
+class PlaceCounter {
+public:
+    /// Adds every place that mentions a key to `tallies`.
+    void count(const std::vector<model::Place>& places, const std::vector<std::string>& keys,
+               Tallies& tallies);
+
+private:
+    /// Workers push to either end of a list, and only its growth shows which.
+    struct ListGrowth {
+        std::optional<bool> is_newest_first = {};
+        EffectOrder items = {};
+    };
+
+    std::optional<EffectOrder> order_of_list(const std::string& name, EffectOrder items);
+
+    std::map<std::string, ListGrowth> lists_;
+};
 
 }  // namespace redeliver::processes

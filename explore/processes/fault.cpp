@@ -9,20 +9,19 @@ namespace {
 constexpr std::array faults = {
     FaultInfo{Fault::killed_before, "killed before", "its worker is killed before {}"},
     FaultInfo{Fault::killed_after, "killed after",
-              "its worker is killed after {}, before it has the answer"},
+              "its worker is killed after {}, before it gets the reply"},
     FaultInfo{Fault::request_lost, "request lost", "the connection breaks before {} arrives"},
     FaultInfo{Fault::answer_lost, "answer lost",
-              "the connection breaks after {} was carried out, and the answer is lost"},
-    FaultInfo{Fault::paused, "paused",
-              "its worker is paused before {} until its messages are claimed"},
+              "the connection breaks after {} is executed, and the reply is lost"},
+    FaultInfo{Fault::paused, "paused", "its worker is paused at {} while others may take over"},
     FaultInfo{Fault::terminated, "terminated", "its worker gets SIGTERM at {}"},
     FaultInfo{Fault::renamed, "renamed",
-              "its worker is killed before {} and comes back under another name"},
+              "its worker is killed before {} and restarts under another name"},
     FaultInfo{Fault::forgotten, "forgotten",
-              "the broker fails over after {} to a replica that has not heard of it"},
+              "the broker fails over after {} to a replica that has not received it"},
     FaultInfo{Fault::memory_full, "memory full", "the broker's memory is full at {}"},
-    FaultInfo{Fault::failed, "failed", "the service answers {} with 503, and has done nothing"},
-    FaultInfo{Fault::slow, "slow", "the service takes longer over {} than anybody waits"},
+    FaultInfo{Fault::failed, "failed", "the HTTP stub answers {} with 503 and does nothing"},
+    FaultInfo{Fault::slow, "slow", "the HTTP stub answers {} only after the idle threshold"},
 };
 
 }  // namespace
@@ -37,6 +36,12 @@ std::optional<Fault> fault_named(std::string_view name) {
     const auto found = std::ranges::find(faults, words, &FaultInfo::name);
     if (found == faults.end()) return {};
     return found->fault;
+}
+
+bool has_single_message(const TrialPlan& plan) {
+    return plan.is_single || std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
+               return each.at.is_inferred;
+           });
 }
 
 bool strikes_at_start(const TrialPlan& plan) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -47,12 +48,16 @@ struct Step {
     std::string command;           ///< In capitals: `XACK`.
     std::uint32_t message = 0;     ///< From 1, in the order of their publishing; 0 at the start.
     std::uint32_t occurrence = 1;  ///< From 1.
+    /// The request names no message, so it is a step only in a trial with a single message.
+    bool is_inferred = false;
     friend auto operator<=>(const Step&, const Step&) = default;
 };
 
 struct PlannedFault {
     Step at;
     Fault fault = Fault::killed_before;
+    /// Names that released versions gave the step. An --accept file may still use them.
+    std::vector<std::string> former_names = {};
     friend auto operator<=>(const PlannedFault&, const PlannedFault&) = default;
 };
 
@@ -72,7 +77,14 @@ struct TrialPlan {
     /// Only the first so many, or 0 for all.
     std::uint32_t messages = 0;
     std::uint32_t workers = 0;
+    /// Publishes only one message, and no poison.
+    bool is_single = false;
+    /// Publishes nothing, and watches the workers for this long.
+    std::chrono::milliseconds idle_for{0};
 };
+
+/// Whether the plan asks for a single message, or has a fault that needs one.
+bool has_single_message(const TrialPlan& plan);
 
 /// Whether something strikes before there is any message.
 bool strikes_at_start(const TrialPlan& plan);

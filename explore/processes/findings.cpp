@@ -27,42 +27,28 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
 
 TrialPlan plan_of(const Tried& tried) { return {.fault = tried.fault, .then = tried.then}; }
 
-std::vector<Finding> Findings::of(const TrialPlan& trial, const Record& record) const {
-    std::vector<Finding> findings;
-    const std::vector<Breach> breaches = judge(record, plan_.expected);
-    for (const PromiseInfo& promise : every_promise()) {
-        const auto breach = std::ranges::find(breaches, promise.promise, &Breach::promise);
-        if (breach != breaches.end())
-            findings.push_back(try_again(trial, *breach, plan_.tries_of_a_finding));
-    }
-    return findings;
-}
-
-std::optional<Finding> Findings::among(const std::vector<Tried>& tried, Promise promise) const {
+void Findings::simplify(const std::vector<Tried>& tried, Finding& finding) const {
+    const Promise promise = finding.breach.promise;
     const std::vector<Tried> culprits = that_break(tried, promise, plan_.known);
-    if (culprits.empty()) return {};
-    Finding finding;
     for (std::size_t i = 0; i < std::min<std::size_t>(culprits.size(), most_culprits); ++i) {
         const Breach breach = *std::ranges::find(culprits[i].breaches, promise, &Breach::promise);
         const TrialPlan trial = shrunk(plan_of(culprits[i]), promise);
         const TrialPlan thin = thinned(trial, breach);
-        finding = try_again(thin, breach, plan_.tries_of_a_finding);
-        const bool is_thin = thin.messages > 0 || thin.workers > 0;
-        if (finding.hits == 0 && is_thin)
-            finding = try_again(trial, breach, plan_.tries_of_a_finding);
-        if (finding.hits > 0) break;
+        for (const TrialPlan& plan : {thin, trial}) {
+            Finding simple = {
+                .breach = breach, .plan = plan, .extent = finding.extent, .record = {}};
+            repeat(simple, plan_.tries_of_a_finding);
+            if (simple.is_confirmed()) {
+                for (const Breach& each : culprits[i].breaches)
+                    if (each.promise == promise && each.message != simple.breach.message)
+                        simple.others.push_back(each.message);
+                finding = std::move(simple);
+                return;
+            }
+            if (!finding.is_confirmed()) finding.tries += simple.tries;
+            if (thin.messages == 0 && thin.workers == 0) break;
+        }
     }
-    finding.extent = static_cast<std::uint32_t>(culprits.size());
-    return finding;
-}
-
-Finding Findings::first_look(const Tried& tried) const {
-    const TrialPlan trial = plan_of(tried);
-    const auto breach = std::ranges::find_if(
-        tried.breaches, [&](const Breach& each) { return !plan_.known.has(each.promise, trial); });
-    Finding finding = try_again(shrunk(trial, breach->promise), *breach, 1);
-    finding.extent = 1;
-    return finding;
 }
 
 /// Without every fault that it breaks without.
@@ -83,6 +69,7 @@ TrialPlan Findings::shrunk(const TrialPlan& trial, Promise promise) const {
 /// Without later messages, and with one worker, if it breaks so too.
 TrialPlan Findings::thinned(const TrialPlan& trial, const Breach& breach) const {
     if (plan_.expected.empty()) return trial;
+    const bool is_single = has_single_message(trial);
     // Whoever is overtaken needs somebody who does it.
     std::uint32_t needed = breach.message + (breach.promise == Promise::none_overtaken ? 1 : 0);
     for (const PlannedFault& fault : faults_of(trial)) needed = std::max(needed, fault.at.message);
@@ -97,7 +84,8 @@ TrialPlan Findings::thinned(const TrialPlan& trial, const Breach& breach) const 
     };
     // Poison alone would be no work to see.
     needed = std::max(needed, plan_.expected.begin()->first);
-    if (needed < plan_.expected.rbegin()->first) try_fewer(&TrialPlan::messages, needed);
+    if (!is_single && needed < plan_.expected.rbegin()->first)
+        try_fewer(&TrialPlan::messages, needed);
     if (plan_.workers > 1) try_fewer(&TrialPlan::workers, 1);
     return thin;
 }
@@ -108,26 +96,23 @@ std::vector<Breach> Findings::breaches_in(const TrialPlan& trial, const Record& 
     return judge(record, expected);
 }
 
-/// With fresh processes.
-Finding Findings::try_again(TrialPlan trial, Breach breach, std::uint32_t tries) const {
-    // Where a message is left over, a trial takes long: then a few have to do.
+void Findings::repeat(Finding& finding, std::uint32_t tries) const {
+    // A trial that leaves a message behind is slow, so two repeats must do.
     constexpr std::uint32_t few = 2;
     constexpr std::chrono::seconds long_time{10};
-    trial.processes = Processes::fresh;
-    Finding finding;
-    finding.breach = breach;
-    finding.plan = trial;
+    finding.plan.processes = Processes::fresh;
     std::chrono::microseconds took{0};
-    while (finding.tries < tries && (finding.tries < few || took < long_time)) {
+    for (std::uint32_t i = 0; i < tries && (i < few || took < long_time); ++i) {
+        Record record = run_(finding.plan);
         ++finding.tries;
-        Record record = run_(trial);
         took += record.took;
-        if (!breaks(breaches_in(trial, record), breach.promise)) continue;
-        if (finding.hits++ > 0) continue;
+        const std::vector<Breach> breaches = breaches_in(finding.plan, record);
+        const auto breach = std::ranges::find(breaches, finding.breach.promise, &Breach::promise);
+        if (breach == breaches.end() || finding.hits++ > 0) continue;
+        finding.breach = *breach;
         finding.record = std::move(record);
-        plan_.tell_seen_again(finding);
+        plan_.on_confirmed(finding);
     }
-    return finding;
 }
 
 }  // namespace redeliver::processes

@@ -10,28 +10,25 @@ namespace redeliver::processes {
 
 TrialPlan plan_of(const Tried& tried);
 
-/// Makes findings of what broke a promise: it has to break again with fresh processes, by as few
-/// faults, messages and workers as do it.
+/// Confirms findings: a violation must happen again with fresh processes.
 class Findings {
 public:
-    /// Both have to outlive it.
+    /// Both must outlive this object.
     Findings(const RunTrial& run, const CampaignPlan& plan) : run_(run), plan_(plan) {}
 
-    /// One for each promise that breaks in this trial.
-    std::vector<Finding> of(const TrialPlan& trial, const Record& record) const;
-    /// The promise breaks in some of the trials: the one that shows it best.
-    std::optional<Finding> among(const std::vector<Tried>& tried, Promise promise) const;
-    /// Once more, to know whether it is worth telling before all is tried.
-    Finding first_look(const Tried& tried) const;
+    /// Repeats the finding's trial with fresh processes, and counts the results in the finding.
+    void repeat(Finding& finding, std::uint32_t tries) const;
+    /// Replaces the finding by the one that shows its promise breaking with the fewest faults,
+    /// messages and workers. It stays as it is if none of those can be confirmed.
+    void simplify(const std::vector<Tried>& tried, Finding& finding) const;
 
-    /// What does not come again under one fault may come under another; but there is an end to it.
+    /// How many of the trials that broke a promise are repeated before giving up.
     static constexpr std::uint32_t most_culprits = 3;
 
 private:
     TrialPlan shrunk(const TrialPlan& trial, Promise promise) const;
     TrialPlan thinned(const TrialPlan& trial, const Breach& breach) const;
     std::vector<Breach> breaches_in(const TrialPlan& trial, const Record& record) const;
-    Finding try_again(TrialPlan trial, Breach breach, std::uint32_t tries) const;
 
     const RunTrial& run_;
     const CampaignPlan& plan_;

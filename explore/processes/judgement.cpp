@@ -8,13 +8,13 @@ namespace redeliver::processes {
 namespace {
 
 constexpr std::array promises = {
-    PromiseInfo{Promise::none_lost, "LOST", "it is never done, and nobody has it any more"},
-    PromiseInfo{Promise::none_twice, "TWICE", "it is done again"},
-    PromiseInfo{Promise::none_stuck, "STUCK", "it stays pending, however long one waits"},
+    PromiseInfo{Promise::none_lost, "LOST", "it is never processed"},
+    PromiseInfo{Promise::none_twice, "TWICE", "it is processed again"},
+    PromiseInfo{Promise::none_stuck, "STUCK", "it stays unfinished in the broker"},
     PromiseInfo{Promise::none_taken, "TAKEN",
-                "it is claimed from a worker that is still at work on it"},
-    PromiseInfo{Promise::all_at_work, "ENDED", "the worker ends by itself"},
-    PromiseInfo{Promise::none_overtaken, "OVERTAKEN", "it takes effect after a later one"},
+                "it is claimed from a worker that is still processing it"},
+    PromiseInfo{Promise::all_at_work, "ENDED", "the worker exits"},
+    PromiseInfo{Promise::none_overtaken, "OVERTAKEN", "it takes effect after a later message"},
 };
 
 std::uint32_t count_of(const Effects& effects, std::uint32_t message) {
@@ -42,14 +42,27 @@ const PromiseInfo& info_of(Promise promise) {
     return promises.at(static_cast<std::size_t>(promise));
 }
 
+std::string place_of(const Breach& breach, const Record& record) {
+    for (const auto& [place, effects] : record.effects_by_place) {
+        const std::uint32_t count = count_of(effects, breach.message);
+        if (breach.promise == (count == 0 ? Promise::none_lost : Promise::none_twice) && count != 1)
+            return place;
+    }
+    return {};
+}
+
 std::vector<Breach> judge(const Record& record, const Effects& expected) {
     std::vector<Breach> breaches;
     if (record.ending == Record::Ending::undecided) return breaches;
     for (const auto& [message, times] : expected) {
+        if (record.unpublished.contains(message)) continue;
         const std::uint32_t seen = count_of(record.effects, message);
+        std::uint32_t fewest = seen;
+        for (const auto& [place, effects] : record.effects_by_place)
+            fewest = std::min(fewest, count_of(effects, message));
         // Whoever has not been done yet is not lost: it is still to be had.
         const bool is_left = std::ranges::count(record.left, message) > 0;
-        if (seen < times && !is_left) breaches.push_back({Promise::none_lost, message});
+        if (fewest < times && !is_left) breaches.push_back({Promise::none_lost, message});
         if (seen > times) breaches.push_back({Promise::none_twice, message});
     }
     for (const TakenMessage& taken : record.taken)

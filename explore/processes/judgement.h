@@ -39,6 +39,9 @@ struct Breach {
     friend auto operator<=>(const Breach&, const Breach&) = default;
 };
 
+/// The place that shows a lost or repeated effect, if several are checked. Otherwise empty.
+std::string place_of(const Breach& breach, const Record& record);
+
 /// What is wrong with how a trial came out; nothing where it is undecided. `expected`
 /// says how often each message is to take effect.
 std::vector<Breach> judge(const Record& record, const Effects& expected);

@@ -39,6 +39,8 @@ auto take(std::string_view& line, const Infos& infos, Name name, const scenarios
 }  // namespace
 
 KnownBreaches::KnownBreaches(std::string_view text, const std::string& file) {
+    // Editors on Windows start a file with a byte order mark.
+    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     std::uint32_t number = 0;
     while (!text.empty()) {
         const auto end = std::min(text.find('\n'), text.size());
@@ -57,7 +59,7 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
         const auto end = std::min(line.find(next_mark), line.size());
         const std::string_view command = trimmed(line.substr(0, end));
         if (command.empty())
-            throw scenarios::BadInput(place, "there is no command, allowed is one such as XACK");
+            throw scenarios::BadInput(place, "the step is missing, expected one such as XACK");
         culprits.emplace_back(fault, command);
         line.remove_prefix(std::min(end + next_mark.size(), line.size()));
     }
@@ -76,11 +78,13 @@ bool KnownBreaches::has(Promise promise, const PlannedFault& fault) const {
 }
 
 bool KnownBreaches::has(Promise promise, const TrialPlan& plan) const {
-    const Culprits culprits = culprits_of(plan);
     const auto is_within = [&](const Culprits& known) {
         auto next = known.begin();
-        for (const Culprit& each : culprits)
-            if (next != known.end() && each == *next) ++next;
+        for (const PlannedFault& each : faults_of(plan))
+            if (next != known.end() && each.fault == next->first &&
+                (each.at.command == next->second ||
+                 std::ranges::count(each.former_names, next->second) > 0))
+                ++next;
         return next == known.end();
     };
     return std::ranges::any_of(
@@ -96,7 +100,7 @@ void KnownBreaches::add(Promise promise, const TrialPlan& plan) {
 }
 
 std::string KnownBreaches::text() const {
-    std::string text = "# What is known to break, and accepted: finding, fault, command.\n";
+    std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
     for (const auto& [promise, culprits] : all_) {
         std::string faults;
         for (const auto& [fault, command] : culprits)

@@ -1,6 +1,8 @@
 #include "explore/processes/message.h"
 
 #include <algorithm>
+#include <charconv>
+#include <optional>
 #include <stdexcept>
 
 #include <fmt/format.h>
@@ -8,31 +10,52 @@
 namespace redeliver::processes {
 namespace {
 
-constexpr std::string_view number_mark = "{n}";
 constexpr std::string_view shared_mark = "{k}";
 
-/// Added to what messages share, since no message may have that number: a key can be a number
-/// alone.
+/// Added to the shared number, so that it is never mistaken for a key that is a bare number.
 constexpr std::uint64_t first_shared = 100'000;
 
 bool is_blank(char c) { return c == ' ' || c == '\t'; }
 
-/// Letters and digits go on a word, and so do bytes above ASCII.
-bool continues(char c) {
-    const auto byte = static_cast<unsigned char>(c);
+bool belongs_to_key(char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' ||
-           byte >= 0x80;
+           c == '-' || c == '.' || static_cast<unsigned char>(c) >= 0x80;
 }
 
-bool belongs_to_key(char c) { return continues(c) || c == '-' || c == '.'; }
+/// `{n}` or `{n:12}` in a text.
+struct NumberMark {
+    std::size_t begin = 0;
+    std::size_t end = 0;
+    std::size_t width = 0;
+};
 
-/// Takes one `name=value` from the beginning of the text.
+std::optional<NumberMark> find_number_mark(std::string_view text) {
+    constexpr std::size_t widest = 32;
+    for (auto at = text.find("{n"); at != std::string_view::npos; at = text.find("{n", at + 1)) {
+        const char* end = text.data() + at + 2;
+        const char* const last = text.data() + text.size();
+        std::size_t width = 0;
+        if (end != last && *end == ':') end = std::from_chars(end + 1, last, width).ptr;
+        if (end != last && *end == '}' && width <= widest)
+            return NumberMark{at, static_cast<std::size_t>(end - text.data()) + 1, width};
+    }
+    return {};
+}
+
+std::string with_number(std::string text, std::uint64_t number) {
+    while (const auto mark = find_number_mark(text))
+        text.replace(mark->begin, mark->end - mark->begin,
+                     fmt::format("{:0{}}", number, std::max<std::size_t>(mark->width, 1)));
+    return text;
+}
+
+/// Takes one `name=value` from the start of the text.
 std::pair<std::string, std::string> take_field(std::string_view& text, std::string_view whole) {
     const auto equals = text.find('=');
     const auto blank = std::min(text.find(' '), text.find('\t'));
     if (equals == 0 || equals == std::string_view::npos || blank < equals)
         throw std::invalid_argument(
-            fmt::format("found '{}', allowed are fields like 'order=o-{{n}} cents=999'", whole));
+            fmt::format("found '{}', expected fields such as 'order=o-{{n}} cents=999'", whole));
     const std::string name(text.substr(0, equals));
     text.remove_prefix(equals + 1);
     const char quote = text.empty() ? '\0' : text.front();
@@ -40,28 +63,12 @@ std::pair<std::string, std::string> take_field(std::string_view& text, std::stri
     if (is_quoted) text.remove_prefix(1);
     std::size_t end = is_quoted ? text.find(quote) : 0;
     if (end == std::string_view::npos)
-        throw std::invalid_argument(fmt::format("the quote behind '{}=' does not end", name));
+        throw std::invalid_argument(fmt::format("the quote after '{}=' is not closed", name));
     if (!is_quoted)
         while (end < text.size() && !is_blank(text[end])) ++end;
     std::string value(text.substr(0, end));
     text.remove_prefix(std::min(end + (is_quoted ? 1 : 0), text.size()));
     return {name, std::move(value)};
-}
-
-std::string with_number(std::string text, std::string_view mark, std::uint64_t number) {
-    const std::string digits = std::to_string(number);
-    for (auto at = text.find(mark); at != std::string::npos;
-         at = text.find(mark, at + digits.size()))
-        text.replace(at, mark.size(), digits);
-    return text;
-}
-
-std::string word_round(const std::string& value, std::size_t mark) {
-    std::size_t begin = mark;
-    std::size_t end = mark + number_mark.size();
-    while (begin > 0 && belongs_to_key(value[begin - 1])) --begin;
-    while (end < value.size() && belongs_to_key(value[end])) ++end;
-    return value.substr(begin, end - begin);
 }
 
 }  // namespace
@@ -73,33 +80,51 @@ MessageTemplate::MessageTemplate(std::string_view text) : text_(text) {
         fields_.push_back(take_field(text, text_));
     }
     for (const auto& [name, value] : fields_) {
-        const auto mark = value.find(number_mark);
-        if (mark == std::string::npos) continue;
-        key_ = word_round(value, mark);
-        const auto begin = value.rfind(key_, mark);
+        const auto mark = find_number_mark(value);
+        if (!mark) continue;
+        auto [begin, end, width] = *mark;
+        while (begin > 0 && belongs_to_key(value[begin - 1])) --begin;
+        while (end < value.size() && belongs_to_key(value[end])) ++end;
+        key_ = value.substr(begin, end - begin);
         if (value.substr(0, begin).ends_with(shared_mark) ||
-            value.substr(begin + key_.size()).starts_with(shared_mark))
-            throw std::invalid_argument(fmt::format(
-                "found '{}', allowed is a {{k}} that is no part of the word with {{n}}, "
-                "such as 'order=o-{{n}} account=a-{{k}}'",
-                text_));
+            value.substr(end).starts_with(shared_mark))
+            throw std::invalid_argument(
+                fmt::format("found '{}', expected {{k}} and {{n}} in different words, such as "
+                            "'order=o-{{n}} account=a-{{k}}'",
+                            text_));
         return;
     }
     throw std::invalid_argument(fmt::format(
-        "found '{}', allowed is what has a {{n}} in it: messages are told apart by it", text_));
+        "found '{}', expected a value with {{n}}, which tells the messages apart", text_));
 }
 
 MessageTemplate::Fields MessageTemplate::fields(std::uint64_t number) const {
     Fields fields = fields_;
     for (auto& [name, value] : fields) {
-        value = with_number(std::move(value), number_mark, number);
-        value = with_number(std::move(value), shared_mark, first_shared + first_number_);
+        value = with_number(std::move(value), number);
+        for (auto at = value.find(shared_mark); at != std::string::npos;
+             at = value.find(shared_mark))
+            value.replace(at, shared_mark.size(), std::to_string(first_shared + first_number_));
     }
     return fields;
 }
 
-std::string MessageTemplate::key(std::uint64_t number) const {
-    return with_number(key_, number_mark, number);
+std::string MessageTemplate::key(std::uint64_t number) const { return with_number(key_, number); }
+
+std::vector<std::uint64_t> MessageTemplate::numbers_in(std::string_view text) const {
+    const NumberMark mark = *find_number_mark(key_);
+    const std::string_view before = std::string_view(key_).substr(0, mark.begin);
+    const std::string_view after = std::string_view(key_).substr(mark.end);
+    std::vector<std::uint64_t> numbers;
+    for (auto at = text.find(before); at < text.size();) {
+        std::uint64_t number = 0;
+        const char* const last = text.data() + text.size();
+        const auto [end, error] = std::from_chars(text.data() + at + before.size(), last, number);
+        const auto rest = static_cast<std::size_t>(end - text.data());
+        if (error == std::errc{} && text.substr(rest).starts_with(after)) numbers.push_back(number);
+        at = text.find(before, std::max(at + 1, rest));
+    }
+    return numbers;
 }
 
 bool MessageTemplate::is_ordered() const {
@@ -107,18 +132,5 @@ bool MessageTemplate::is_ordered() const {
         return field.second.find(shared_mark) != std::string::npos;
     });
 }
-
-std::uint32_t times_named(std::string_view text, std::string_view key) {
-    std::uint32_t times = 0;
-    for (auto at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
-        const std::size_t end = at + key.size();
-        const bool begins = at == 0 || !continues(text[at - 1]);
-        const bool ends = end == text.size() || !continues(text[end]);
-        if (begins && ends) ++times;
-    }
-    return times;
-}
-
-bool names(std::string_view text, std::string_view key) { return times_named(text, key) > 0; }
 
 }  // namespace redeliver::processes

@@ -8,26 +8,29 @@
 
 namespace redeliver::processes {
 
-/// What the messages of a trial look like: fields and values, in which `{n}` stands for a number
-/// that no other message of the same run has, so that nobody's memory takes one for another. `{k}`
-/// stands for a number that all messages of a trial share, as those of one account do: whoever
-/// writes it wants them to take effect in order.
+/// The fields of a trial's messages. `{n}` stands for a number that no other message has had, so
+/// that a worker's database never takes a new message for an old one; `{n:12}` pads it with zeros.
+/// `{k}` stands for a number that all messages of a trial share, and requires them to take effect
+/// in order.
 class MessageTemplate {
 public:
     using Fields = std::vector<std::pair<std::string, std::string>>;
 
-    /// `order=o-{n} cents=999`; a value with blanks stands in quotes, 'so' or "so". Throws
+    /// `order=o-{n} cents=999`. A value with spaces goes in single or double quotes. Throws
     /// std::invalid_argument, which says what was found and what is allowed.
     explicit MessageTemplate(std::string_view text);
 
     const std::string& text() const { return text_; }
     Fields fields(std::uint64_t number) const;
-    /// What the message is known by: the word round the first `{n}`, `o-17`.
+    /// The word around the first `{n}`, by which a message is recognised: `o-17`.
     std::string key(std::uint64_t number) const;
+    /// `o-{n}`
+    const std::string& key_pattern() const { return key_; }
+    /// The numbers of everything in a text that looks like a key.
+    std::vector<std::uint64_t> numbers_in(std::string_view text) const;
 
-    /// Whether the messages belong together.
     bool is_ordered() const;
-    /// From now on they belong with the message of this number, and with no earlier one.
+    /// Gives `{k}` a new value, for the trial whose first message has this number.
     void begin_anew(std::uint64_t first_number) { first_number_ = first_number; }
 
 private:
@@ -36,11 +39,5 @@ private:
     std::string key_;
     std::uint64_t first_number_ = 1;
 };
-
-/// Whether the text has the key as a word: `paid:o-1`, but not `o-17`.
-bool names(std::string_view text, std::string_view key);
-
-/// How often it has it.
-std::uint32_t times_named(std::string_view text, std::string_view key);
 
 }  // namespace redeliver::processes

@@ -1,39 +1,33 @@
 #include "explore/processes/plans.h"
 
 #include <algorithm>
-#include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 
-#include "explore/processes/statements.h"
-
 namespace redeliver::processes {
 namespace {
 
-/// Commands that need memory, and so fail where there is none.
-bool needs_memory(const std::string& command) {
-    static const std::set<std::string, std::less<>> growing = {"XADD",  "SET",     "EXEC", "INCR",
-                                                               "HSET",  "ZADD",    "SADD", "RPUSH",
-                                                               "LPUSH", "HINCRBY", "SETNX"};
-    return growing.contains(command) || command.starts_with("EVAL ");  // Most scripts write.
-}
-
-/// Of the service: `POST /charges`.
-bool is_call(const std::string& command) { return command.find(" /") != std::string::npos; }
-
-bool applies(Fault fault, const Step& step, const Record& calm) {
-    const bool strikes_before = fault == Fault::killed_before || fault == Fault::request_lost ||
-                                fault == Fault::renamed || fault == Fault::forgotten;
-    if (strikes_before && std::ranges::count(calm.known_late, step) > 0) return false;
+/// The fault at this step, if it can be injected there.
+std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Record& record) {
+    const auto found = record.traits.find(step);
+    const StepTraits traits = found == record.traits.end() ? StepTraits() : found->second;
+    const bool can_precede = !traits.is_late || traits.can_undo;
+    bool applies = true;
     switch (fault) {
-    case Fault::memory_full: return needs_memory(step.command);
-    case Fault::forgotten: return !is_call(step.command) && !is_statement(step.command);
+    case Fault::killed_before:
+    case Fault::request_lost:
+    case Fault::renamed: applies = can_precede; break;
+    case Fault::forgotten: applies = can_precede && traits.server_faults.contains(fault); break;
+    case Fault::memory_full:
     case Fault::failed:
-    case Fault::slow: return is_call(step.command);
-    default: return true;
+    case Fault::slow: applies = !traits.is_late && traits.server_faults.contains(fault); break;
+    default: break;
     }
+    if (!applies || traits.is_incidental) return {};
+    return PlannedFault{step, fault, traits.former_names};
 }
 
 /// What was done about a message, and how often it was delivered. A fault that changes nothing of
@@ -60,10 +54,11 @@ std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fau
     std::set<std::pair<Fault, std::string>> begun;
     for (const Fault fault : faults)
         for (const Step& step : calm.steps) {
-            if (!applies(fault, step, calm)) continue;
+            const auto planned = planned_at(step, fault, calm);
+            if (!planned) continue;
             const bool counts = expected.contains(step.message);
             const bool is_new = counts && begun.emplace(fault, step.command).second;
-            (is_new ? all : others).push_back({step, fault});
+            (is_new ? all : others).push_back(*planned);
         }
     all.insert(all.end(), others.begin(), others.end());
     return all;
@@ -92,11 +87,12 @@ Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm
         if (is_new)
             known->second = course_of(step->message, record) == course_of(step->message, calm);
         for (const Fault fault : faults) {
-            if (!applies(fault, *step, record)) continue;
+            const auto planned = planned_at(*step, fault, record);
+            if (!planned) continue;
             if (known->second)
                 ++sequel.left_out;
             else
-                sequel.next.push_back({*step, fault});
+                sequel.next.push_back(*planned);
         }
     }
     return sequel;

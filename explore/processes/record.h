@@ -3,91 +3,124 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "explore/processes/fault.h"
+#include "explore/processes/worker_log.h"
 
 namespace redeliver::processes {
 
 /// How often each message took effect, by its number from 1.
 using Effects = std::map<std::uint32_t, std::uint32_t>;
 
-/// Messages in the order in which they took effect, each as often as it did.
+/// Messages in the order in which they took effect, once for each time.
 using EffectOrder = std::vector<std::uint32_t>;
 
-/// Something that happened in a trial, for a reader.
+/// One line of a trial's timeline.
 struct Event {
     enum class Kind : std::uint8_t {
         published,
-        delivered,  ///< new, or again from the pending list
+        delivered,
         claimed,
         acknowledged,
-        asked,  ///< any other command about a message
+        asked,  ///< any other step
         took_effect,
-        crashed,  ///< killed by us
+        crashed,  ///< killed by a fault
         paused,
         resumed,
-        cut,  ///< its connection was
+        cut,  ///< a fault broke a connection
         ended,
         started,
         time_passed,
         other_fault
     };
     Kind kind = Kind::asked;
-    /// Since the first message was published, with the time that was made to pass.
+    /// Since the start of the trial, including the time that was skipped.
     std::chrono::microseconds at{0};
-    std::string who;            ///< `worker-1`, `producer`; empty for the world.
+    std::string who = {};       ///< `worker-1`, `producer`, or empty.
     std::uint32_t message = 0;  ///< 0 for none.
-    std::string what;           ///< `XACK`, or what happened.
-    /// Of a delivery, how many there have been, and who had it before.
+    std::string what = {};      ///< The name of the step, or what happened.
+    /// For a delivery: the broker's delivery count, if it has one, and the previous owner.
     std::uint32_t deliveries = 0;
-    std::string from;
+    std::string from = {};
 };
 
-/// A worker that ended although nobody had ended it.
+/// A worker that exited although no fault told it to.
 struct EndedWorker {
     std::string name;
     std::string how;  ///< `exit code 1`
-    std::vector<std::string> last_words;
+    std::shared_ptr<const WorkerLog> log = {};
 };
 
-/// A message that was claimed from a worker which had it in hand.
+/// A message that was claimed from a worker that was still processing it.
 struct TakenMessage {
     std::uint32_t message = 0;
     std::string from;
     std::string by;
 };
 
-/// What a trial came to.
+/// What a trial showed about one of its steps. It decides which faults can be injected there.
+struct StepTraits {
+    /// Only its result showed that it is a step.
+    bool is_late = false;
+    /// The broker can take it back, so a fault can be injected before it even if it is late.
+    bool can_undo = false;
+    /// It gave the message to the worker.
+    bool is_fetch = false;
+    bool changes_broker = false;
+    /// A timer or a race between workers caused it, so another trial may not have it.
+    bool is_incidental = false;
+    /// Which of `forgotten`, `memory_full`, `failed` and `slow` its server can inject.
+    std::set<Fault> server_faults = {};
+    std::string server = {};  ///< `Redis`
+    std::vector<std::string> former_names = {};
+};
+
+/// The result of one trial.
 struct Record {
     enum class Ending : std::uint8_t {
-        settled,     ///< every message is read and acknowledged, and every worker waits for more
-        unfinished,  ///< nothing moves any more, and some are not
-        undecided    ///< nothing can be said: `why`
+        settled,     ///< the broker holds no unfinished message
+        unfinished,  ///< it holds some, and no worker takes them
+        undecided    ///< the trial shows nothing: see `why`
     };
     Ending ending = Ending::settled;
     std::string why = {};
-    /// Whether everything came to pass that was planned.
+    /// Whether every planned fault fired.
     bool was_struck = false;
-    /// Those that concern a message, in order.
     std::vector<Step> steps = {};
-    /// What workers asked for when they started, as far as it was seen: they are kept from trial to
-    /// trial.
+    std::map<Step, StepTraits> traits = {};
+    /// The requests of the workers' start-up, which may have been in an earlier trial.
     std::vector<Step> start = {};
-    /// Those of the steps that are only known by their answers, so that nothing can happen before
-    /// them.
-    std::vector<Step> known_late = {};
-    /// Messages that are pending or unread, in the end.
+    /// The name of the request that last took each message out of a place in the broker.
+    std::map<std::uint32_t, std::string> settled_by = {};
+
+    /// Messages that the broker still holds as unfinished, and where.
     std::vector<std::uint32_t> left = {};
+    std::map<std::uint32_t, std::string> last_seen_in = {};
+    /// How long redeliver waited for them by the machine's clock, and how much time it skipped.
+    std::chrono::milliseconds waited{0};
+    std::chrono::milliseconds skipped{0};
     std::vector<EndedWorker> ended = {};
     std::vector<TakenMessage> taken = {};
+
+    /// The highest count of any place that is checked.
     Effects effects = {};
-    /// Empty where their order does not matter.
+    /// The counts of each place by its name, if several are checked.
+    std::map<std::string, Effects> effects_by_place = {};
+    /// Empty if the order does not matter.
     EffectOrder order = {};
+
     std::vector<Event> events = {};
-    /// How the messages were called in this trial.
     std::vector<std::string> keys = {};
+    /// The number of the poison message, or 0.
+    std::uint32_t poison = 0;
+    /// Messages that this trial left out. No effect is expected of them.
+    std::set<std::uint32_t> unpublished = {};
+    /// One for each process that took part.
+    std::vector<std::shared_ptr<const WorkerLog>> logs = {};
     std::chrono::microseconds took{0};
 };
 

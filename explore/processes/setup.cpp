@@ -21,6 +21,11 @@ std::string without_password(std::string url) {
     return colon < at ? url.erase(colon, at - colon) : url;
 }
 
+bool needs_new_format(const Setup& setup) {
+    return setup.effects_output || setup.start_timeout ||
+           (setup.message + setup.poison.value_or("")).find("{n:") != std::string::npos;
+}
+
 Setup read_setup(Members& members) {
     Setup setup;
     setup.workers = members.number("workers", 1, most_workers, setup.workers);
@@ -33,10 +38,14 @@ Setup read_setup(Members& members) {
     setup.postgres = members.optional_text("postgres");
     setup.effects = members.optional_text("effects");
     setup.effects_in = members.optional_text("effects_in");
+    setup.effects_output = members.optional_text("effects_output");
     setup.answer = members.optional_text("answer");
     setup.is_supervised = members.boolean("restarts");
     const auto usual = static_cast<std::uint32_t>(setup.patience.count());
     setup.patience = std::chrono::seconds{members.number("patience_s", 1, most_patience, usual)};
+    if (members.optional("start_timeout_s"))
+        setup.start_timeout =
+            std::chrono::seconds{members.number("start_timeout_s", 1, most_patience)};
     return setup;
 }
 
@@ -54,10 +63,14 @@ void write_setup(const Setup& setup, Value& object) {
     if (setup.postgres) put(object, "postgres", text_value(without_password(*setup.postgres)));
     put_text("effects", setup.effects);
     put_text("effects_in", setup.effects_in);
+    put_text("effects_output", setup.effects_output);
     put_text("answer", setup.answer);
     if (setup.is_supervised)
         put(object, "restarts", Value{.kind = Value::Kind::boolean, .text = "true"});
     put(object, "patience_s", number_value(static_cast<std::uint64_t>(setup.patience.count())));
+    if (setup.start_timeout)
+        put(object, "start_timeout_s",
+            number_value(static_cast<std::uint64_t>(setup.start_timeout->count())));
 }
 
 }  // namespace redeliver::processes

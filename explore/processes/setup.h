@@ -34,13 +34,20 @@ struct Setup {
     /// Otherwise the place that shows them: `done` or `paid:{}` in the broker, or a call of the
     /// service, `POST /charges`.
     std::optional<std::string> effects_in = {};
+    /// Or a regular expression: each matching line that a worker prints is an effect.
+    std::optional<std::string> effects_output = {};
     /// What the service answers; otherwise its usual answer.
     std::optional<std::string> answer = {};
     /// Whether workers that end by themselves are started again.
     bool is_supervised = false;
     std::chrono::seconds patience{10};
+    /// How long a worker may take to start. Without it, a minute, or `patience` if that is longer.
+    std::optional<std::chrono::seconds> start_timeout = {};
     friend bool operator==(const Setup&, const Setup&) = default;
 };
+
+/// Whether it uses something that worker files of version 1 and cases of version 2 do not have.
+bool needs_new_format(const Setup& setup);
 
 /// What is missing is as usual. Throws scenarios::BadInput.
 Setup read_setup(Members& members);

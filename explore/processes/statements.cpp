@@ -1,7 +1,6 @@
 #include "explore/processes/statements.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <cstdint>
 #include <vector>
@@ -30,8 +29,14 @@ std::size_t behind(std::string_view sql, std::string_view end, std::size_t from)
 }
 
 /// Names, brackets and semicolons; no comments, and of texts only that they are there.
-Tokens tokens_of(std::string_view sql) {
+Tokens tokens_of(std::string_view sql, Naming naming) {
     Tokens tokens;
+    // The parts of `"public"."paid"` are one name.
+    const auto add_name = [&](std::string_view name) {
+        const bool joins = naming == Naming::current && !tokens.empty() &&
+                           (tokens.back().ends_with('.') || name.starts_with('.'));
+        (joins ? tokens.back() : tokens.emplace_back()) += name;
+    };
     for (std::size_t at = 0; at < sql.size();) {
         const char c = sql[at];
         const std::string_view rest = sql.substr(at);
@@ -47,12 +52,12 @@ Tokens tokens_of(std::string_view sql) {
             tokens.emplace_back("'");
         } else if (c == '"') {
             const std::size_t end = behind(sql, "\"", at + 1);
-            tokens.emplace_back(sql.substr(at + 1, std::max(end - at, std::size_t{2}) - 2));
+            add_name(sql.substr(at + 1, std::max(end - at, std::size_t{2}) - 2));
             at = end;
         } else if (is_of_name(c)) {
             const std::size_t begin = at;
             while (at < sql.size() && is_of_name(sql[at])) ++at;
-            tokens.emplace_back(sql.substr(begin, at - begin));
+            add_name(sql.substr(begin, at - begin));
         } else {
             if (c == '(' || c == ')' || c == ';') tokens.emplace_back(1, c);
             ++at;
@@ -88,7 +93,7 @@ Named read_or_write(const Tokens& tokens, std::size_t at, const std::string& ver
 }
 
 /// Of one statement.
-Named name_of_one(const Tokens& tokens) {
+Named name_of_one(const Tokens& tokens, Naming naming) {
     if (tokens.empty()) return {};
     const std::string verb = in_capitals(tokens.front());
     if (verb == "BEGIN" || verb == "START") return {Weight::begins, "BEGIN"};
@@ -99,6 +104,9 @@ Named name_of_one(const Tokens& tokens) {
         // Rows that are written may come from others that are read, and the other way round.
         for (std::size_t i = 1; i < tokens.size(); ++i) {
             const std::string word = in_capitals(tokens[i]);
+            const std::string before = in_capitals(tokens[i - 1]);
+            const bool locks_rows = before == "FOR" || before == "KEY";
+            if (locks_rows && naming == Naming::current) continue;
             if (word == "INSERT" || word == "UPDATE" || word == "DELETE" || word == "MERGE")
                 return read_or_write(tokens, i, word);
         }
@@ -113,35 +121,25 @@ Named name_of_one(const Tokens& tokens) {
 
 }  // namespace
 
-std::string statement_name(std::string_view sql) {
+std::string statement_name(std::string_view sql, Naming naming) {
     Named heaviest;
     Tokens statement;
-    Tokens tokens = tokens_of(sql);
+    Tokens tokens = tokens_of(sql, naming);
     tokens.emplace_back(";");
     for (std::string& token : tokens) {
         if (token != ";") {
             statement.push_back(std::move(token));
             continue;
         }
-        Named named = name_of_one(statement);
+        Named named = name_of_one(statement, naming);
         if (named.weight > heaviest.weight) heaviest = std::move(named);
         statement.clear();
     }
     return heaviest.name;
 }
 
-bool is_statement(std::string_view step) {
-    // But for SET, which names no message in SQL, none of them is known to a broker. Its SELECT has
-    // no name behind it, and names none either.
-    constexpr std::array<std::string_view, 24> verbs = {
-        "BEGIN",  "COMMIT",  "ROLLBACK", "SAVEPOINT", "RELEASE", "SELECT", "INSERT", "UPDATE",
-        "DELETE", "MERGE",   "COPY",     "CALL",      "EXECUTE", "VALUES", "TABLE",  "DO",
-        "LOCK",   "DECLARE", "FETCH",    "TRUNCATE",  "NOTIFY",  "CREATE", "ALTER",  "DROP"};
-    return std::ranges::count(verbs, step.substr(0, step.find(' '))) > 0;
-}
-
 bool is_query(std::string_view text) {
-    const Tokens tokens = tokens_of(text);
+    const Tokens tokens = tokens_of(text, Naming::current);
     if (tokens.size() < 2) return false;
     const std::string verb = in_capitals(tokens.front());
     return verb == "SELECT" || verb == "WITH" || verb == "TABLE" || verb == "VALUES";

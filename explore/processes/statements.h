@@ -1,17 +1,17 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
 namespace redeliver::processes {
 
-/// What statements of SQL come to, in a word or two, as a step of the protocol: `INSERT payments`,
-/// `SELECT users`, `COMMIT`. Of several it is the one that matters most: what ends a transaction
-/// before what writes, and that before what reads.
-std::string statement_name(std::string_view sql);
+/// Released versions misread quoted schemas and FOR UPDATE, and stored files have their names.
+enum class Naming : std::uint8_t { current, released };
 
-/// Whether a step is one, and not a command of the broker or a call of the service.
-bool is_statement(std::string_view step);
+/// The name of SQL statements as a step: `INSERT payments`, `SELECT users`, `COMMIT`. Of several
+/// statements, one that ends a transaction counts most, then one that writes, then one that reads.
+std::string statement_name(std::string_view sql, Naming naming = Naming::current);
 
 /// Whether a text is a query for rows, and not a command of the shell.
 bool is_query(std::string_view text);

@@ -268,7 +268,7 @@ class Diagram {
         if (is_apart && sign !== "broken") classes.push("apart");
         if (step.number === this.difference) classes.push("differs");
         const breach = this.trial.breaches.get(step.number);
-        const how = breach ? `${step.how}; breaks ${breach.join(", ")}` : (step.how ?? "");
+        const how = breach ? [step.how, `breaks ${breach.join(", ")}`].filter(Boolean).join("; ") : (step.how ?? "");
         const what = el("span", {class: "what"}, step.what ?? step.kind);
         const text = this.is_narrow
             ? [el("span", {class: "sign"}, signs[sign]), what, step.about ? run_link(step.about) : ""]

@@ -2,59 +2,31 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include <fmt/format.h>
 
+#include "reports/processes/fault_table.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::reports {
 namespace {
 
 using processes::CampaignResult;
 using processes::Event;
-using processes::Fault;
 using processes::Finding;
-using processes::Further;
-using processes::PromiseInfo;
+using processes::Promise;
 using processes::Record;
 using processes::Tried;
 
 constexpr std::size_t label_width = 11;
 
-std::string line(std::string_view label, const std::string& text, const Look& look,
-                 Tone tone = Tone::strong) {
-    return paragraph(painted(tone, label, look), label, label_width, text, look);
+/// Never wrapped, so that it can be copied.
+std::string whole_line(std::string_view label, std::string_view text) {
+    return fmt::format("{:{}}{}\n", label, label_width, scenarios::printable(text));
 }
-
-/// All faults of one kind at one command.
-struct Tally {
-    std::uint32_t tried = 0;
-    std::uint32_t broken = 0;
-    std::uint32_t known = 0;
-    std::uint32_t not_reached = 0;
-    std::uint32_t undecided = 0;
-
-    void add(Tried::Outcome outcome) {
-        ++tried;
-        broken += outcome == Tried::Outcome::broken;
-        known += outcome == Tried::Outcome::known;
-        not_reached += outcome == Tried::Outcome::not_reached;
-        undecided += outcome == Tried::Outcome::undecided;
-    }
-
-    Cell cell() const {
-        if (tried == 0) return {"", Tone::faint};
-        if (broken > 0) return {fmt::format("{} of {} break", broken, tried), Tone::bad};
-        if (undecided > 0) return {fmt::format("{} of {} open", undecided, tried), Tone::uncertain};
-        if (known > 0) return {fmt::format("{} of {} known", known, tried), Tone::plain};
-        if (not_reached > 0)
-            return {fmt::format("{} of {} missed", not_reached, tried), Tone::uncertain};
-        return {fmt::format("{}", tried), Tone::plain};
-    }
-};
 
 std::string seconds_text(double seconds) {
     return seconds < 10 ? fmt::format("{:.2f} s", seconds) : fmt::format("{:.0f} s", seconds);
@@ -78,131 +50,188 @@ std::size_t count_of(const std::vector<Tried>& tried, Tried::Outcome outcome) {
     return static_cast<std::size_t>(std::ranges::count(tried, outcome, &Tried::outcome));
 }
 
-/// `35 of 35 tried in 12 s`, and what came of none of them.
+/// `35 of 35 tried in 12 s`, and how many of them showed nothing.
 std::string how_many(const std::vector<Tried>& tried, std::size_t planned, double seconds) {
     std::string text =
         fmt::format("{} of {} tried in {}", tried.size(), planned, seconds_text(seconds));
     if (const auto missed = count_of(tried, Tried::Outcome::not_reached); missed > 0)
-        text += fmt::format("; {} of them not reached", missed);
+        text += fmt::format("; {} of them never fired", missed);
     if (const auto open = count_of(tried, Tried::Outcome::undecided); open > 0)
         text += fmt::format("; {} of them undecided", open);
     return text;
 }
 
-std::string reasons(const std::vector<Tried>& tried, const Look& look) {
-    std::map<std::string, std::size_t> reasons;
-    for (const Tried& each : tried)
-        if (each.outcome == Tried::Outcome::undecided) ++reasons[each.why];
+std::string trial_tables(const CampaignResult& result, const CampaignWords& words,
+                         const Look& look) {
+    const auto first_step = [](const Tried& tried) { return tried.fault.at.command; };
+    const auto second_step = [](const Tried& tried) {
+        return "then " + tried.then.front().at.command;
+    };
     std::string text;
-    for (const auto& [why, times] : reasons)
-        text += line("undecided", fmt::format("{} of them: {}", times, why), look);
-    return text;
-}
-
-/// Kinds of fault by what else there was to choose.
-class Table {
-public:
-    void add(Fault fault, const std::string& column, Tried::Outcome outcome) {
-        faults_.insert(fault);
-        if (std::ranges::count(columns_, column) == 0) columns_.push_back(column);
-        cells_[{column, fault}].add(outcome);
-    }
-
-    std::string render(const Look& look) {
-        std::vector<Column> columns = {{.gap = label_width}};
-        std::vector<Cell> heading = {{"", Tone::faint}};
-        for (const std::string& column : columns_) {
-            columns.push_back({.align = Align::right, .gap = 3});
-            heading.push_back({column, Tone::faint});
-        }
-        Columns table(std::move(columns));
-        table.add(std::move(heading));
-        for (const Fault fault : faults_) {
-            std::vector<Cell> row = {{std::string(info_of(fault).name), Tone::plain}};
-            for (const std::string& column : columns_)
-                row.push_back(cells_[{column, fault}].cell());
-            table.add(std::move(row));
-        }
-        return table.render(look);
-    }
-
-private:
-    std::set<Fault> faults_;
-    std::vector<std::string> columns_;
-    std::map<std::pair<std::string, Fault>, Tally> cells_;
-};
-
-}  // namespace
-
-std::string calm_line(const Record& calm, const CampaignWords& words, const Look& look) {
-    std::uint64_t effects = 0;
-    for (const auto& [message, times] : calm.effects) effects += times;
-    return line("calm",
-                fmt::format("{} of the protocol, {} (seen in {}), settled in {}",
-                            counted(calm.steps.size(), "step"), counted(effects, "effect"),
-                            words.effects_from,
-                            seconds_text(std::chrono::duration<double>(calm.took).count())),
-                look);
-}
-
-std::string fault_table(const CampaignResult& result, const CampaignWords& words,
-                        const Look& look) {
-    Table table;
-    for (const Tried& tried : result.tried)
-        table.add(tried.fault.fault, tried.fault.at.command, tried.outcome);
-    return line("faults", how_many(result.tried, result.planned, words.on_singles), look) +
-           table.render(look) + reasons(result.tried, look);
-}
-
-std::string further_lines(const CampaignResult& result, const CampaignWords& words,
-                          const Look& look) {
-    std::string text;
-    if (const Further& starts = result.starts; starts.planned > 0) {
-        Table table;
-        for (const Tried& tried : starts.tried)
-            table.add(tried.fault.fault, tried.fault.at.command, tried.outcome);
-        text += line("starts", how_many(starts.tried, starts.planned, words.on_starts), look) +
-                table.render(look) + reasons(starts.tried, look);
-    }
-    const Further& pairs = result.pairs;
-    if (pairs.planned > 0 || pairs.left_out > 0) {
+    if (result.is_planned)
+        text += labelled("faults", how_many(result.tried, result.planned, words.on_singles), look) +
+                fault_table(result.tried, first_step, look);
+    if (const auto& starts = result.starts; starts.planned > 0)
+        text += labelled("starts", how_many(starts.tried, starts.planned, words.on_starts), look) +
+                fault_table(starts.tried, first_step, look);
+    if (const auto& pairs = result.pairs; pairs.planned > 0 || pairs.left_out > 0) {
         std::string head = how_many(pairs.tried, pairs.planned, words.on_pairs);
         if (pairs.left_out > 0)
             head += fmt::format("; {} left out, which could show nothing new", pairs.left_out);
-        text += line("pairs", head, look);
-        Table table;
-        for (const Tried& tried : pairs.tried)
-            table.add(tried.fault.fault, "then " + tried.then.front().at.command, tried.outcome);
-        text += table.render(look) + reasons(pairs.tried, look);
+        text += labelled("pairs", head, look) + fault_table(pairs.tried, second_step, look);
     }
-    if (const Further& random = result.random; random.planned > 0) {
+    if (const auto& random = result.random; random.planned > 0) {
         const std::size_t broken = count_of(random.tried, Tried::Outcome::broken);
-        text += line("random",
-                     how_many(random.tried, random.planned, words.on_random) +
-                         (broken > 0 ? fmt::format("; {} of them break", broken) : ""),
-                     look) +
-                reasons(random.tried, look);
+        text += labelled("random",
+                         how_many(random.tried, random.planned, words.on_random) +
+                             (broken > 0 ? fmt::format("; {} of them break", broken) : ""),
+                         look);
     }
+    std::map<std::string, std::size_t> reasons;
+    for (const Tried& each : every_trial(result))
+        if (each.outcome == Tried::Outcome::undecided) ++reasons[each.why];
+    for (const auto& [why, times] : reasons)
+        text += labelled("undecided", fmt::format("{}: {}", counted(times, "trial"), why), look);
+    return text;
+}
+
+std::string finding_lines(const ToldFinding& told, const Look& look) {
+    const Finding& finding = *told.finding;
+    std::string text = told.key;
+    if (finding.extent > 0)
+        text += (text.empty() ? "in " : " in ") + counted(finding.extent, "trial");
+    text += (text.empty() ? "" : ": ") + sentence(finding);
+    if (!told.other_keys.empty())
+        text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
+    text += finding.is_confirmed()
+                ? fmt::format("; {} of {} times with fresh processes", finding.hits, finding.tries)
+            : finding.tries == 0 ? "; not confirmed, because the run stopped first"
+                                 : fmt::format("; not confirmed in {} with fresh processes",
+                                               counted(finding.tries, "trial"));
+    std::string lines = labelled(info_of(finding.breach.promise).breach, text, look);
+    if (finding.breach.promise == Promise::all_at_work && finding.record.ended.front().log)
+        lines += output_lines(*finding.record.ended.front().log);
+    if (!place_of(finding.breach, finding.record).empty())
+        lines += labelled(
+            "", "If that place does not show an effect, choose one with --effects-in.", look);
+    if (told.replay.empty()) return lines;
+    lines += whole_line("replay", told.replay) + whole_line("page", told.page);
+    if (finding.breach.promise == Promise::all_at_work)
+        lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
+    return lines;
+}
+
+std::string result_text(const CampaignResult& result, const CampaignWords& words) {
+    const std::vector<Tried> all = every_trial(result);
+    if (words.passes && all.empty())
+        return "no fault was injected: the kinds that --only names have no injection point";
+    if (words.passes)
+        return fmt::format("passed: no {}violation in {} with faults",
+                           count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
+                           counted(all.size(), "trial"));
+    std::vector<std::string> reasons;
+    if (!words.stopped.empty()) reasons.push_back(words.stopped);
+    if (std::ranges::any_of(result.findings, &Finding::is_confirmed))
+        return reasons.empty() ? "" : "failed, and incomplete: " + reasons.front();
+    if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
+    if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
+        reasons.push_back(counted(missed, "planned fault") + " never fired");
+    if (const auto open = count_of(all, Tried::Outcome::undecided); open > 0)
+        reasons.push_back(counted(open, "trial") + " undecided");
+    for (const processes::Gap& gap : words.gaps)
+        if (gap.prevents_pass) reasons.push_back(gap.text);
+    return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
+}
+
+/// What happens to the message or the worker.
+std::string consequence_of(const Finding& finding) {
+    const auto& [promise, message] = finding.breach;
+    const Record& record = finding.record;
+    std::string text(info_of(promise).consequence);
+    if (const std::string place = place_of(finding.breach, record); !place.empty())
+        text =
+            (promise == Promise::none_lost ? "it is missing from " : "it shows twice in ") + place;
+    if (promise == Promise::all_at_work && !record.ended.empty())
+        text += " with " + record.ended.front().how;
+    const auto place = record.last_seen_in.find(message);
+    if (place == record.last_seen_in.end()) return text;
+    if (promise == Promise::none_lost)
+        return fmt::format("{}, and ends up in '{}'", text, place->second);
+    if (promise != Promise::none_stuck) return text;
+    const auto minutes = std::chrono::floor<std::chrono::minutes>(record.skipped).count();
+    return fmt::format(
+        "{} is still unfinished in '{}'{}", message == record.poison ? "this poison message" : "it",
+        place->second,
+        minutes > 1 ? fmt::format(" after {} minutes on the broker's clock", minutes) : "");
+}
+
+}  // namespace
+
+std::string labelled(std::string_view label, const std::string& text, const Look& look) {
+    return paragraph(painted(Tone::strong, label, look), label, label_width, text, look);
+}
+
+std::string baseline_line(const Record& first, const CampaignWords& words, const Look& look) {
+    std::uint64_t effects = 0;
+    for (const auto& [message, times] : first.effects) effects += times;
+    return labelled(
+        "baseline",
+        fmt::format("{}, {} (seen in {}), settled in {}", counted(first.steps.size(), "step"),
+                    counted(effects, "effect"), words.effects_from,
+                    seconds_text(std::chrono::duration<double>(first.took).count())),
+        look);
+}
+
+std::string inferred_line(const processes::Baseline& baseline, const Look& look) {
+    std::vector<std::string> names;
+    for (const processes::Step& step : baseline.points.steps)
+        if (step.is_inferred && std::ranges::count(names, step.command) == 0)
+            names.push_back(step.command);
+    if (names.empty()) return {};
+    return labelled(
+        "inferred",
+        fmt::format("steps that name no message, tested in trials with a single one: {}",
+                    fmt::join(names, ", ")),
+        look);
+}
+
+std::string summary(const CampaignResult& result, const CampaignWords& words,
+                    const std::vector<ToldFinding>& findings, const Look& look) {
+    std::string text = trial_tables(result, words, look);
+    std::string_view label = "not tested";
+    for (const processes::Gap& gap : words.gaps)
+        if (gap.kind != processes::Gap::Kind::option)
+            text += labelled(std::exchange(label, ""), gap.text, look);
+    for (const processes::Gap& gap : words.gaps)
+        if (gap.kind == processes::Gap::Kind::option) text += labelled("note", gap.text, look);
+    for (const std::string& note : words.notes) text += labelled("note", note, look);
+    for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
+    if (const std::string verdict = result_text(result, words); !verdict.empty())
+        text += labelled("result", verdict, look);
+    return text;
+}
+
+std::string output_lines(const processes::WorkerLog& log) {
+    std::string text;
+    for (const std::string& line : processes::failure_lines(log.text()))
+        text += whole_line(text.empty() ? "output" : "", line);
     return text;
 }
 
 std::string sentence(const Finding& finding) {
     std::string text;
-    for (const auto& [at, fault] : faults_of(finding.plan)) {
-        std::string step = at.command;
-        if (at.message == 0)
-            step = fmt::format("the first {}", at.command);
-        else if (at.occurrence > 1)
-            step = fmt::format("the {} {}", ordinal(at.occurrence), at.command);
-        std::string happens(info_of(fault).sentence);
+    for (const processes::PlannedFault& planned : faults_of(finding.plan)) {
+        std::string step = planned.at.command;
+        if (planned.at.message == 0)
+            step = fmt::format("the first {}", step);
+        else if (planned.at.occurrence > 1)
+            step = fmt::format("the {} {}", ordinal(planned.at.occurrence), step);
+        std::string happens(info_of(planned.fault).sentence);
         happens.replace(happens.find("{}"), 2, step);
         text += (text.empty() ? "" : "; then ") + happens;
     }
-    if (text.empty()) text = "without any fault";
-    text += fmt::format("; {}", info_of(finding.breach.promise).consequence);
-    if (finding.breach.promise == processes::Promise::all_at_work && !finding.record.ended.empty())
-        text += ": " + finding.record.ended.front().how;
-    return text;
+    return fmt::format("{}; {}", text.empty() ? "without any fault" : text,
+                       consequence_of(finding));
 }
 
 std::string file_name(const Finding& finding, const std::string& key) {

@@ -1,45 +1,66 @@
 #pragma once
 
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "explore/processes/campaign.h"
+#include "explore/processes/coverage.h"
 #include "reports/text/look.h"
 
-/// What a reader sees of trials of real worker processes.
+/// The text that `redeliver test` prints.
 namespace redeliver::reports {
 
-/// What is known beside the result.
+/// What is known about a campaign besides its result.
 struct CampaignWords {
-    std::string effects_from;  ///< `the stream 'done'`, or the command that shows them.
+    std::string effects_from;  ///< `the stream 'done'`, or the command that shows the effects.
     double seconds = 0;
-    /// Of these, on single faults, on those at the start, on pairs and on drawn trials.
+    /// The shares of single faults, faults at start-up, pairs and random trials.
     double on_singles = 0;
     double on_starts = 0;
     double on_pairs = 0;
     double on_random = 0;
     std::vector<std::string> notes;
+    std::vector<processes::Gap> gaps;
+    bool passes = false;
+    /// Why it ended early, if it did.
+    std::string stopped;
 };
 
-/// `12 steps of the protocol, 3 effects, settled in 0.04 s`
-std::string calm_line(const processes::Record& calm, const CampaignWords& words, const Look& look);
+/// A finding with its files.
+struct ToldFinding {
+    const processes::Finding* finding = nullptr;
+    std::string key = {};  ///< Empty if it is about no message.
+    std::vector<std::string> other_keys = {};
+    std::string case_file = {};
+    std::string page = {};
+    std::string replay = {};
+    std::vector<std::string> logs = {};
+};
 
-/// How much was tried and what came of it: kinds of fault by steps.
-std::string fault_table(const processes::CampaignResult& result, const CampaignWords& words,
-                        const Look& look);
+/// A paragraph with a label in the margin.
+std::string labelled(std::string_view label, const std::string& text, const Look& look);
 
-/// What came of faults at the start, and of several at a time; empty where nobody has asked for
-/// them.
-std::string further_lines(const processes::CampaignResult& result, const CampaignWords& words,
+std::string baseline_line(const processes::Record& first, const CampaignWords& words,
                           const Look& look);
+/// Lists the steps that only trials with a single message have. Empty if there are none.
+std::string inferred_line(const processes::Baseline& baseline, const Look& look);
 
-/// The one sentence of a finding: what happens, and what comes of it.
+/// The tables of faults, what was not tested, the notes, the findings and the result.
+std::string summary(const processes::CampaignResult& result, const CampaignWords& words,
+                    const std::vector<ToldFinding>& findings, const Look& look);
+
+/// The lines of a failed worker's output that name the cause.
+std::string output_lines(const processes::WorkerLog& log);
+
+/// The faults of a finding, and what follows from them.
 std::string sentence(const processes::Finding& finding);
 
-/// `twice-o-2`: what its files are called. Of several faults, `twice-o-2-by-2`; of one at the
-/// start, `twice-o-2-at-start`.
+/// The name of a finding's files: `twice-o-2`, `twice-o-2-by-2` for two faults, or
+/// `twice-o-2-at-start`.
 std::string file_name(const processes::Finding& finding, const std::string& key);
 
-/// What happened in a trial, a line each.
+/// One line for each event of a trial.
 std::string timeline(const processes::Record& record, const Look& look);
 
 }  // namespace redeliver::reports

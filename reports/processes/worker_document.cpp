@@ -1,5 +1,7 @@
 #include "reports/processes/worker_document.h"
 
+#include <array>
+
 #include "reports/text/json_text.h"
 
 namespace redeliver::reports {
@@ -10,10 +12,12 @@ using processes::PlannedFault;
 using processes::Tried;
 
 Json json_of(const PlannedFault& fault) {
-    return {{"kind", info_of(fault.fault).name},
-            {"command", fault.at.command},
-            {"message", fault.at.message},
-            {"occurrence", fault.at.occurrence}};
+    Json json = {{"kind", info_of(fault.fault).name},
+                 {"command", fault.at.command},
+                 {"message", fault.at.message},
+                 {"occurrence", fault.at.occurrence}};
+    if (fault.at.is_inferred) json.add("inferred", true);
+    return json;
 }
 
 Json json_of(const std::vector<PlannedFault>& faults) {
@@ -43,13 +47,22 @@ Json json_of(const Tried& tried) {
     return json;
 }
 
+Json json_of(const processes::Gap& gap) {
+    constexpr std::array<std::string_view, 7> kinds = {
+        "requests", "faults", "effects", "option", "settlement", "database", "baseline"};
+    return {{"kind", kinds.at(static_cast<std::size_t>(gap.kind))},
+            {"text", gap.text},
+            {"prevents_pass", gap.prevents_pass}};
+}
+
 Json json_of(const ToldFinding& told) {
     const processes::Finding& finding = *told.finding;
     Json json = {{"what", info_of(finding.breach.promise).breach},
                  {"sentence", sentence(finding)},
                  {"extent", finding.extent},
                  {"tries", finding.tries},
-                 {"hits", finding.hits}};
+                 {"hits", finding.hits},
+                 {"confirmed", finding.is_confirmed()}};
     if (!told.key.empty()) json.add("message", told.key);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));
     if (!finding.plan.then.empty()) json.add("then", json_of(finding.plan.then));
@@ -57,6 +70,7 @@ Json json_of(const ToldFinding& told) {
         json.add("case", told.case_file);
         json.add("page", told.page);
         json.add("replay", told.replay);
+        json.add("logs", told.logs);
     }
     return json;
 }
@@ -65,11 +79,11 @@ Json json_of(const ToldFinding& told) {
 
 std::string worker_document(const processes::CampaignResult& result, const CampaignWords& words,
                             const std::vector<std::string>& command,
-                            const std::vector<ToldFinding>& findings, bool is_as_expected) {
+                            const std::vector<ToldFinding>& findings) {
     std::uint64_t effects = 0;
     for (const auto& [message, times] : result.calm.effects) effects += times;
     const auto json_of_any = [](const auto& item) { return json_of(item); };
-    Json json = {{"as_expected", is_as_expected},
+    Json json = {{"as_expected", words.passes},
                  {"command", command},
                  {"calm",
                   {{"steps", result.calm.steps.size()},
@@ -78,8 +92,10 @@ std::string worker_document(const processes::CampaignResult& result, const Campa
                  {"planned", result.planned},
                  {"tried", json_list(result.tried, json_of_any)},
                  {"findings", json_list(findings, json_of_any)},
+                 {"not_tested", json_list(words.gaps, json_of_any)},
                  {"notes", words.notes},
                  {"seconds", words.seconds}};
+    if (!words.stopped.empty()) json.add("stopped", words.stopped);
     if (result.starts.planned > 0)
         json.add("starts", {{"planned", result.starts.planned},
                             {"tried", json_list(result.starts.tried, json_of_any)}});

@@ -48,17 +48,19 @@ std::string told(const Event& event, const std::string& key) {
     switch (event.kind) {
     case Kind::published: return fmt::format("{} is published.", key);
     case Kind::delivered:
+        if (event.deliveries == 0)
+            return fmt::format("{} gets {} by {}.", event.who, key, event.what);
         return fmt::format("{} gets {}: delivery {}.", event.who, key, event.deliveries);
     case Kind::claimed:
         return fmt::format("{} claims {}{}: delivery {}.", event.who, key,
                            event.from.empty() ? "" : " from " + event.from, event.deliveries);
     case Kind::acknowledged: return fmt::format("{} acknowledges {}.", event.who, key);
-    case Kind::asked: return fmt::format("{} asks for {} of {}.", event.who, event.what, key);
+    case Kind::asked: return fmt::format("{} sends {} for {}.", event.who, event.what, key);
     case Kind::took_effect: return fmt::format("{} {}.", key, event.what);
     case Kind::crashed:
     case Kind::paused:
     case Kind::cut:
-    case Kind::other_fault: return fmt::format("{} is hit: {}.", event.who, event.what);
+    case Kind::other_fault: return fmt::format("A fault fires for {} ({}).", event.who, event.what);
     case Kind::resumed:
     case Kind::ended:
     case Kind::started: return fmt::format("{} {}.", event.who, event.what);
@@ -69,11 +71,12 @@ std::string told(const Event& event, const std::string& key) {
 
 std::string_view sentence_of(Promise promise) {
     switch (promise) {
-    case Promise::none_lost: return "Every message is done.";
-    case Promise::none_twice: return "No message is done twice.";
+    case Promise::none_lost: return "Every message is processed.";
+    case Promise::none_twice: return "No message is processed twice.";
     case Promise::none_stuck: return "No message stays pending.";
-    case Promise::none_taken: return "No message is claimed from a worker that is at work on it.";
-    case Promise::all_at_work: return "No worker ends by itself.";
+    case Promise::none_taken:
+        return "No message is claimed from a worker that is still processing it.";
+    case Promise::all_at_work: return "No worker exits.";
     case Promise::none_overtaken: return "Messages that belong together take effect in order.";
     }
     return "";
@@ -81,11 +84,11 @@ std::string_view sentence_of(Promise promise) {
 
 std::string_view evidence_of(Promise promise) {
     switch (promise) {
-    case Promise::none_lost: return "is never done";
-    case Promise::none_twice: return "is done twice";
+    case Promise::none_lost: return "is never processed";
+    case Promise::none_twice: return "is processed twice";
     case Promise::none_stuck: return "stays pending";
-    case Promise::none_taken: return "is claimed while somebody is at work on it";
-    case Promise::all_at_work: return "A worker ends by itself";
+    case Promise::none_taken: return "is claimed while a worker is processing it";
+    case Promise::all_at_work: return "A worker exits";
     case Promise::none_overtaken: return "takes effect after a later one";
     }
     return "";
@@ -178,7 +181,7 @@ std::string whose(const processes::Step& step, const Record& record) {
 }
 
 std::vector<TraceNode> nodes_of(const Record& record) {
-    std::vector<TraceNode> nodes = {{"producer", "gateway"}, {"redis", "broker"}};
+    std::vector<TraceNode> nodes = {{"producer", "gateway"}, {"broker", "broker"}};
     for (const Event& event : record.events)
         if (!event.who.empty() && std::ranges::count(nodes, event.who, &TraceNode::name) == 0)
             nodes.push_back({event.who, "worker"});
@@ -188,13 +191,16 @@ std::vector<TraceNode> nodes_of(const Record& record) {
 std::vector<TraceRun> runs_of(const Record& record) {
     std::vector<TraceRun> runs;
     for (std::uint32_t i = 1; i <= record.keys.size(); ++i) {
+        if (record.unpublished.contains(i)) continue;
         TraceRun run;
         run.run = record.keys[i - 1];
         const auto effects = record.effects.find(i);
         run.counts["effects"] = effects == record.effects.end() ? 0 : effects->second;
         run.counts["deliveries"] = 0;
         for (const Event& event : record.events)
-            if (event.message == i && event.deliveries > 0) ++run.counts["deliveries"];
+            if (event.message == i &&
+                (event.kind == Event::Kind::delivered || event.kind == Event::Kind::claimed))
+                ++run.counts["deliveries"];
         run.status = std::ranges::count(record.left, i) > 0 ? "pending" : "done";
         run.accepted = true;
         runs.push_back(std::move(run));
@@ -204,12 +210,12 @@ std::vector<TraceRun> runs_of(const Record& record) {
 
 }  // namespace
 
-Trace worker_trace(const processes::Finding& finding, const std::string& command,
-                   const std::string& replay) {
+Trace worker_trace(const processes::Finding& finding, const std::string& broker,
+                   const std::string& command, const std::string& replay) {
     const Record& record = finding.record;
     Trace trace;
     trace.story = command;
-    trace.sentence = "Real processes in front of a simulated broker: " + sentence(finding) + ".";
+    trace.sentence = fmt::format("Real workers on {}: {}.", broker, sentence(finding));
     trace.build = scenarios::build_info().version;
     trace.outcome = "wrong";
     trace.ending = record.ending == Record::Ending::settled ? "settled" : "unfinished";
@@ -217,7 +223,7 @@ Trace worker_trace(const processes::Finding& finding, const std::string& command
     trace.promises.push_back(broken_promise(finding));
     trace.runs = runs_of(record);
     trace.commands = {replay};
-    for (const auto& [at, fault] : faults_of(finding.plan))
+    for (const auto& [at, fault, former_names] : faults_of(finding.plan))
         trace.faults.push_back({.number = static_cast<std::uint32_t>(trace.faults.size()) + 1,
                                 .text = fmt::format("{}: the {} {}", info_of(fault).name,
                                                     at.command, whose(at, record)),

@@ -12,7 +12,7 @@ namespace redeliver::reports {
 ///
 /// What workers do by themselves is not in it: a trace holds what they asked the broker, and when
 /// an effect was first seen.
-Trace worker_trace(const processes::Finding& finding, const std::string& command,
-                   const std::string& replay);
+Trace worker_trace(const processes::Finding& finding, const std::string& broker,
+                   const std::string& command, const std::string& replay);
 
 }  // namespace redeliver::reports

@@ -1,6 +1,6 @@
 // Processes that somebody else wrote, and what is left of them.
 
-#include "bridge/processes/child.h"
+#include "bridge/system/child.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,13 +11,13 @@
 #include <fstream>
 #include <thread>
 
+#include "bridge/system/not_testable.h"
 #include "tests/cli/program.h"
 
 namespace redeliver::bridge {
 namespace child_test {
 
 using namespace std::chrono_literals;
-using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::ThrowsMessage;
 
@@ -25,8 +25,8 @@ class ChildTest : public testing::Test {
 protected:
     cli::TemporaryFolder folder;
 
-    Child::Command shell(const std::string& script) const {
-        return {.words = {"/bin/sh", "-c", script}, .output = folder.path() / "log"};
+    static Child::Command shell(const std::string& script) {
+        return {.words = {"/bin/sh", "-c", script}};
     }
     /// What a process has written into a file of the folder, once it has.
     std::string read(const std::string& name) const {
@@ -61,10 +61,10 @@ TEST_F(ChildTest, TellsWhoWaitsForOneAnswerAndDoesNothingElse) {
             "line = socket.create_connection(door.getsockname())\n"
             "print('now', file=open('" +
             in_folder("ready") + "', 'w'))\n" + how;
-        const Child child({.words = {"python3", "-c", program}, .output = in_folder("log")});
+        const Child child({.words = {"python3", "-c", program}});
         read("ready");
         for (int i = 0; i < 200; ++i) {
-            if (child.waits_for_one_answer()) return true;
+            if (child.activity().awaits_one_reply) return true;
             std::this_thread::sleep_for(1ms);
         }
         return false;
@@ -77,20 +77,19 @@ TEST_F(ChildTest, TellsWhoWaitsForOneAnswerAndDoesNothingElse) {
         waits_for_one("threading.Thread(target=line.recv, args=[1]).start()\nline.recv(1)"));
 }
 
-TEST_F(ChildTest, TellsHowItEndedAndItsLastWords) {
+TEST_F(ChildTest, TellsHowItEndedAndWhatItPrinted) {
     Child child(shell("echo one; echo two >&2; echo; echo three; exit 3"));
     EXPECT_EQ(text(await_end(child)), "exit code 3");
-    EXPECT_THAT(last_lines(folder.path() / "log", 2), ElementsAre("two", "three"));
+    EXPECT_EQ(child.read_output(), "one\ntwo\n\nthree\n");
 }
 
 TEST_F(ChildTest, SaysWhyACommandDoesNotStart) {
-    EXPECT_THAT([&] { Child({.words = {"no-such-program"}, .output = folder.path() / "log"}); },
-                ThrowsMessage<CannotStart>(
+    EXPECT_THAT([&] { Child({.words = {"no-such-program"}}); },
+                ThrowsMessage<NotTestable>(
                     HasSubstr("cannot start no-such-program: No such file or directory")));
 }
 
 TEST_F(ChildTest, LeavesNobodyBehindWhoeverIsStopped) {
-    adopt_orphans();
     std::string child_pid;
     std::string other_pid;
     {
@@ -111,11 +110,7 @@ TEST_F(ChildTest, TakesItsOwnChildrenAlongWhenItEnds) {
     Child child(shell("sleep 1000 & echo $! > " + in_folder("child")));
     EXPECT_EQ(await_end(child).code, 0);
     const std::string pid = read("child");
-    // An orphan is gone once whoever adopted it has looked.
-    for (int i = 0; i < 1000 && is_alive(pid); ++i) {
-        ::waitpid(std::stoi(pid), nullptr, WNOHANG);
-        std::this_thread::sleep_for(1ms);
-    }
+    for (int i = 0; i < 5000 && is_alive(pid); ++i) std::this_thread::sleep_for(1ms);
     EXPECT_FALSE(is_alive(pid));
 }
 
@@ -127,14 +122,15 @@ TEST_F(ChildTest, IsBusyWhileItSleepsOrComputes) {
     EXPECT_EQ(read("ready"), "ready");
     const auto comes_to_be = [](const Child& child, bool wanted) {
         for (int i = 0; i < 5000; ++i) {
-            if (child.is_busy() == wanted) return true;
+            const Child::Activity activity = child.activity();
+            if ((activity.runs || activity.sleeps) == wanted) return true;
             std::this_thread::sleep_for(1ms);
         }
         return false;
     };
     EXPECT_TRUE(comes_to_be(sleeper, true));
     EXPECT_TRUE(comes_to_be(reader, false));
-    EXPECT_TRUE(sleeper.is_busy());
+    EXPECT_TRUE(comes_to_be(sleeper, true));
 }
 
 }  // namespace child_test

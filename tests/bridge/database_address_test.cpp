@@ -1,6 +1,6 @@
 // Which databases redeliver connects to, judged by their URL alone: nothing here opens a socket.
 
-#include "bridge/processes/database_address.h"
+#include "bridge/postgres/database_address.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -44,12 +44,12 @@ TEST(DatabaseAddress, RefusesWhatIsElsewhere) {
           "postgres://localhost,db.example.com/shop", "postgres://[2001:db8::5]/shop",
           "postgres:///shop?host=db.example.com", "postgres://%31%30.0.0.1/shop",
           "postgres://localhost:secret@db.example.com/shop", "postgres://2130706433/shop"})
-        EXPECT_THAT(refusal(url), HasSubstr("allowed is a server on this machine")) << url;
+        EXPECT_THAT(refusal(url), HasSubstr("expected a server on this machine")) << url;
     // What a library may read otherwise than we do.
     for (const char* const url :
          {"postgres://localhost/shop?host=db.example.com", "postgres:///shop?hostaddr=10.0.0.1",
           "postgres://localhost/shop?ho%73t=db.example.com", "postgres://localhost/?service=far"})
-        EXPECT_THAT(refusal(url), HasSubstr("one host, in front of")) << url;
+        EXPECT_THAT(refusal(url), HasSubstr("one host, before")) << url;
     EXPECT_THAT(refusal("postgres://a@localhost@db.example.com/"), HasSubstr("one @"));
     EXPECT_THAT(refusal("postgres://localhost/@db.example.com/"), HasSubstr("one @"));
     EXPECT_THAT(refusal("postgres://localhost\\@db.example.com/"), HasSubstr("backslashes"));
@@ -58,7 +58,7 @@ TEST(DatabaseAddress, RefusesWhatIsElsewhere) {
 TEST(DatabaseAddress, SaysWhatIsAllowedInstead) {
     EXPECT_THAT(refusal("localhost/shop"), HasSubstr("postgres://user@localhost/database"));
     EXPECT_THAT(refusal("mysql://localhost/shop"), HasSubstr("found 'mysql://localhost/shop'"));
-    EXPECT_THAT(refusal("postgres://localhost:0/shop"), HasSubstr("found '0', allowed is a port"));
+    EXPECT_THAT(refusal("postgres://localhost:0/shop"), HasSubstr("found '0', expected a port"));
     EXPECT_THAT(refusal("postgres://localhost/?sslmode=require"),
                 AllOf(HasSubstr("found 'sslmode=require'"), HasSubstr("sslmode=prefer")));
     EXPECT_THAT(refusal("postgres://localhost/?password=secret"),
@@ -80,6 +80,11 @@ TEST(DatabaseAddress, LeadsToTheSameDatabaseByWayOfAnotherPort) {
     EXPECT_EQ(variables.at("PGDATABASE"), "shop");
     EXPECT_EQ(address.environment().at("PGHOST"), "localhost");
     EXPECT_EQ(address.environment().at("PGPORT"), "5433");
+}
+
+TEST(DatabaseAddress, KeepsTheSchemeOfTheUrl) {
+    EXPECT_EQ(DatabaseAddress("postgresql://localhost/shop").url_by_way_of(4000),
+              "postgresql://127.0.0.1:4000/shop");
 }
 
 }  // namespace database_address_test

@@ -1,13 +1,13 @@
 // What clients of PostgreSQL say, and when the server has answered, however the bytes arrive.
 
-#include "bridge/processes/postgres_reader.h"
+#include "bridge/postgres/postgres_reader.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "bridge/processes/postgres_answers.h"
+#include "bridge/postgres/postgres_answers.h"
 #include "tests/bridge/postgres_messages.h"
 
 namespace redeliver::bridge {
@@ -17,17 +17,17 @@ using namespace postgres_messages;
 using namespace std::string_literals;
 using testing::ElementsAre;
 using testing::HasSubstr;
-using Words = PostgresReader::Words;
+using Words = std::vector<std::string>;
 
-/// All requests in these bytes, which come in pieces of this size; without those for the server.
+/// The name and the texts of each request in these bytes, which come in pieces of this size.
 std::vector<Words> read(const std::string& bytes, std::size_t piece = 1) {
     PostgresReader reader;
     std::vector<Words> requests;
     for (std::size_t at = 0; at < bytes.size(); at += piece) {
         reader.feed(std::string_view(bytes).substr(at, piece));
         while (auto next = reader.next()) {
-            requests.push_back(std::get<Words>(*next));
-            requests.back().pop_back();
+            requests.push_back(next->request.texts);
+            requests.back().insert(requests.back().begin(), next->request.name);
         }
     }
     return requests;
@@ -58,22 +58,24 @@ TEST(PostgresReader, HandsTheServerAllThatWasSaid) {
     PostgresReader reader;
     reader.feed(wants_tls + greeting + message('p', "secret\0"s) + request);
     const auto next = reader.next();
-    EXPECT_EQ(std::get<Words>(*next).back(), request);
+    ASSERT_TRUE(next);
+    EXPECT_EQ(next->bytes, request);
     EXPECT_TRUE(reader.wants_encryption());
     EXPECT_FALSE(reader.wants_encryption());
     EXPECT_EQ(reader.take_greeting(), greeting + message('p', "secret\0"s));
 }
 
 TEST(PostgresReader, KnowsWhoSpeaksAnotherProtocol) {
-    const auto refusal = [](const std::string& bytes) {
-        PostgresReader reader;
-        reader.feed(bytes);
-        const auto next = reader.next();
-        EXPECT_FALSE(reader.next());
-        return next ? std::get<PostgresReader::ProtocolError>(*next).text : "none";
+    const auto refusal = [](const std::string& bytes) -> std::string {
+        try {
+            read(bytes, bytes.size());
+        } catch (const model::ProtocolViolation& error) {
+            return error.what();
+        }
+        return "none";
     };
-    EXPECT_EQ(refusal("\x16\x03\x01\x02\x00\x01\x00\x01"s), "TLS");
-    EXPECT_THAT(refusal("GET / HTTP/1.1\r\n"), HasSubstr("begins otherwise"));
+    EXPECT_THAT(refusal("\x16\x03\x01\x02\x00\x01\x00\x01"s), HasSubstr("TLS"));
+    EXPECT_THAT(refusal("GET / HTTP/1.1\r\n"), HasSubstr("not the PostgreSQL protocol"));
     EXPECT_THAT(refusal(greeting + "Q" + number(1)), HasSubstr("a message of 2 bytes"));
 }
 

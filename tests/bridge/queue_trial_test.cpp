@@ -4,12 +4,11 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
-#include <utility>
 #include <vector>
 
-#include "bridge/processes/laboratory.h"
-#include "explore/processes/effects.h"
+#include "bridge/processes/process_runner.h"
 #include "explore/processes/judgement.h"
+#include "tests/bridge/workers.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 
@@ -26,7 +25,6 @@ using processes::Step;
 using testing::Contains;
 using testing::ElementsAre;
 using testing::IsEmpty;
-using testing::Not;
 
 class QueueTrialTest : public testing::Test {
 protected:
@@ -36,23 +34,19 @@ protected:
     }
 
     /// Two workers with this mistake, and three messages.
-    Laboratory workers(const std::string& mistake, std::chrono::seconds patience = 10s) const {
+    ProcessRunner workers(const std::string& mistake, std::chrono::seconds patience = 10s) const {
         const std::string worker =
             (house::source_root() / "tests/workers/queue_worker.py").string();
-        Laboratory::Options options;
-        options.command = {"python3", worker, mistake, "{name}"};
-        options.broker = Laboratory::Options::Broker::real_redis;
-        options.publish = "python3 " + worker + " publish {keys}";
-        options.folder = folder_.path();
-        options.patience = patience;
-        options.effects = [](const auto& keys, const auto& data, const auto&) {
-            const auto found = processes::effects_in_broker(data, "", keys);
-            const auto paid = found.find({processes::Place::Kind::member, "paid"});
-            return paid == found.end() ? processes::Effects{} : paid->second;
-        };
-        return Laboratory(std::move(options));
+        const processes::Setup setup = {.redis = "real",
+                                        .publish = "python3 " + worker + " publish {keys}",
+                                        .effects_in = "paid",
+                                        .patience = patience};
+        return {{.command = {"python3", worker, mistake, "{name}"},
+                 .setup = setup,
+                 .folder = folder_.path()},
+                broker_for(setup)};
     }
-    static std::vector<Breach> breaches(Laboratory& workers, const PlannedFault& fault) {
+    static std::vector<Breach> breaches(ProcessRunner& workers, const PlannedFault& fault) {
         const Record record = workers.run({.fault = fault});
         EXPECT_TRUE(record.was_struck);
         return judge(record, {{1, 1}, {2, 1}, {3, 1}});
@@ -65,39 +59,39 @@ private:
 };
 
 TEST_F(QueueTrialTest, KnowsStepsByWhatTheyNameOrGet) {
-    Laboratory right = workers("none");
+    ProcessRunner right = workers("none");
     const Record record = right.run({});
     EXPECT_EQ(record.ending, Record::Ending::settled);
     EXPECT_EQ(record.effects, (processes::Effects{{1, 1}, {2, 1}, {3, 1}}));
     for (std::uint32_t message = 1; message <= 3; ++message) {
         EXPECT_THAT(record.steps, Contains(Step{"SADD", message}));
         EXPECT_THAT(record.steps, Contains(Step{"LREM", message}));
-        EXPECT_THAT(record.known_late, Not(Contains(Step{"SADD", message})));
+        EXPECT_FALSE(record.traits.at({"SADD", message}).is_late);
     }
-    EXPECT_THAT(record.known_late, Contains(Step{"BLMOVE", 1}));
+    EXPECT_TRUE(record.traits.at({"BLMOVE", 1}).is_late);
 }
 
 TEST_F(QueueTrialTest, WaitsUntilARestartedWorkerHasDoneWhatWasLeft) {
-    Laboratory right = workers("none");
+    ProcessRunner right = workers("none");
     right.run({});
     EXPECT_THAT(breaches(right, killed_at_work), IsEmpty());
     EXPECT_THAT(breaches(right, {{"LREM", 2}, Fault::answer_lost}), IsEmpty());
 }
 
 TEST_F(QueueTrialTest, SeesWhatDiesWithItsWorker) {
-    Laboratory wrong = workers("pops");
+    ProcessRunner wrong = workers("pops");
     wrong.run({});
     EXPECT_THAT(breaches(wrong, killed_at_work), ElementsAre(Breach{Promise::none_lost, 1}));
 }
 
 TEST_F(QueueTrialTest, SeesWhatNobodyLooksAtAgain) {
-    Laboratory wrong = workers("forgets", 3s);
+    ProcessRunner wrong = workers("forgets", 3s);
     wrong.run({});
     EXPECT_THAT(breaches(wrong, killed_at_work), ElementsAre(Breach{Promise::none_stuck, 1}));
 }
 
 TEST_F(QueueTrialTest, LetsTheServerForgetAStep) {
-    Laboratory right = workers("none");
+    ProcessRunner right = workers("none");
     right.run({});
     // It is done again, and noted in a set.
     EXPECT_THAT(breaches(right, {{"LREM", 2}, Fault::forgotten}), IsEmpty());
@@ -106,7 +100,7 @@ TEST_F(QueueTrialTest, LetsTheServerForgetAStep) {
 }
 
 TEST_F(QueueTrialTest, LetsTheServerRunOutOfMemory) {
-    Laboratory right = workers("none");
+    ProcessRunner right = workers("none");
     right.run({});
     const Record record = right.run({.fault = PlannedFault{{"SADD", 1}, Fault::memory_full}});
     EXPECT_TRUE(record.was_struck);

@@ -6,7 +6,6 @@
 #include <cstdlib>
 #include <string>
 
-#include "bridge/processes/laboratory.h"
 #include "tests/bridge/workers.h"
 
 namespace redeliver::bridge {

@@ -32,6 +32,20 @@ TEST(StatementName, IsOfSeveralWhatMattersMost) {
               "INSERT b");
 }
 
+constexpr const char* quoted_schema = R"(insert into "public"."paid" values ($1))";
+constexpr const char* locking_read =
+    "with job as (select id from jobs for update skip locked) select id from job";
+
+TEST(StatementName, ReadsQuotedSchemasAndRowLocks) {
+    EXPECT_EQ(statement_name(quoted_schema), "INSERT public.paid");
+    EXPECT_EQ(statement_name(locking_read), "SELECT");
+}
+
+TEST(StatementName, CanBeTheOneThatReleasedVersionsStored) {
+    EXPECT_EQ(statement_name(quoted_schema, Naming::released), "INSERT public");
+    EXPECT_EQ(statement_name(locking_read, Naming::released), "UPDATE skip");
+}
+
 TEST(Query, IsToldFromACommandOfTheShell) {
     EXPECT_TRUE(is_query("select order_id from payments"));
     EXPECT_TRUE(is_query("WITH a AS (SELECT 1) SELECT * FROM a"));

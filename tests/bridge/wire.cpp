@@ -91,27 +91,6 @@ bool Wire::hears_something() {
     return ::poll(&waiting, 1, 200) > 0;
 }
 
-Listener::Listener() : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
-    sockaddr_in place = on_this_machine(0);
-    socklen_t size = sizeof place;
-    be_patient(socket_);
-    if (::bind(socket_, reinterpret_cast<const sockaddr*>(&place), size) != 0 ||
-        ::listen(socket_, SOMAXCONN) != 0 ||
-        ::getsockname(socket_, reinterpret_cast<sockaddr*>(&place), &size) != 0)
-        throw std::runtime_error("cannot listen on a free port");
-    port_ = ntohs(place.sin_port);
-}
-
-Listener::~Listener() { ::close(socket_); }
-
-Wire Listener::accept() {
-    Wire wire;
-    wire.socket_ = ::accept(socket_, nullptr, nullptr);
-    if (wire.socket_ < 0) throw std::runtime_error("nobody connects");
-    be_patient(wire.socket_);
-    return wire;
-}
-
 std::string request(std::initializer_list<std::string_view> words) {
     std::string bytes = "*" + std::to_string(words.size()) + "\r\n";
     for (const std::string_view word : words)

@@ -48,28 +48,7 @@ public:
     void close();
 
 private:
-    friend class Listener;
-    Wire() : socket_(-1) {}
-
     int socket_;
-};
-
-/// Stands for a server that somebody else wrote: the test says what it answers.
-class Listener {
-public:
-    /// On a free port of this machine.
-    Listener();
-    ~Listener();
-    Listener(const Listener&) = delete;
-    Listener& operator=(const Listener&) = delete;
-
-    std::uint16_t port() const { return port_; }
-    /// The server's end of the next connection.
-    Wire accept();
-
-private:
-    int socket_;
-    std::uint16_t port_ = 0;
 };
 
 /// A request as clients write it: an array of bulk strings.

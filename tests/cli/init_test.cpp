@@ -145,7 +145,7 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
         folder.write("changed.json", changed);
         const Finished finished =
             run_program({.arguments = {"test", "changed.json"}, .folder = folder.path()});
-        EXPECT_THAT(finished.err, HasSubstr("true ended before it had anything to do"))
+        EXPECT_THAT(finished.err, HasSubstr("exited with exit code 0 before it got a message"))
             << changed.substr(at, 60);
         ++examples;
     }

@@ -40,7 +40,7 @@ TEST_P(Usage, EndsWith64AndOneLineThatHelps) {
 
 const std::vector<Mistake> mistakes = {
     {{"test"}, {"is required", "redeliver test -- python3 worker.py"}},
-    {{"test", "python3", "worker.py"}, {"'python3'", "behind --", "redeliver test -- python3"}},
+    {{"test", "python3", "worker.py"}, {"'python3'", "after --", "redeliver test -- python3"}},
     {{"test", "missing.json"}, {"cannot read missing.json"}},
     {{"init", "worker", "mine.txt"}, {"'mine.txt'", ".json"}},
     {{"init", "worker", "--json", "--", "true"}, {"init worker: --case and --json"}},
@@ -48,7 +48,7 @@ const std::vector<Mistake> mistakes = {
     {{"test", "--message", "order=o", "--", "true"}, {"--message", "'order=o'", "{n}"}},
     {{"test", "--only", "kiled", "--", "true"}, {"--only", "'kiled'", "killed before"}},
     {{"test", "--", "no-such-program"}, {"cannot start no-such-program", "No such file"}},
-    {{"test", "--", "true"}, {"true ended before it had anything to do", "exit code 0"}},
+    {{"test", "--", "true"}, {"exited with exit code 0", "exit code 0"}},
     {{"test", "--case", "missing.json", "--", "true"}, {"cannot read missing.json"}},
     {{"serve", "--port", "65536"}, {"--port", "'65536'", "from 0 to 65535"}},
     {{"serve", "--address", "localhost."}, {"--address", "'localhost.'", "IP address"}},

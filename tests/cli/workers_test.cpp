@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "cli/used_numbers.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 
@@ -41,8 +40,8 @@ protected:
 TEST_F(WorkersTest, FindsNothingWrongWithRightWorkersUnderAnyFault) {
     const Finished finished = test("none");
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps of the protocol, 3 effects"),
-                                    HasSubstr("35 of 35 tried"), Not(HasSubstr("undecided"))));
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("35 of 35 tried"),
+                                    Not(HasSubstr("undecided"))));
 }
 
 TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
@@ -62,7 +61,7 @@ TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
     const Finished renamed =
         test("none", {"--case", "out/twice-o-1.json", "--message", "order=p-{n}"});
     EXPECT_EQ(renamed.exit_code, 0) << renamed.err;
-    EXPECT_THAT(renamed.out, HasSubstr("p-1"));
+    EXPECT_THAT(renamed.out, HasSubstr("producer  p-"));
     const Finished refused = test("none", {"--case", "out/twice-o-1.json", "--json"});
     EXPECT_EQ(refused.exit_code, 64);
     EXPECT_THAT(refused.err, AllOf(HasSubstr("--case"), HasSubstr("--json")));
@@ -78,7 +77,7 @@ TEST_F(WorkersTest, WantsMessagesThatBelongTogetherInTheirOrder) {
     const Finished found = test("comes_back_late", options);
     EXPECT_EQ(found.exit_code, 1) << found.err;
     EXPECT_THAT(found.out, AllOf(HasSubstr("OVERTAKEN  o-1 in 2"),
-                                 HasSubstr("it takes effect after a later one"),
+                                 HasSubstr("it takes effect after a later message"),
                                  HasSubstr("--case out/overtaken-o-1.json")));
     const Finished again = test("comes_back_late", {"--case", "out/overtaken-o-1.json"});
     EXPECT_EQ(again.exit_code, 1) << again.err;
@@ -97,7 +96,7 @@ TEST_F(WorkersTest, TriesPairsOfFaultsWhereOneIsNotEnough) {
     EXPECT_EQ(found.exit_code, 1) << found.err;
     EXPECT_THAT(found.out,
                 AllOf(HasSubstr("\npairs "), HasSubstr("left out"), HasSubstr("LOST       o-1"),
-                      HasSubstr("; then its worker"), HasSubstr("--case out/lost-o-1-by-2.json")));
+                      HasSubstr("; then"), HasSubstr("--case out/lost-o-1-by-2.json")));
     const Finished again = test("gives_up_early", {"--case", "out/lost-o-1-by-2.json"});
     EXPECT_EQ(again.exit_code, 1) << again.err;
     EXPECT_THAT(again.out, HasSubstr("\nLOST "));
@@ -130,8 +129,7 @@ TEST_F(WorkersTest, SaysWhereTheOrderOfEffectsIsNotToBeSeen) {
     counters.arguments.erase(counters.arguments.begin() + 1, counters.arguments.begin() + 3);
     const Finished finished = run_program(counters);
     EXPECT_EQ(finished.exit_code, 64);
-    EXPECT_THAT(finished.err,
-                HasSubstr("the keys 'paid:{}' do not tell which message took effect"));
+    EXPECT_THAT(finished.err, HasSubstr("the keys 'paid:{}' cannot show an order"));
 }
 
 TEST_F(WorkersTest, TakesFromAFileWhatWouldBeTyped) {
@@ -183,7 +181,7 @@ TEST_F(WorkersTest, CountsCallsOfTheServiceAsEffects) {
     const Finished again = test("charges_again");
     EXPECT_EQ(again.exit_code, 1) << again.err;
     EXPECT_THAT(again.out, AllOf(HasSubstr("3 effects (seen in the calls 'POST /charges')"),
-                                 HasSubstr("after POST /charges was carried out")));
+                                 HasSubstr("after POST /charges is executed")));
     EXPECT_EQ(test("charges_once").exit_code, 0);
 }
 
@@ -202,13 +200,13 @@ TEST_F(WorkersTest, TakesNoDeadLettersForWorkThatIsDone) {
     dead.arguments.erase(dead.arguments.begin() + 1, dead.arguments.begin() + 3);
     const Finished finished = run_program(dead);
     EXPECT_EQ(finished.exit_code, 64);
-    EXPECT_THAT(finished.err, HasSubstr("'dead', which sounds like a place for those that failed"));
+    EXPECT_THAT(finished.err, HasSubstr("'dead', which looks like a place for failed messages"));
 }
 
 TEST_F(WorkersTest, LeavesNoProcessBehindWhenItIsInterrupted) {
     Call interrupted = call("none", {"--seconds", "100"});
     interrupted.signal = SIGINT;
-    interrupted.signal_after = "calm";
+    interrupted.signal_after = "baseline";
     EXPECT_EQ(run_program(interrupted).exit_code, 130);
     // Every worker of this test has the folder as its own.
     const std::string mine = std::filesystem::canonical(folder.path()).string();
@@ -232,26 +230,18 @@ TEST_F(WorkersTest, TellsWhatItHasFoundWhenItIsInterrupted) {
 TEST_F(WorkersTest, SaysWhatToDoWhereNoEffectIsToBeSeen) {
     const Finished finished = test("none", {"--message", "id=o-{n}"});
     EXPECT_EQ(finished.exit_code, 64);
-    EXPECT_THAT(finished.err, AllOf(HasSubstr("ends at a message, without any fault: exit code 1"),
+    EXPECT_THAT(finished.err, AllOf(HasSubstr("exited with exit code 1 in a trial without faults"),
                                     HasSubstr("'order' is not in list")));
 
     Call blind = call("none", {});
-    blind.arguments = {
-        "test", "--effects", "true", "--", "sh", "-c", "echo I write to a file; exec \"$@\"",
-        "sh",   "python3"};
+    blind.arguments = {"test",       "--effects", "true",
+                       "--patience", "3",         "--",
+                       "sh",         "-c",        "echo I write to a file; exec \"$@\"",
+                       "sh",         "python3"};
     const Call plain = call("none", {});
     blind.arguments.insert(blind.arguments.end(), plain.arguments.end() - 4, plain.arguments.end());
-    EXPECT_THAT(run_program(blind).err, AllOf(HasSubstr("'true' prints no line with o-1"),
-                                              HasSubstr("its last words: I write to a file")));
-}
-
-TEST(UsedNumbers, GoOnWhereTheLastCallEnded) {
-    const TemporaryFolder folder;
-    EXPECT_EQ(UsedNumbers(folder.path()).next("order=o-{n}"), 1u);
-    UsedNumbers(folder.path()).set_next("order=o-{n}", 7);
-    UsedNumbers(folder.path()).set_next("id={n} text=a b", 3);
-    EXPECT_EQ(UsedNumbers(folder.path()).next("order=o-{n}"), 7u);
-    EXPECT_EQ(UsedNumbers(folder.path()).next("id={n} text=a b"), 3u);
+    EXPECT_THAT(run_program(blind).err, AllOf(HasSubstr("'true' printed no line with o-"),
+                                              HasSubstr("output     I write to a file")));
 }
 
 TEST_F(WorkersTest, SaysWhatARealBrokerNeeds) {
@@ -260,15 +250,15 @@ TEST_F(WorkersTest, SaysWhatARealBrokerNeeds) {
         EXPECT_EQ(finished.exit_code, 64);
         return finished.err;
     };
-    EXPECT_THAT(refusal({"--redis", "mine"}), HasSubstr("found 'mine', allowed is real"));
+    EXPECT_THAT(refusal({"--redis", "mine"}), HasSubstr("found 'mine', expected real"));
     EXPECT_THAT(refusal({"--publish", "node publish.js"}), HasSubstr("a command with {keys}"));
     const std::string publish = "node publish.js {keys}";
     EXPECT_THAT(refusal({"--publish", publish, "--poison", "order=p-{n}"}),
-                HasSubstr("--publish: found --poison"));
+                HasSubstr("--publish cannot be combined with --poison"));
     EXPECT_THAT(refusal({"--publish", publish, "--at-start"}),
-                HasSubstr("--publish: found --at-start"));
+                HasSubstr("--publish cannot be combined with --at-start"));
     EXPECT_THAT(refusal({"--publish", publish, "--only", "slow"}),
-                HasSubstr("--publish: found the fault 'slow'"));
+                HasSubstr("--publish cannot be combined with the fault 'slow'"));
     EXPECT_THAT(refusal({"--postgres", "postgres://db.example.com/shop"}),
                 AllOf(HasSubstr("--postgres: found 'db.example.com'"), HasSubstr("localhost")));
 }

@@ -9,7 +9,7 @@
 
 #include "explore/processes/campaign.h"
 #include "explore/processes/case.h"
-#include "explore/processes/effects.h"
+#include "explore/processes/coverage.h"
 #include "explore/processes/message.h"
 #include "scenarios/json/bad_input.h"
 
@@ -53,31 +53,6 @@ TEST(MessageTemplate, LetsTheMessagesOfATrialShareANumber) {
     EXPECT_THROW(MessageTemplate("order={n}{k}"), std::invalid_argument);
 }
 
-TEST(Names, TellsAKeyFromALongerOne) {
-    EXPECT_TRUE(names("paid:o-1", "o-1"));
-    EXPECT_TRUE(names(R"({"order":"o-1"})", "o-1"));
-    EXPECT_FALSE(names("o-17", "o-1"));
-    EXPECT_FALSE(names("foo-1", "o-1"));
-    EXPECT_EQ(times_named("o-1, o-17 and o-1", "o-1"), 2u);
-}
-
-TEST(WorkerEffects, AreTheLinesThatNameAKey) {
-    EXPECT_THAT(
-        effects_in_lines("charged o-1\ncharged o-3\ncharged o-1 o-1\no-9", {"o-1", "o-2", "o-3"}),
-        UnorderedElementsAre(Pair(1, 2), Pair(3, 1)));
-}
-
-TEST(WorkerEffects, AreCallsOfOneKindThatNameAKey) {
-    const std::vector<Call> calls = {{"POST", "/charges?now=1", "/charges?now=1 order=o-1"},
-                                     {"POST", "/charges", "{\"order\": \"o-2\"}"},
-                                     {"POST", "/orders/o-2/mail", "/orders/o-2/mail"},
-                                     {"POST", "/health", ""}};
-    EXPECT_THAT(
-        effects_in_calls(calls, {"o-1", "o-2"}),
-        ElementsAre(Pair(Place{Place::Kind::call, "POST /charges"}, Effects{{1, 1}, {2, 1}}),
-                    Pair(Place{Place::Kind::call, "POST /orders/{}/mail"}, Effects{{2, 1}})));
-}
-
 Record record_with(Effects effects, std::vector<std::uint32_t> left = {}) {
     Record record;
     record.was_struck = true;
@@ -102,7 +77,7 @@ TEST(WorkerJudgement, TellsLostTwiceAndStuckApart) {
 
 TEST(WorkerJudgement, BlamesAWorkerThatEndsAndNotItsMessages) {
     Record record = record_with({{2, 1}}, {1});
-    record.ended.push_back({.name = "worker-1", .how = "exit code 1", .last_words = {}});
+    record.ended.push_back({.name = "worker-1", .how = "exit code 1"});
     EXPECT_THAT(judge(record, both_once), ElementsAre(Breach{Promise::all_at_work, 0}));
 }
 
@@ -222,7 +197,7 @@ std::size_t tried_until_told(Pretended& workers, CampaignPlan plan, CampaignResu
     std::optional<std::size_t> tried;
     plan.faults = {Fault::killed_before, Fault::answer_lost};
     plan.expected = both_once;
-    plan.tell_seen_again = [&](const Finding&) {
+    plan.on_confirmed = [&](const Finding&) {
         if (!tried) tried = result.tried.size();
     };
     try_every_fault([&](const TrialPlan& trial) { return workers.run(trial); }, plan,
@@ -265,7 +240,8 @@ TEST(WorkerCampaign, HasItsFirstFindingWhenSomebodyEndsIt) {
     const auto end_at_the_third = [&](std::size_t done, std::size_t) {
         if (done == 3) throw std::runtime_error("enough");
     };
-    EXPECT_THROW(tried_until_told(workers, {.tell = end_at_the_third}, result), std::runtime_error);
+    EXPECT_THROW(tried_until_told(workers, {.on_trial = end_at_the_third}, result),
+                 std::runtime_error);
     ASSERT_EQ(result.findings.size(), 1u);
     EXPECT_EQ(result.findings.front().breach, (Breach{Promise::none_twice, 1}));
 }
@@ -312,6 +288,50 @@ TEST(WorkerCampaign, CountsWhatWasNotReachedOrDecidedAsNeitherRightNorWrong) {
     EXPECT_THAT(counts, UnorderedElementsAre(Pair(Tried::Outcome::as_promised, 6),
                                              Pair(Tried::Outcome::not_reached, 1),
                                              Pair(Tried::Outcome::undecided, 1)));
+}
+
+/// A campaign in which every fault fired and broke nothing.
+class CoverageGaps : public testing::Test {
+protected:
+    CoverageGaps() {
+        Pretended workers;
+        result = try_all(workers);
+        result.baseline.settling = {"XACK"};
+    }
+    std::vector<Gap> gaps(const processes::Setup& setup = {}) const {
+        return gaps_of(result, {.faults = {Fault::killed_before}, .expected = both_once}, setup, {},
+                       false);
+    }
+
+    CampaignResult result;
+};
+
+TEST_F(CoverageGaps, AreEmptyWhenEveryStepWasTested) {
+    EXPECT_THAT(gaps(), IsEmpty());
+    EXPECT_TRUE(passes(result, gaps()));
+    result.tried.back().outcome = Tried::Outcome::not_reached;
+    EXPECT_FALSE(passes(result, gaps()));
+}
+
+TEST_F(CoverageGaps, PreventAPassIfTheAcknowledgementIsNotAStep) {
+    result.baseline.settling = {"XDEL"};
+    ASSERT_EQ(gaps().size(), 1u);
+    EXPECT_THAT(gaps().front().text, HasSubstr("XDEL"));
+    EXPECT_FALSE(passes(result, gaps()));
+}
+
+TEST_F(CoverageGaps, PreventAPassIfNoWorkerUsedTheDatabase) {
+    const auto found = gaps({.postgres = "postgres://localhost/shop"});
+    ASSERT_EQ(found.size(), 1u);
+    EXPECT_EQ(found.front().kind, Gap::Kind::database);
+    EXPECT_FALSE(passes(result, found));
+}
+
+TEST_F(CoverageGaps, NameAnUnusedOptionAndStillAllowAPass) {
+    const auto found = gaps({.answer = "{}"});
+    ASSERT_EQ(found.size(), 1u);
+    EXPECT_THAT(found.front().text, HasSubstr("--answer"));
+    EXPECT_TRUE(passes(result, found));
 }
 
 const Case recorded = {
@@ -381,6 +401,17 @@ TEST(WorkerCase, IsOfTheVersionThatItTakesToReadIt) {
     EXPECT_EQ(read_case(write_case(pair), "case.json"), pair);
 }
 
+TEST(WorkerCase, NeedsVersion3ForInferredStepsAndNewerOptions) {
+    Case inferred = recorded;
+    inferred.fault->at.is_inferred = true;
+    Case timed = recorded;
+    timed.setup.start_timeout = std::chrono::seconds{90};
+    for (const Case& each : {inferred, timed}) {
+        EXPECT_THAT(write_case(each), HasSubstr("\"worker_case\": 3"));
+        EXPECT_EQ(read_case(write_case(each), "case.json"), each);
+    }
+}
+
 std::string with(std::string_view found, std::string_view replacement) {
     std::string text = write_case(recorded);
     return text.replace(text.find(found), found.size(), replacement);
@@ -392,7 +423,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
             EXPECT_THAT([&] { read_case(text, "case.json"); },
                         ThrowsMessage<scenarios::BadInput>(HasSubstr(word)));
     };
-    refusal(with("\"worker_case\": 1", "\"worker_case\": 3"), {"case.json:2", "version 3"});
+    refusal(with("\"worker_case\": 1", "\"worker_case\": 4"), {"case.json:2", "version 4"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
     refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "'pausd'", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});

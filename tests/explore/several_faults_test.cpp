@@ -140,6 +140,13 @@ TEST(SeveralFaults, EndWhereNothingIsLeftToBeDrawn) {
     EXPECT_EQ(result.random.planned, 8u);
 }
 
+/// The simplest trial that loses a message as `tried` does.
+Finding simplified(const RunTrial& run, const CampaignPlan& plan, const Tried& tried) {
+    Finding finding = {.breach = tried.breaches.front(), .plan = plan_of(tried), .record = {}};
+    Findings(run, plan).simplify({tried}, finding);
+    return finding;
+}
+
 TEST(SeveralFaults, AreShrunkToThoseThatDoIt) {
     Worker worker;
     const RunTrial run = [&](const TrialPlan& trial) { return worker.run(trial); };
@@ -151,9 +158,9 @@ TEST(SeveralFaults, AreShrunkToThoseThatDoIt) {
                       .outcome = Tried::Outcome::broken,
                       .breaches = {{Promise::none_lost, 1}},
                       .then = {other, second}};
-    const auto finding = Findings(run, plan).among({tried}, Promise::none_lost);
-    ASSERT_TRUE(finding.has_value());
-    EXPECT_THAT(faults_of(finding->plan), ElementsAre(first, second));
+    const auto finding = simplified(run, plan, tried);
+    ASSERT_TRUE(finding.is_confirmed());
+    EXPECT_THAT(faults_of(finding.plan), ElementsAre(first, second));
 }
 
 TEST(SeveralFaults, KeepNoMessagesAndWorkersThatDoNotMatter) {
@@ -163,20 +170,20 @@ TEST(SeveralFaults, KeepNoMessagesAndWorkersThatDoNotMatter) {
     const PlannedFault second = {{"XACK", 1}, Fault::killed_before};
     const Tried tried{.fault = first, .breaches = {{Promise::none_lost, 1}}, .then = {second}};
     const RunTrial run = [&](const TrialPlan& trial) { return worker.run(trial); };
-    const auto alone = Findings(run, plan).among({tried}, Promise::none_lost);
-    EXPECT_EQ(alone->plan.messages, 1u);
-    EXPECT_EQ(alone->plan.workers, 1u);
-    EXPECT_EQ(alone->hits, 5u);
+    const auto alone = simplified(run, plan, tried);
+    EXPECT_EQ(alone.plan.messages, 1u);
+    EXPECT_EQ(alone.plan.workers, 1u);
+    EXPECT_EQ(alone.hits, 5u);
 
     // Here it takes two workers, and both messages.
     const RunTrial crowd = [&](const TrialPlan& trial) {
         const bool is_crowd = trial.messages == 0 && trial.workers == 0;
         return worker.run(is_crowd ? trial : TrialPlan{.fault = first});
     };
-    const auto together = Findings(crowd, plan).among({tried}, Promise::none_lost);
-    EXPECT_EQ(together->plan.messages, 0u);
-    EXPECT_EQ(together->plan.workers, 0u);
-    EXPECT_EQ(together->hits, 5u);
+    const auto together = simplified(crowd, plan, tried);
+    EXPECT_EQ(together.plan.messages, 0u);
+    EXPECT_EQ(together.plan.workers, 0u);
+    EXPECT_EQ(together.hits, 5u);
 }
 
 }  // namespace several_faults_test

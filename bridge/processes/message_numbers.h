@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "bridge/system/descriptor.h"
+#include "explore/processes/message.h"
+
+namespace redeliver::bridge {
+
+/// Hands out the numbers for `{n}`. No number is used twice, because a worker's database remembers
+/// the keys of earlier runs, and a run at the same time would see this run's effects as its own.
+class MessageNumbers {
+public:
+    /// `folder` keeps the next number between runs, in the file `.next-numbers`.
+    MessageNumbers(processes::MessageTemplate message, const std::filesystem::path& folder);
+
+    /// Skips every number up to the highest key in the text.
+    void start_after(std::string_view effects);
+    /// Skips the numbers of whatever already looks like a key in this text, such as `COUNT 1`.
+    void avoid(std::string_view text);
+
+    /// Returns the first of `count` consecutive numbers.
+    std::uint64_t reserve(std::uint32_t count);
+
+private:
+    std::uint64_t first_free(std::uint64_t first, std::uint32_t count);
+
+    processes::MessageTemplate message_;
+    std::filesystem::path file_;
+    /// The current folder. Runs with different output folders meet in its byte-range locks.
+    Descriptor working_folder_;
+    std::uint64_t next_ = 1;
+    std::set<std::uint64_t> avoided_;
+};
+
+}  // namespace redeliver::bridge

@@ -1,0 +1,75 @@
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bridge/processes/effect_counter.h"
+#include "bridge/processes/gate.h"
+#include "bridge/processes/message_numbers.h"
+#include "bridge/processes/worker_pool.h"
+#include "explore/processes/message.h"
+#include "explore/processes/request_history.h"
+#include "explore/processes/setup.h"
+#include "model/protocol.h"
+
+namespace redeliver::bridge {
+
+/// What earlier trials have shown about the workers.
+struct Observations {
+    using Milliseconds = std::chrono::milliseconds;
+
+    processes::RequestHistory requests;
+    /// The servers that any worker has connected to.
+    std::set<std::string> servers;
+
+    // From trials without faults.
+    bool has_baseline = false;
+    /// The longest time for which a worker held a message, not counting waits for its turn.
+    Milliseconds hold{0};
+    /// The longest time before a step, such as the interval of a poll.
+    Milliseconds gap{0};
+    /// The longest time from the last step to an effect.
+    Milliseconds lateness{0};
+    Milliseconds slowest_request{0};
+    /// Names of steps that fetch a message, that settle one, and that come very often.
+    std::set<std::string> fetches;
+    std::set<std::string> settles;
+    std::set<std::string> frequent;
+    /// The `Location::pattern` of each place in which a finished message stays.
+    std::set<std::string> resting;
+    /// No key can be seen in the queue or in the effects, so every trial has a single message.
+    bool needs_single_messages = false;
+
+    /// The idle thresholds of the workers' claims.
+    std::optional<Milliseconds> longest_threshold;
+    std::optional<Milliseconds> shortest_threshold;
+    bool has_claims = false;
+
+    /// Long waits that came to nothing once. Later trials keep them short.
+    std::set<std::string> futile_waits;
+    bool was_restarted = false;
+};
+
+/// Everything that outlives a trial.
+struct TrialContext {
+    const processes::Setup& setup;
+    processes::MessageTemplate& message;
+    std::optional<processes::MessageTemplate>& poison;
+    model::Broker& broker;
+    /// Including the broker.
+    const std::vector<model::Protocol*>& protocols;
+    Gate& gate;
+    WorkerPool& pool;
+    EffectCounter& effects;
+    MessageNumbers& numbers;
+    Observations& seen;
+    /// Called all the time, with what the trial is waiting for. It may throw.
+    const std::function<void(std::string_view waiting_for)>& attend;
+};
+
+}  // namespace redeliver::bridge

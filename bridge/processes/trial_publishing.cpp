@@ -1,0 +1,159 @@
+// How the messages of a trial get into the broker: directly, or by the --publish command.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "bridge/processes/trial.h"
+#include "bridge/system/not_testable.h"
+
+namespace redeliver::bridge {
+using namespace std::chrono_literals;
+
+void Trial::name_messages() {
+    if (message_count_ == 0) return;
+    const std::uint64_t first = numbers.reserve(message_count_);
+    message.begin_anew(first);
+    if (poison) poison->begin_anew(first);
+    const bool wants_single = has_single_message(plan_) || seen.needs_single_messages;
+    for (std::uint32_t i = 0; i < message_count_; ++i) {
+        const bool is_poison = poison && i == 0;
+        // Steps keep the numbers of their messages, whichever messages a trial leaves out.
+        const bool is_left_out = wants_single && (is_poison || !expected_.empty());
+        const std::uint32_t number = add_message(first + i, is_poison, !is_poison && !is_left_out);
+        if (is_left_out)
+            record_.unpublished.insert(number);
+        else
+            to_publish_.push_back(number);
+    }
+    is_single_ = to_publish_.size() == 1;
+    if (setup.publish) start_publisher();
+}
+
+std::uint32_t Trial::add_message(std::uint64_t number, bool is_poison, bool is_expected) {
+    const std::string key = (is_poison ? *poison : message).key(number);
+    numbers_.emplace_back(number, is_poison);
+    record_.keys.push_back(key);
+    effects.add_message(key, is_expected);
+    for (model::Protocol* const protocol : protocols) protocol->expect(key);
+    const std::uint32_t index = tracker_.add(key);
+    if (is_expected) expected_.push_back(index);
+    if (is_poison) record_.poison = index;
+    return index;
+}
+
+void Trial::publish_next() {
+    const std::uint32_t index = to_publish_.front();
+    to_publish_.erase(to_publish_.begin());
+    const auto [number, is_poison] = numbers_[index - 1];
+    try {
+        tracker_.add_item(index, broker.publish((is_poison ? *poison : message).fields(number)));
+    } catch (const model::ProtocolViolation& violation) {
+        throw NotTestable(fmt::format("a worker {}", violation.what()));
+    }
+    published_.push_back(index);
+    producers_turn_ = ++turn_count_;
+    moved_ = last_step_ = now();
+    log_event(processes::Event::Kind::published, "producer", index, "published");
+    relocate();
+    for (const processes::Location& location : locations_[index])
+        if (location.state == model::Item::State::unread) effects.add_queue(location.pattern);
+}
+
+void Trial::start_publisher() {
+    std::string keys;
+    for (const std::uint32_t index : to_publish_)
+        keys += fmt::format("{}'{}'", keys.empty() ? "" : " ",
+                            replaced(record_.keys[index - 1], "'", "'\\''"));
+    auto log = std::make_shared<processes::WorkerLog>("the --publish command");
+    const ClientId client = gate.add_client(log);
+    const std::uint16_t port = gate.listen(client, broker);
+    std::string command = replaced(*setup.publish, "{keys}", keys);
+    for (const auto& [placeholder, value] : broker.placeholders(port))
+        command = replaced(std::move(command), placeholder, value);
+    auto child = std::make_unique<Child>(Child::Command{.words = {"/bin/sh", "-c", command},
+                                                        .environment = broker.environment(port)});
+    publisher_ = Publisher{.client = client, .log = std::move(log), .child = std::move(child)};
+    published_ = std::exchange(to_publish_, {});
+}
+
+void Trial::serve_publisher() {
+    Publisher& publisher = *publisher_;
+    waiting_for_ = publisher.log->worker();
+    const auto end = publisher.child->end();
+    if (end) gate.poll(0ms, {});
+    publisher.log->append(publisher.child->read_output());
+    for (const ConnectionId id : gate.connections_of(publisher.client))
+        while (gate.find(id)) {
+            const model::Request* const request = gate.request(id);
+            if (!request || request->role == model::Request::Role::waiting) break;
+            if (!publisher.first_write || !publisher.holds_workers)
+                publisher.before = broker.places();
+            gate.execute(id);
+            const bool has_written = gate.find(id)->reply.changed_data;
+            gate.answer(id);
+            if (has_written && !publisher.first_write) publisher.first_write = now();
+            if (has_written && !publisher.holds_workers) learn_publication();
+        }
+    if (end && (end->code != 0 || end->signal != 0))
+        throw NotTestable("the --publish command failed with " + text(*end), publisher.log);
+    if (end && !gate.has_connected(publisher.client, broker))
+        throw NotTestable(
+            fmt::format(
+                "the --publish command did not connect to {}: it must use the address in {}",
+                broker.name(), broker.address_variable()),
+            publisher.log);
+    const auto timeout = std::max(setup.start_timeout.value_or(60s), setup.patience);
+    if (!end && now() - began_ > timeout)
+        throw NotTestable(fmt::format("the --publish command did not finish within {} s: it must "
+                                      "close its connections and exit",
+                                      timeout.count()),
+                          publisher.log);
+    // A publisher may wait for results, and workers' own timeouts run while they are held.
+    const bool is_overdue = publisher.first_write && now() - *publisher.first_write > 1500ms;
+    if (publisher.holds_workers && (end || is_overdue)) {
+        learn_publication();
+        publisher.holds_workers = false;
+        for (const std::uint32_t index : published_)
+            log_event(processes::Event::Kind::published, "producer", index, "published");
+    }
+    if (!end) return;
+    gate.remove_client(publisher.client);
+    publisher_.reset();
+    moved_ = now();
+}
+
+void Trial::learn_publication() {
+    using Kind = model::Place::Kind;
+    const std::vector<model::Place> after = broker.places();
+    const std::vector<model::Place>& before = publisher_->before;
+    std::set<std::string>& common_ids = seen.requests.common_ids();
+    tracker_.learn_ids(before, after, common_ids);
+    relocate();
+    moved_ = last_step_ = now();
+    if (!publisher_->holds_workers || !publisher_->first_write) return;
+
+    const auto is_line = [](Kind kind) {
+        return kind == Kind::list || kind == Kind::sorted_set || kind == Kind::stream;
+    };
+    const auto queued_items = [&](const std::vector<model::Place>& places) {
+        std::size_t items = 0;
+        for (const model::Place& place : places)
+            items += is_line(place.kind) ? place.items.size() : 0;
+        return items;
+    };
+    bool is_seen_in_line = false;
+    for (const auto& [index, list] : locations_)
+        for (const processes::Location& location : list) is_seen_in_line |= is_line(location.kind);
+    if (locations_.empty() || (!is_seen_in_line && queued_items(after) > queued_items(before))) {
+        // The payload is encrypted, or in a format that redeliver cannot decode.
+        seen.needs_single_messages = true;
+        if (!is_single_) return give_up("no key can be seen in the queue");
+        tracker_.adopt_all(published_.front(), before, after, common_ids);
+        relocate();
+    }
+    for (const auto& [index, list] : locations_)
+        for (const processes::Location& location : list) effects.add_queue(location.pattern);
+}
+
+}  // namespace redeliver::bridge

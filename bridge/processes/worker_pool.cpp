@@ -1,0 +1,125 @@
+#include "bridge/processes/worker_pool.h"
+
+#include <csignal>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "bridge/system/not_testable.h"
+#include "bridge/system/process_tree.h"
+
+namespace redeliver::bridge {
+namespace {
+
+NotTestable beyond_reach(const Worker& worker) {
+    return NotTestable(
+        fmt::format("{} would survive SIGKILL, because it runs outside the command's own "
+                    "processes, as behind 'docker run' or 'sudo'. Run redeliver inside the "
+                    "container: docker run -v \"$(command -v redeliver)\":/usr/local/bin/redeliver "
+                    "IMAGE redeliver test -- COMMAND",
+                    worker.name));
+}
+
+}  // namespace
+
+std::string replaced(std::string text, std::string_view placeholder, const std::string& value) {
+    for (auto at = text.find(placeholder); at != std::string::npos;
+         at = text.find(placeholder, at + value.size()))
+        text.replace(at, placeholder.size(), value);
+    return text;
+}
+
+WorkerPool::WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Options options)
+    : gate_(gate),
+      protocols_(std::move(protocols)),
+      options_(std::move(options)),
+      workers_(options_.workers) {
+    restore_names();
+}
+
+void WorkerPool::start(Worker& worker) {
+    static_cast<WorkerProcess&>(worker) = {.log =
+                                               std::make_shared<processes::WorkerLog>(worker.name)};
+    worker.client = gate_.add_client(worker.log);
+    // A process that is killed would take its buffered output with it.
+    Child::Command command = {
+        .words = options_.command,
+        .environment = {{"PYTHONUNBUFFERED", "1"}},
+        .output = options_.on_line ? Child::Output::terminal : Child::Output::one_pipe};
+    std::map<std::string, std::string> placeholders = {{"{name}", worker.name}};
+    for (model::Protocol* const protocol : protocols_) {
+        const std::uint16_t port = gate_.listen(worker.client, *protocol);
+        command.environment.merge(protocol->environment(port));
+        placeholders.merge(protocol->placeholders(port));
+    }
+    for (std::string& word : command.words)
+        for (const auto& [placeholder, value] : placeholders)
+            word = replaced(std::move(word), placeholder, value);
+    worker.child = std::make_unique<Child>(command);
+    worker.state = Worker::State::starting;
+    worker.started = worker.heard = std::chrono::steady_clock::now();
+}
+
+void WorkerPool::stop(Worker& worker) {
+    worker.state = Worker::State::ended;
+    if (!worker.child) return;
+    const bool is_gone =
+        worker.child->kill() && gate_.await_disconnect(worker.client, std::chrono::seconds{2});
+    read_output(worker);
+    if (options_.on_line) options_.on_line(std::exchange(worker.partial_line, {}));
+    worker.child.reset();
+    worker.waiting.clear();
+    worker.in_hand.clear();
+    gate_.remove_client(worker.client);
+    if (!is_gone) throw beyond_reach(worker);
+}
+
+void WorkerPool::rename(Worker& worker) { worker.name = fmt::format("worker-{}", ++last_name_); }
+
+void WorkerPool::restore_names() {
+    last_name_ = 0;
+    for (Worker& worker : workers_) rename(worker);
+}
+
+void WorkerPool::read_output() {
+    for (Worker& worker : workers_)
+        if (worker.child) read_output(worker);
+}
+
+void WorkerPool::read_output(Worker& worker) const {
+    constexpr std::size_t longest_line = 65'536;
+    const std::string bytes = worker.child->read_output();
+    worker.log->append(bytes);
+    if (!options_.on_line) return;
+    for (const char c : bytes) {
+        if (c == '\n')
+            options_.on_line(std::exchange(worker.partial_line, {}));
+        else if (worker.partial_line.size() < longest_line)
+            worker.partial_line += c;
+    }
+}
+
+std::vector<int> WorkerPool::descriptors() const {
+    std::vector<int> all;
+    for (const Worker& worker : workers_)
+        if (worker.child)
+            for (const int descriptor : worker.child->descriptors()) all.push_back(descriptor);
+    return all;
+}
+
+void WorkerPool::check_reach(Worker& worker, const Gate::Connection& connection) {
+    if (std::exchange(has_checked_reach_, true)) return;
+    // The second look rules out a worker that handed the socket to a new child during the first.
+    for (int look = 0; look < 2; ++look)
+        if (has_connection(worker.child->processes(), connection.client_port,
+                           connection.server_port) != false)
+            return;
+    // Launchers pass SIGTERM on, so this is the last chance to stop what they have started.
+    for (Worker& each : workers_)
+        if (each.child) each.child->signal(SIGTERM);
+    std::this_thread::sleep_for(std::chrono::milliseconds{500});
+    throw beyond_reach(worker);
+}
+
+}  // namespace redeliver::bridge

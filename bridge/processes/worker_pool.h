@@ -1,0 +1,123 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bridge/processes/gate.h"
+#include "bridge/system/child.h"
+
+namespace redeliver::bridge {
+
+/// What a trial knows about one worker process. It starts empty with each process.
+struct WorkerProcess {
+    /// A message that the process has had and has not settled, as far as redeliver can tell.
+    struct Hold {
+        Moment since = {};
+        /// The worker's `waited` at that moment.
+        Moment::duration waited{};
+        bool was_fetched = false;
+        /// Time was skipped past its idle threshold.
+        bool is_outdated = false;
+    };
+
+    ClientId client{};
+    std::unique_ptr<Child> child = {};
+    std::shared_ptr<processes::WorkerLog> log = {};
+    /// The end of its output, until the line is complete.
+    std::string partial_line = {};
+    Moment started = {};
+    /// When it first connected to the broker.
+    std::optional<Moment> connected = {};
+    /// It has finished its start-up.
+    bool is_ready = false;
+
+    /// When it last got the reply to anything but a repeated poll.
+    Moment heard = {};
+    /// The number of its last step among all steps of the trial.
+    std::uint64_t last_turn = 0;
+    /// How long redeliver has held its steps, in total.
+    Moment::duration waited{};
+    std::map<std::uint32_t, Hold> in_hand = {};
+
+    /// Its blocking reads that have nothing to return, and when it last had one.
+    std::vector<ConnectionId> waiting = {};
+    std::optional<Moment> last_waiting = {};
+    /// How often it has sent each shape of request since its last step or the last skip of time.
+    std::map<std::string, std::uint32_t> polls = {};
+    /// The highest of these counts.
+    std::uint32_t repeats = 0;
+    /// It has asked for messages at some time.
+    bool has_read = false;
+    /// A fault has disturbed it, and it has not asked for messages since.
+    bool must_read_again = false;
+    /// It repeats a request about a message without getting anywhere.
+    bool is_retrying = false;
+};
+
+/// A slot in which one process after the other runs the worker's command.
+struct Worker : WorkerProcess {
+    enum class State : std::uint8_t {
+        starting,  ///< Its requests wait until the other workers are quiet.
+        working,
+        leaving,  ///< It has had SIGTERM.
+        paused,
+        ended
+    };
+
+    std::string name = {};
+    State state = State::ended;
+
+    bool is_served() const { return state == State::working || state == State::leaving; }
+    void forget_polls() {
+        polls.clear();
+        repeats = 0;
+    }
+};
+
+/// Starts and kills the workers, and reads their output.
+class WorkerPool {
+public:
+    struct Options {
+        std::vector<std::string> command;
+        std::uint32_t workers = 1;
+        /// If set, workers print to a pseudo-terminal, and this gets each line.
+        std::function<void(std::string_view line)> on_line = {};
+    };
+
+    WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Options options);
+
+    std::vector<Worker>& workers() { return workers_; }
+
+    void start(Worker& worker);
+    /// Kills the process and closes its connections. Throws NotTestable if the worker survives.
+    void stop(Worker& worker);
+    void rename(Worker& worker);
+    void restore_names();
+
+    void read_output();
+    std::vector<int> descriptors() const;
+
+    /// Throws NotTestable if the connection belongs to a process that redeliver has not started.
+    void check_reach(Worker& worker, const Gate::Connection& connection);
+
+private:
+    void read_output(Worker& worker) const;
+
+    Gate& gate_;
+    std::vector<model::Protocol*> protocols_;
+    Options options_;
+    std::vector<Worker> workers_;
+    std::uint32_t last_name_ = 0;
+    bool has_checked_reach_ = false;
+};
+
+/// The text with the value in place of every placeholder.
+std::string replaced(std::string text, std::string_view placeholder, const std::string& value);
+
+}  // namespace redeliver::bridge

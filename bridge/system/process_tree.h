@@ -1,0 +1,33 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+/// What /proc shows of the processes that redeliver has started.
+namespace redeliver::bridge {
+
+std::vector<pid_t> descendants_of(pid_t pid);
+
+struct ThreadState {
+    enum class Doing : std::uint8_t {
+        running,
+        sleeping,           ///< for a time of its own choosing
+        awaiting_a_socket,  ///< exactly one
+        awaiting_a_child,   ///< like a shell that has started the worker
+        waiting             ///< for anything else, or for something unknown
+    };
+    pid_t id = 0;
+    Doing doing = Doing::waiting;
+};
+
+std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
+
+/// Whether one of the processes has the client's end of a loopback connection. Nothing if that
+/// cannot be told.
+std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,
+                                   std::uint16_t server_port);
+
+}  // namespace redeliver::bridge

@@ -1,0 +1,40 @@
+#include "cli/test_progress.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/printable.h"
+
+namespace redeliver::cli {
+
+void TestProgress::show(std::string_view waiting_for) {
+    using namespace std::chrono_literals;
+    const Clock::time_point now = Clock::now();
+    if (waiting_for != waiting_for_) {
+        waiting_for_ = waiting_for;
+        waiting_since_ = now;
+    }
+    if (now - shown_ < (streams_.err_is_terminal ? 200ms : 10'000ms)) return;
+    shown_ = now;
+    std::string text = fmt::format("progress   {:.0f} s, {}", seconds(), stage_);
+    if (!waiting_for_.empty() && now - waiting_since_ > 1s)
+        text += ", waiting for " + scenarios::printable(waiting_for_);
+    is_on_screen_ = streams_.err_is_terminal;
+    // A line that wraps cannot be erased.
+    streams_.err.print(is_on_screen_ ? "\r" + text.substr(0, streams_.err_look.width - 1) + "\x1b[K"
+                                     : text + "\n");
+    streams_.err.flush();
+}
+
+void TestProgress::erase() {
+    if (!std::exchange(is_on_screen_, false)) return;
+    streams_.err.print("\r\x1b[K");
+    streams_.err.flush();
+}
+
+double TestProgress::seconds() const {
+    return std::chrono::duration<double>(Clock::now() - began_).count();
+}
+
+}  // namespace redeliver::cli

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "explore/processes/campaign.h"
+#include "explore/processes/request_history.h"
+#include "explore/processes/setup.h"
+
+namespace redeliver::processes {
+
+/// Something that a campaign saw, or was asked for, and did not test.
+struct Gap {
+    enum class Kind : std::uint8_t {
+        requests,
+        faults,
+        effects,
+        option,
+        settlement,
+        database,
+        baseline
+    };
+    Kind kind = Kind::requests;
+    std::string text;
+    /// A pass would be untrue, so the result is inconclusive.
+    bool prevents_pass = false;
+};
+
+/// What the workers did over all trials, besides their steps.
+struct Usage {
+    std::map<std::string, RequestHistory::Skipped> skipped = {};
+    /// The servers that any worker connected to: `Redis`, `HTTP`, `PostgreSQL`.
+    std::set<std::string> servers = {};
+    bool was_restarted = false;
+    /// Places that may show effects and are not checked, each with the reason.
+    std::vector<std::string> unchecked_effects = {};
+};
+
+/// `has_chosen_faults` says whether --only named the kinds in the plan.
+std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
+                         const Usage& usage, bool has_chosen_faults);
+
+/// Whether every planned fault fired and broke nothing, and no gap prevents a pass.
+bool passes(const CampaignResult& result, const std::vector<Gap>& gaps);
+
+}  // namespace redeliver::processes

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/protocol.h"
+#include "model/redis/server/snapshot.h"
+#include "model/redis/wire/frames.h"
+
+namespace redeliver::model::redis::wire {
+
+/// Databases are numbered from 0 to one less than this.
+inline constexpr std::uint32_t database_count = 64;
+
+/// The Redis that executes commands: the model, or a real server. It is never sent a command that
+/// blocks.
+class Backend {
+public:
+    virtual ~Backend() = default;
+
+    virtual bool is_real() const = 0;
+
+    virtual void open(ConnectionId connection) = 0;
+    virtual void close(ConnectionId connection) = 0;
+    /// Executes a client's command. Fills in only `bytes` and `closes`.
+    virtual Response call(ConnectionId connection, const Words& words) = 0;
+    /// Pub/sub messages that have arrived for a client.
+    virtual Response pushed(ConnectionId connection) = 0;
+    virtual std::vector<Protocol::Socket> sockets() const = 0;
+
+    /// Executes a command of redeliver's own.
+    virtual std::string ask(std::uint32_t database, const Words& words) = 0;
+    virtual Snapshot snapshot(std::uint32_t database) = 0;
+    /// Differs from its last value whenever data was written.
+    virtual std::uint64_t changes() = 0;
+
+    virtual bool has_own_clock() = 0;
+    virtual void set_time(sim::WallTime now) = 0;
+
+    virtual void checkpoint(const std::set<std::uint32_t>& databases) = 0;
+    virtual void roll_back() = 0;
+};
+
+}  // namespace redeliver::model::redis::wire

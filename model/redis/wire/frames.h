@@ -1,0 +1,35 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/redis/resp/request_reader.h"
+
+/// Redis for real workers: the `Protocol` of the trial loop, in front of the model or a real
+/// server.
+namespace redeliver::model::redis::wire {
+
+using resp::Words;
+
+/// A request as clients send it.
+std::string encode(const Words& words);
+
+/// The size of the first reply in `bytes`, or 0 if it is incomplete.
+/// Source: github.com/redis/redis-specifications, protocol/RESP3.md.
+std::size_t frame_size(std::string_view bytes);
+
+/// The strings in a complete reply, at any depth. Numbers and errors are left out.
+std::vector<std::string> strings_in(std::string_view frame);
+
+/// The value of an integer reply, or 0 for any other reply.
+std::int64_t integer_in(std::string_view frame);
+
+/// The number that a text starts with, or 0.
+std::int64_t leading_number(std::string_view text);
+
+std::string upper_case(std::string_view word);
+
+}  // namespace redeliver::model::redis::wire

@@ -1,0 +1,136 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/protocol.h"
+#include "model/redis/wire/backend.h"
+#include "model/redis/wire/places.h"
+#include "model/redis/wire/reads.h"
+
+namespace redeliver::model::redis::wire {
+
+/// Redis as the trial loop sees it. It accepts any user, password and database number.
+///
+/// No command blocks in the backend. A blocking read stays a waiting request until it has something
+/// to return, so the loop decides which worker gets a message, and no timeout depends on the
+/// broker's stopped clock.
+class RedisProtocol final : public Broker {
+public:
+    struct Options {
+        /// Where `publish` puts messages. By default, the first stream that a worker reads.
+        std::optional<std::string> stream = {};
+        /// False if a command of the user publishes the messages.
+        bool publishes = true;
+    };
+
+    RedisProtocol(std::unique_ptr<Backend> backend, Options options);
+
+    std::string_view name() const override { return "Redis"; }
+    std::string description() const override;
+    std::string_view address_variable() const override { return "REDIS_URL"; }
+    std::map<std::string, std::string> environment(std::uint16_t port) const override;
+    std::map<std::string, std::string> placeholders(std::uint16_t port) const override;
+
+    void open(ConnectionId connection) override;
+    void feed(ConnectionId connection, std::string_view bytes) override;
+    std::size_t buffered(ConnectionId connection) const override;
+    const Request* request(ConnectionId connection) override;
+    void execute(ConnectionId connection) override;
+    std::optional<Response> reply(ConnectionId connection) override;
+    Response unasked(ConnectionId connection) override { return backend_->pushed(connection); }
+    void close(ConnectionId connection) override;
+    std::vector<Socket> sockets() const override { return backend_->sockets(); }
+
+    void inject(ServerFault fault, ConnectionId connection) override;
+    void heal(ServerFault fault) override;
+    const std::vector<Place>& places() override;
+    std::vector<std::string> notes() const override;
+    std::vector<std::string> refusals() const override;
+
+    bool can_publish() const override { return source_.has_value(); }
+    std::string why_cannot_publish() const override;
+    Item publish(const Fields& fields) override;
+    bool has_own_clock() override { return backend_->has_own_clock(); }
+    void set_time(sim::WallTime now) override;
+    void rewind(sim::WallTime now) override;
+    void checkpoint() override { backend_->checkpoint(databases_); }
+    void roll_back() override;
+    bool can_undo() const override { return backend_->is_real(); }
+    void clear(const std::vector<Place>& places) override;
+    void clear_all() override;
+
+private:
+    /// The commands between MULTI and EXEC.
+    struct Transaction {
+        std::vector<std::string> commands = {};
+        /// Their shapes, texts and ids together.
+        Request parts = {};
+    };
+
+    struct Client {
+        enum class Replies : std::uint8_t { on, off, skip_next };
+
+        resp::RequestReader reader;
+        bool has_sent = false;
+        std::uint32_t database = 0;
+        bool speaks_resp3 = false;
+        Replies replies = Replies::on;
+        /// The answer to its CLIENT ID, by which another client can unblock it.
+        std::optional<std::int64_t> id = {};
+        std::optional<Transaction> transaction = {};
+
+        // The current request. `words` is empty if there is none.
+        Words words = {};
+        Request request = {};
+        std::optional<StreamRead> read = {};
+        std::optional<BlockingPop> pop = {};
+        bool is_unblocked = false;
+        /// The `version_` for which `request` was predicted.
+        std::optional<std::uint64_t> predicted_for = {};
+        std::optional<Response> reply = {};
+    };
+
+    // requests.cpp: what a request is, and what it would do now.
+    void describe(Client& client);
+    void describe_script(const Words& words, Request& request);
+    void describe_stream_command(Client& client);
+    void predict(Client& client);
+    void learn_group(const ReadGroup& group);
+
+    Response call(ConnectionId connection, Client& client);
+    std::optional<Response> call_about_connection(ConnectionId connection, Client& client);
+    std::uint32_t database_for(std::int64_t number);
+    const Snapshot& data(std::uint32_t database);
+    void data_changed();
+
+    std::unique_ptr<Backend> backend_;
+    Options options_;
+    std::map<ConnectionId, Client> clients_;
+    sim::WallTime now_{};
+
+    std::set<std::uint32_t> databases_ = {0};
+    /// The backend's database for each large number that a client has selected.
+    std::map<std::int64_t, std::uint32_t> renumbered_;
+    /// Sources by their SHA-1.
+    std::map<std::string, std::string> scripts_;
+    std::set<ReadGroup> read_groups_;
+    std::optional<ReadGroup> source_;
+    bool creates_group_ = false;
+
+    /// Increases whenever the data or the clock has changed enough to drop what is cached below.
+    std::uint64_t version_ = 0;
+    sim::WallTime cached_at_{};
+    std::map<std::uint32_t, Snapshot> snapshots_;
+    std::optional<std::vector<Place>> places_;
+
+    std::set<std::string> notes_;
+    std::set<std::string> unknown_commands_;
+};
+
+}  // namespace redeliver::model::redis::wire

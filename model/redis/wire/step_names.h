@@ -1,0 +1,29 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/redis/wire/frames.h"
+
+/// Names of Redis requests that a person recognises in a table of steps.
+namespace redeliver::model::redis::wire {
+
+/// `XACK`, `XGROUP CREATE`
+std::string command_name(const Words& words);
+
+/// Whether the command only reads. Unknown commands count as writes.
+bool is_read_only(std::string_view command);
+
+/// `EXEC (ZADD HSET)`, by the names of the queued commands.
+std::string transaction_name(const std::vector<std::string>& queued);
+
+/// Names a call of a Lua script. In order of preference: by its first comment unless that is a
+/// licence (`EVAL (Finish the job)`), by an argument that the script switches on (`EVAL ack`), or
+/// by the commands with which it writes (`EVAL (LREM ZADD)`).
+std::string script_name(std::string_view source, const Words& call);
+
+/// The name that released versions used: `EVAL` and the first words of the source.
+std::string former_script_name(std::string_view source);
+
+}  // namespace redeliver::model::redis::wire
