@@ -1,0 +1,83 @@
+"""Queues that hide the key of a message, or poll.
+
+queue_habits.py HABIT           works
+queue_habits.py HABIT KEY...    publishes
+"""
+
+import contextlib
+import os
+import pickle
+import sys
+import time
+import uuid
+
+from redis_client import Lost, Redis
+
+habit, *keys = sys.argv[1:]
+redis = Redis(os.environ["REDIS_HOST"], os.environ["REDIS_PORT"])
+
+
+def publish(key):
+    if habit == "pickled":
+        import redis as library
+
+        library.Redis.from_url(os.environ["REDIS_URL"]).lpush("queue", pickle.dumps({"order": key}))
+    elif habit == "scrambled":
+        redis("LPUSH", "queue", "payload:" + ".".join(reversed(key)))
+    elif habit == "polls":
+        redis("ZADD", "queue", 0, key)
+    elif habit == "cursor":
+        redis("RPUSH", "queue", key)
+    else:
+        number = redis("INCR", "next") if habit == "numbered" else uuid.uuid4().hex
+        redis("SET", f"job:{number}", key)
+        redis("LPUSH", "queue", number)
+
+
+def pickled():
+    import redis as library
+
+    print(pickle.loads(library.Redis.from_url(os.environ["REDIS_URL"]).brpop("queue")[1])["order"])
+
+
+def scrambled():
+    print("".join(reversed(redis("BRPOP", "queue", 0)[1].removeprefix("payload:").split("."))))
+
+
+def polls():
+    for key in redis("ZRANGE", "queue", 0, -1):
+        redis("SADD", "paid", key)
+        redis("ZREM", "queue", key)
+    time.sleep(0.1)
+
+
+def cursor():
+    """Nothing in the broker ever shows that a message is finished."""
+    for key in redis("LRANGE", "queue", 0, -1):
+        if key not in keys:
+            keys.append(key)
+            print(key)
+    time.sleep(0.1)
+
+
+def by_id():
+    if number := redis("BLMOVE", "queue", "active", "RIGHT", "LEFT", 1):
+        redis("SET", "lease:" + number, 1, "EX", 20)
+        order = redis("GET", "job:" + number)
+        print(order)
+        redis("SADD", "paid", order)
+        redis("LREM", "active", 0, number)
+    elif redis("SET", "swept", 1, "NX", "EX", 20):
+        for number in redis("LRANGE", "active", 0, -1):
+            if not redis("EXISTS", "lease:" + number) and redis("LREM", "active", 0, number):
+                redis("RPUSH", "queue", number)
+
+
+numbered = by_id
+if keys:
+    for each in keys:
+        publish(each)
+    sys.exit()
+while True:
+    with contextlib.suppress(Lost):
+        globals()[habit]()
