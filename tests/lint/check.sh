@@ -4,7 +4,9 @@
 #
 #   tests/lint/check.sh
 #
-# Tests are not read, but for the programs that judge others: here, in tests/released and tests/speed.
+# The linters also read tests that were added after the second release. The type checkers do not, except for
+# the programs that check others: here, in tests/released and in tests/speed. Files that are frozen in the
+# subfolders of tests/released are never read.
 # Git tells what is new, and not a list, which everyone who adds a file would have to change. A shallow
 # clone fetches the one commit that this needs. Tools come from PyPI and npm in the versions that stand in
 # this folder, and stay in build/lint.
@@ -14,6 +16,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 readonly released=29dc1802072e3864ead881c6c5d1c1bc066203c5
+readonly tests_linted_after=41af4f6c168b4570c698ee0dd31d71aa9be459f4
 readonly here=tests/lint tools=build/lint
 readonly bin=$tools/python/bin node=$tools/node_modules/.bin
 
@@ -42,6 +45,12 @@ install_node_tools() {
 # Prints the new files that match; those that are not yet added to git are not looked at.
 new() {
     git -c diff.renameLimit=0 diff --diff-filter=A -M50% --name-only "$released" -- "$@"
+}
+
+# Prints the new test files with one of these endings.
+new_tests() {
+    git -c diff.renameLimit=0 diff --diff-filter=A -M50% --name-only "$tests_linted_after" -- \
+        "${@/#/tests/*.}" ':!tests/released/*/*'
 }
 
 # Scripts need no ending: the first line tells.
@@ -81,11 +90,15 @@ check_types_of_javascript() {
 }
 
 mkdir -p "$tools"
-git cat-file -e "$released^{commit}" 2>/dev/null || git fetch --quiet --depth 1 origin "$released" ||
-    fail "git has no commit $released, and without it nobody knows what is new"
-mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests')
-mapfile -t python < <(new '*.py' ':!tests' && new tests/{lint,released,speed}/'*.py')
-mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests')
+for commit in "$released" "$tests_linted_after"; do
+    git cat-file -e "$commit^{commit}" 2>/dev/null || git fetch --quiet --depth 1 origin "$commit" ||
+        fail "git has no commit $commit, so it cannot tell which files are new"
+done
+mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
+mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{lint,released,speed}/'*.py' ':!tests/released/*/*')
+mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
+mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests')
+mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
 mapfile -t shell < <(new_shell_scripts)
 
 installed "$here/requirements.txt" install_python_tools
@@ -94,8 +107,8 @@ installed "$here/requirements.txt" install_python_tools
 judge clang-tidy "$bin/python" "$here/tidy.py" "$bin/clang-tidy" "$tools/passed" -- "${cpp[@]}"
 judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}"
 judge "ruff format" "$bin/ruff" format --quiet --diff --config "$here/ruff.toml" -- "${python[@]}"
-judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${python[@]}"
+judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
 judge eslint "$node/eslint" --config "$tools/eslint.config.mjs" -- "${javascript[@]}"
-judge tsc check_types_of_javascript -- "${javascript[@]}"
+judge tsc check_types_of_javascript -- "${typed_javascript[@]}"
 judge shellcheck "$bin/shellcheck" --external-sources -- "${shell[@]}"
 exit "$failed"
