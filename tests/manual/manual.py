@@ -6,6 +6,7 @@
 Runs each line `$ command` of a fenced block in a folder of its page's own and compares the output
 below it: `…` on a line of its own stands for any lines, `…` within a line for any text; seconds,
 trials a second and build ids may differ. Commands without output must be understood by the program.
+Lines that start with `progress ` are ignored, because `redeliver test` prints one every ten seconds.
 A fence that ends in `not-run` is only listed: it starts builds, servers, or what takes minutes.
 A `json` block is written to the file that the paragraph above it names, and run. Commands within
 the text are begun, and must be understood too. Links, files, options and the tables of settings must
@@ -80,6 +81,10 @@ def commands_in(block: Block) -> list[tuple[int, str, list[str]]]:
     return found
 
 
+def without_progress(printed: str) -> list[str]:
+    return [line for line in printed.splitlines() if not line.startswith("progress ")]
+
+
 def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
     found: list[str] = []
     for number, command, shown in commands_in(block):
@@ -91,7 +96,7 @@ def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
         if not shown:
             if ended is None or ended in REFUSED:
                 found.append(f"{where}\n  ended with {ended}: {printed.strip()}")
-        elif difference := first_difference(shown, printed.splitlines()):
+        elif difference := first_difference(shown, without_progress(printed)):
             found.append(f"{where}\n  {difference}")
     return found
 
