@@ -35,6 +35,8 @@ processes::Record Trial::run() {
         worker.in_hand.clear();
         worker.is_retrying = false;
         if (worker.child) record_.logs.push_back(worker.log);
+        // A read may date from before time was skipped, when its worker still held a lock.
+        if (message_count_ == 0 && is_tracked()) wake_readers(worker, false);
     }
     name_messages();
 
@@ -155,7 +157,7 @@ void Trial::tick() {
     // Once a message is old enough to be claimed, the waiting workers must get to look.
     for (const Worker& holder : pool.workers())
         for (const auto& [number, hold] : holder.in_hand) {
-            if (moment - hold.since <= *seen.shortest_threshold ||
+            if (moment - hold.since <= *seen.shortest_threshold + 2ms ||
                 std::ranges::count(sought_, number) > 0)
                 continue;
             sought_.push_back(number);

@@ -71,6 +71,10 @@ void Trial::inject_after(Fault fault, ConnectionId id, Worker& worker) {
         // The worker's own timeout follows the machine's clock, so the broker's must do so too.
         clock_runs_ = true;
         plan_.clock = processes::Clock::runs;
+        // Messages grow old only from here on.
+        for (Worker& each : pool.workers())
+            for (auto& [number, hold] : each.in_hand) hold.since = now();
+        sought_.clear();
         return;
     }
     log_fault(fault, id, worker);

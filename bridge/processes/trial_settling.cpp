@@ -91,6 +91,10 @@ bool Trial::awaits_readers() {
     for (const Worker& worker : pool.workers()) {
         if (!worker.is_served() || worker.is_retrying) continue;
         if (!worker.must_read_again && (!is_tracked() || is_idle(worker))) continue;
+        // It is only between two reads, however long the trial has been quiet.
+        if (!worker.must_read_again && worker.last_waiting &&
+            now() - *worker.last_waiting < setup.patience)
+            return true;
         if (!waits(std::max<Milliseconds>(setup.patience, 3 * seen.hold),
                    worker.name + " to ask for messages again"))
             give_up(
