@@ -3,8 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-
 #include "model/redis/wire/frames.h"
 #include "model/redis/wire/step_names.h"
 #include "tests/bridge/workers.h"
@@ -26,8 +24,6 @@ constexpr model::ConnectionId bob{2};
 class RedisProtocolTest : public testing::TestWithParam<bool> {
 protected:
     void SetUp() override {
-        if (GetParam() && std::system("command -v redis-server >/dev/null") != 0)
-            GTEST_SKIP() << "there is no redis-server";
         processes::Setup setup;
         if (GetParam()) setup.redis = "real";
         broker = broker_for(setup);

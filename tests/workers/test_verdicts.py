@@ -281,7 +281,9 @@ class Libraries(InAFolder):
     def finds(self, finding, folder, module, *command):
         shutil.copy(HERE / f"libraries/{module}.py", self.folder)
         publish = ("--publish", f"'{folder}/python3' {module}.py {{keys}}", "--effects-output", "^charged")
-        self.expect(1, finding, *publish, *ONE, "--restart", "--first", "--", Path(folder, command[0]), *command[1:])
+        self.expect(
+            1, finding, *publish, *ONE, "--restart", "--first", "--", Path(folder, command[0]), *command[1:]
+        )
 
     def test_arq(self):
         self.finds("TWICE", os.environ["ARQ_BIN"], "arq_shop", "arq", "arq_shop.Settings")
