@@ -61,7 +61,10 @@ processes::Record Trial::run() {
 void Trial::serve() {
     poll();
     if (is_over_) return;
-    if (take_turn()) poll_timeout_ = 0ms;
+    if (!take_turn()) return;
+    poll_timeout_ = 0ms;
+    // Workers that retry at once never let the trial settle, where lasting faults usually end.
+    awaits_lasting_fault();
 }
 
 /// Serves everything but steps, which it collects in `turns_`.

@@ -178,7 +178,10 @@ bool Trial::awaits_lasting_fault() {
     const Gate::Connection* const connection = gate.find(id);
     const auto duration = seen.longest_threshold ? *seen.longest_threshold + 1s : setup.patience;
     waiting_for_ = "the idle threshold, to end a slow reply";
-    if (connection && !connection->has_left && now() - since < duration) return true;
+    // A worker that has taken over may retry without pause for as long as it gets 409.
+    const bool has_retried = record_.steps.back().occurrence > 10;
+    if (connection && !connection->has_left && now() - since < duration && !has_retried)
+        return true;
     for (model::Protocol* const protocol : protocols) protocol->heal(ServerFault::slow);
     slow_.reset();
     moved_ = now();
