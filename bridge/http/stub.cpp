@@ -236,7 +236,7 @@ private:
     std::vector<std::string> keys_;
     std::vector<model::Place> calls_;
     std::uint64_t sequence_ = 0;
-    /// Of the first request with each Idempotency-Key.
+    /// The fingerprint of the first request with each Idempotency-Key.
     std::map<std::string, std::string> fingerprints_;
     std::set<std::string> running_keys_;
     /// The fingerprints of PUT and DELETE requests.
