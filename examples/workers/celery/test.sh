@@ -1,0 +1,8 @@
+#!/usr/bin/env bash
+set -euo pipefail
+[[ ${1-} =~ ^(right|wrong)$ ]] || { echo "usage: $0 right|wrong [redeliver options]" >&2; exit 64; }
+cd "$(dirname "$0")"
+export FORM=$1
+shift
+exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' "$@" -- \
+    celery --app shop worker --concurrency 1 --hostname '{name}@shop'

@@ -1,0 +1,9 @@
+#!/usr/bin/env bash
+set -euo pipefail
+[[ ${1-} =~ ^(right|wrong)$ ]] || { echo "usage: $0 right|wrong [redeliver options]" >&2; exit 64; }
+cd "$(dirname "$0")"
+export FORM=$1
+shift
+# RQ exits when its connection breaks during a job, and expects a supervisor to restart it.
+exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' --restart "$@" -- \
+    rq worker --url 'redis://{host}:{port}'
