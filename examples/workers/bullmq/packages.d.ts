@@ -1,0 +1,4 @@
+// Lets the type check read this folder when the packages are not installed.
+declare module "bullmq";
+declare module "ioredis";
+declare module "node:process";
