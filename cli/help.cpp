@@ -292,8 +292,12 @@ Examples:
 
 Kinds of fault: killed-before and killed-after (SIGKILL), request-lost and answer-lost (the
 connection breaks), paused, terminated (SIGTERM), renamed (killed, and restarted under another
-{name}) and failed (HTTP 503). These run only if --only names them: slow (a late HTTP response),
-forgotten (a failover loses the step) and memory-full.
+{name}), failed (HTTP 503), outage (a server is down for 3 s and for a minute; or name short-outage
+or long-outage) and published-twice. These run only if --with or --only names them: slow (a late
+HTTP response), forgotten (a failover loses the step), memory-full and empty-restart.
+
+The clocks of Python, Node, Ruby and JVM workers skip ahead together with the broker's, so you can
+test with your production timeouts.
 
 Exit codes: 0 every planned fault fired and nothing broke; 1 a violation was confirmed;
 2 inconclusive, because something essential was not tested; 64 the command cannot be tested.

@@ -6,14 +6,16 @@
 #include <cmath>
 #include <exception>
 #include <filesystem>
+#include <thread>
 #include <utility>
 
-#include "bridge/processes/process_runner.h"
+#include "bridge/processes/parallel_runner.h"
 #include "bridge/redis/real_backend.h"
 #include "bridge/system/not_testable.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
+#include "cli/test_faults.h"
 #include "cli/test_progress.h"
 #include "cli/worker_findings.h"
 #include "explore/processes/campaign.h"
@@ -44,6 +46,15 @@ std::unique_ptr<model::Broker> make_broker(const processes::Setup& setup,
         redis::RedisProtocol::Options{.stream = setup.stream, .publishes = !setup.publish});
 }
 
+std::uint32_t jobs_for(const TestOptions& options) {
+    if (options.jobs) return *options.jobs;
+    // Where trials share a database or a file, one could repair what another has lost.
+    if (options.setup.postgres || options.setup.effects) return 1;
+    // Trials mostly wait, but starting their workers takes a core.
+    constexpr std::uint32_t most = 8;
+    return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
+}
+
 /// One run of `redeliver test`.
 class Testing {
 public:
@@ -56,7 +67,10 @@ public:
                                            .setup = options_.setup,
                                            .folder = options_.folder,
                                            .attend = [this](auto what) { attend(what); }},
-            make_broker(options_.setup, [this] { attend("the broker"); }));
+            [this](std::function<void()> attend) {
+                return make_broker(options_.setup, std::move(attend));
+            },
+            jobs_for(options_));
         return options_.replayed ? replay(*options_.replayed) : try_everything();
     } catch (const bridge::NotTestable& error) {
         report_failure(error);
@@ -116,18 +130,14 @@ private:
     }
 
     CampaignPlan campaign_plan(const CampaignResult& result) {
-        const auto& file = options_.accepted;
-        const bool has_file = file && std::filesystem::exists(*file);
-        return {.faults = options_.faults,
-                .known = has_file ? processes::KnownBreaches(read_file(*file), *file)
-                         : file   ? processes::KnownBreaches()
-                                  : options_.known,
+        return {.faults = faults_.faults,
+                .known = options_.known,
                 .enough_findings = options_.enough_findings,
                 .has_starts = options_.has_starts,
                 .has_pairs = options_.faults_at_a_time > 1,
                 .random = options_.random,
                 .seed = options_.seed,
-                .expected = runner_->expected(),
+                .expected = runner_->alone().expected(),
                 .workers = options_.setup.workers,
                 .has_time = [this] { return !is_past_deadline(0); },
                 .on_planned =
@@ -136,13 +146,22 @@ private:
                         if (options_.format == Format::text)
                             print(reports::inferred_line(result.baseline, streams_.look));
                     },
+                .on_queued = [this](const auto& trials) { runner_->queue(trials); },
+                .limits_long_outages =
+                    [this] {
+                        const auto names = [](const auto& faults) {
+                            return std::ranges::count(faults, processes::Fault::long_outage) > 0;
+                        };
+                        return !runner_->alone().has_worker_clock() && !names(options_.only) &&
+                               !names(options_.with);
+                    },
                 .on_trial =
                     [this, &result](std::size_t done, std::size_t of) {
                         account_time(result);
                         progress_.set_stage(fmt::format("{} of {} trials", done, of));
                     },
                 .on_confirmed = [this](const processes::Finding& finding) { print_first(finding); },
-                .is_hasty = [this] { return runner_->is_hasty(); }};
+                .is_hasty = [this] { return runner_->alone().is_hasty(); }};
     }
 
     Record run_trial(const processes::TrialPlan& plan) {
@@ -169,7 +188,7 @@ private:
                   record.why.empty() ? "the step of a planned fault never came" : record.why);
             return ExitCode::inconclusive;
         }
-        const std::vector<processes::Breach> breaches = judge(record, runner_->expected());
+        const std::vector<processes::Breach> breaches = judge(record, runner_->alone().expected());
         for (const processes::Breach& breach : breaches) {
             const std::string key =
                 breach.message == 0 ? "" : record.keys.at(breach.message - 1) + "  ";
@@ -178,6 +197,8 @@ private:
         }
         for (const processes::EndedWorker& ended : record.ended)
             print(reports::output_lines(*ended.log));
+        for (const processes::DeafWorker& deaf : record.deaf)
+            print(reports::output_lines(*deaf.log));
         if (breaches.empty())
             print("held", record.order.empty()
                               ? "no message is lost, repeated or left unfinished"
@@ -195,7 +216,7 @@ private:
     }
 
     void print_baseline(const Record& first) {
-        words_.effects_from = runner_->effects().source();
+        words_.effects_from = runner_->alone().effects().source();
         const auto repeats = [](const auto& each) { return each.second > 1; };
         if (std::ranges::all_of(first.effects, repeats))
             words_.notes.push_back(fmt::format(
@@ -209,8 +230,9 @@ private:
     /// The user has something to look at while the remaining trials run.
     void print_first(const processes::Finding& finding) {
         if (options_.format == Format::json || std::exchange(has_first_, true)) return;
-        const std::string key =
-            finding.breach.message == 0 ? "" : runner_->shown_key(finding.breach.message) + " ";
+        const std::string key = finding.breach.message == 0
+                                    ? ""
+                                    : runner_->alone().shown_key(finding.breach.message) + " ";
         print("first",
               fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
                           key, std::ceil(progress_.seconds()), reports::sentence(finding)));
@@ -232,14 +254,19 @@ private:
         words_.seconds = progress_.seconds();
         account_time(result);
         words_.gaps =
-            gaps_of(result, plan, options_.setup, runner_->usage(), options_.has_chosen_faults);
+            gaps_of(result, plan, options_.setup, runner_->alone().usage(), faults_.left_out);
         words_.passes = passes(result, words_.gaps);
-        for (std::string& note : runner_->notes()) words_.notes.push_back(std::move(note));
+        for (std::string& note : runner_->alone().notes()) words_.notes.push_back(std::move(note));
+        if (!runner_->why_serial().empty())
+            words_.notes.push_back(
+                "trials ran one at a time, as with --jobs 1, because the workers seem unable to "
+                "share this machine: " +
+                runner_->why_serial());
         Writing writing;
         std::vector<reports::ToldFinding> findings;
         for (const processes::Finding& each : result.findings) {
             findings.push_back({.finding = &each});
-            writing.attempt([&] { findings.back() = files_.keep(each, *runner_); });
+            writing.attempt([&] { findings.back() = files_.keep(each, runner_->alone()); });
         }
         if (options_.accepted) writing.attempt([&] { write_accepted(result); });
         if (!undecided_logs_.empty())
@@ -265,7 +292,8 @@ private:
             for (const processes::Breach& breach : tried.breaches)
                 if (!all.has(breach.promise, plan_of(tried)))
                     all.add(breach.promise, plan_of(tried));
-        write_file(std::filesystem::absolute(*options_.accepted), all.text());
+        write_file(std::filesystem::absolute(*options_.accepted),
+                   all.text(options_.old_file.empty()));
         words_.notes.push_back(fmt::format("wrote {} to {}: the next run accepts these violations",
                                            reports::counted(all.size(), "line"),
                                            *options_.accepted));
@@ -274,7 +302,7 @@ private:
     void report_failure(const bridge::NotTestable& error) {
         std::string why = error.what();
         if (runner_)
-            for (const std::string& refusal : runner_->refusals()) why += "; " + refusal;
+            for (const std::string& refusal : runner_->alone().refusals()) why += "; " + refusal;
         std::string text = "redeliver: " + scenarios::printable(why) + "\n";
         if (const auto& log = error.log(); log && !log->text().empty()) {
             text += reports::output_lines(*log);
@@ -292,7 +320,8 @@ private:
     Streams& streams_;
     TestProgress progress_;
     WorkerFiles files_;
-    std::optional<bridge::ProcessRunner> runner_;
+    FaultChoice faults_ = choose_faults(options_);
+    std::optional<bridge::ParallelRunner> runner_;
     reports::CampaignWords words_;
     WorkerFiles::Logs undecided_logs_;
     std::string last_wait_;

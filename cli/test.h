@@ -17,14 +17,20 @@ namespace redeliver::cli {
 inline constexpr std::uint32_t most_faults_at_a_time = 2;
 inline constexpr std::uint32_t most_random = 1'000'000;
 inline constexpr std::uint32_t most_findings = 100;
+inline constexpr std::uint32_t most_test_jobs = 64;
 
 struct TestOptions {
     /// The program of a worker and its arguments.
     std::vector<std::string> command;
     processes::Setup setup;
-    std::vector<processes::Fault> faults;
-    /// Whether --only has named them.
-    bool has_chosen_faults = false;
+    /// The kinds of fault that --only, --with and --without name.
+    std::vector<processes::Fault> only;
+    std::vector<processes::Fault> with;
+    std::vector<processes::Fault> without;
+    /// A file that is older than some kinds of fault, and so leaves them out. It says why.
+    std::string old_file;
+    /// How many trials run side by side. Without it, redeliver decides.
+    std::optional<std::uint32_t> jobs;
     /// Whether faults are also injected at start-up.
     bool has_starts = false;
     /// How many strike at a time, where all are tried: 1, or 2 for every pair too.
@@ -35,7 +41,7 @@ struct TestOptions {
     /// Begin nothing new after so many.
     std::optional<std::uint64_t> seconds;
     std::uint32_t enough_findings = 0;  ///< 0: everything is tried.
-    /// The file of what is known to break; otherwise it is `known`.
+    /// The --accept file. If it exists, `known` has its lines.
     std::optional<std::string> accepted;
     processes::KnownBreaches known = {};
     /// One trial that somebody has written down, instead of all.

@@ -5,34 +5,45 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <filesystem>
 
 #include "bridge/postgres/database_address.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
 #include "cli/numbers.h"
+#include "cli/test_faults.h"
 #include "cli/test_file.h"
 #include "explore/processes/message.h"
 #include "explore/processes/statements.h"
 #include "scenarios/json/nearest.h"
+#include "scenarios/json/units.h"
 
 namespace redeliver::cli {
 namespace {
 
 using processes::Fault;
 
-/// What happens to every worker one day. The other kinds need --only, because few workers can make
-/// up for a broker that forgets.
-const std::vector<Fault> usual_faults = {
-    Fault::answer_lost,  Fault::request_lost, Fault::paused, Fault::killed_before,
-    Fault::killed_after, Fault::terminated,   Fault::failed};
+void add_faults(const char* option, const std::vector<std::string>& names,
+                std::vector<Fault>& faults) {
+    for (const std::string& name : names) {
+        const std::vector<Fault> named = processes::faults_named(name);
+        if (named.empty())
+            throw UsageError(fmt::format("{}: found '{}'{}", option, name,
+                                         scenarios::json::advice(name, processes::fault_names())));
+        for (const Fault fault : named)
+            if (std::ranges::count(faults, fault) == 0) faults.push_back(fault);
+    }
+}
 
-Fault fault_called(const std::string& name) {
-    if (const auto fault = processes::fault_named(name)) return *fault;
-    std::vector<std::string_view> names;
-    for (const processes::FaultInfo& info : processes::every_fault()) names.push_back(info.name);
-    throw UsageError(
-        fmt::format("--only: found '{}'{}", name, scenarios::json::advice(name, names)));
+std::chrono::seconds parse_horizon(const std::string& text) {
+    const bool is_number = text.find_first_not_of("0123456789") == std::string::npos;
+    const auto time = scenarios::json::parse_duration(is_number ? text + "s" : text);
+    if (!time || *time < std::chrono::seconds{1} ||
+        *time > std::chrono::seconds{processes::most_horizon})
+        throw UsageError(fmt::format(
+            "--horizon: found '{}', expected a time from 1s to 720h, such as 90m or 24h", text));
+    return std::chrono::ceil<std::chrono::seconds>(*time);
 }
 
 std::uint32_t small_number(const char* option, const std::optional<std::string>& text,
@@ -59,7 +70,7 @@ void check_broker(TestOptions& options) {
     if (setup.poison) refuse("--poison", "only your command decides what a message holds");
     if (options.has_starts)
         refuse("--at-start", "redeliver cannot tell where a library's start-up ends");
-    if (std::ranges::count(options.faults, Fault::slow) > 0)
+    if (std::ranges::count(choose_faults(options).faults, Fault::slow) > 0)
         refuse("the fault 'slow'", "redeliver cannot tell how long a library waits for a worker");
 }
 
@@ -128,6 +139,10 @@ TestArguments::TestArguments(Syntax command) {
                    "the body of the HTTP stub's responses (default: JSON with id and status)");
     const Option only = command.option("--only", "KIND", only_,
                                        "inject only this kind of fault; see below (repeatable)");
+    const Option with =
+        command.option("--with", "KIND", with_, "also inject this kind of fault (repeatable)");
+    const Option without =
+        command.option("--without", "KIND", without_, "leave out this kind of fault (repeatable)");
     const Option at_start =
         command.flag("--at-start", at_start_, "also inject faults while workers start");
     const Option faults = command.option("--faults", "N", faults_,
@@ -137,7 +152,16 @@ TestArguments::TestArguments(Syntax command) {
     command.option("--seed", "SEED", seed_, "the seed for --random (default 1)").needs(random);
     command.flag("--restart", restart_, "restart a worker that exits, as a supervisor would");
     command.option("--patience", "SECONDS", patience_,
-                   "how long a trial waits without progress (default 10, or 90 with --publish)");
+                   "how long a trial waits for a busy worker, in real time (default 10, or 90 with "
+                   "--publish)");
+    command.option(
+        "--horizon", "TIME", horizon_,
+        "how much time is skipped before a message counts as lost or stuck (default 2h)");
+    command.flag("--real-time", real_time_,
+                 "leave the workers' clocks alone, and wait for their timers");
+    const Option jobs = command.option(
+        "--jobs", "N", jobs_,
+        "trials to run side by side (default: up to 8, or 1 with --postgres or --effects)");
     command.option("--start-timeout", "SECONDS", start_timeout_,
                    "how long a worker may take to start (default 60)");
     const Option seconds = command.option("--seconds", "N", seconds_,
@@ -152,7 +176,7 @@ TestArguments::TestArguments(Syntax command) {
     const Option one = command.option("--case", "FILE", case_,
                                       "replay the trial of this case; other options override it");
     for (const Option& of_many :
-         {only, at_start, faults, random, seconds, first, accept, out, json})
+         {only, with, without, jobs, at_start, faults, random, seconds, first, accept, out, json})
         one.excludes(of_many);
     command.teach(help::after_test);
 }
@@ -188,13 +212,12 @@ TestOptions TestArguments::options() const {
     if (options.command.empty() || options.command.front().empty())
         throw UsageError(
             "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
-    options.has_chosen_faults = !options.faults.empty();
-    if (options.faults.empty()) {
-        options.faults = usual_faults;
-        const bool has_names = std::ranges::any_of(options.command, [](const std::string& word) {
-            return word.find("{name}") != std::string::npos;
-        });
-        if (has_names) options.faults.push_back(Fault::renamed);
+    if (options.accepted && std::filesystem::exists(*options.accepted)) {
+        options.known = processes::KnownBreaches(read_file(*options.accepted), *options.accepted);
+        if (!options.known.knows_new_kinds())
+            options.old_file = fmt::format("{} has no line 'version 2'", *options.accepted);
+    } else if (options.accepted) {
+        options.known = {};
     }
     check_broker(options);
     check_setup(options.setup);
@@ -247,8 +270,18 @@ void TestArguments::add_typed(TestOptions& options) const {
     if (start_timeout_)
         setup.start_timeout = std::chrono::seconds{
             small_number("--start-timeout", start_timeout_, 0, processes::most_patience)};
-    if (!only_.empty()) options.faults.clear();
-    for (const std::string& each : only_) options.faults.push_back(fault_called(each));
+    if (horizon_) setup.horizon = parse_horizon(*horizon_);
+    setup.is_real_time = setup.is_real_time || real_time_;
+    if (jobs_) options.jobs = small_number("--jobs", jobs_, 0, most_test_jobs);
+    if (!only_.empty()) options.only = options.with = options.without = {};
+    add_faults("--only", only_, options.only);
+    std::vector<Fault> with;
+    add_faults("--with", with_, with);
+    std::erase_if(options.without, [&](Fault each) { return std::ranges::count(with, each) > 0; });
+    add_faults("--with", with_, options.with);
+    add_faults("--without", without_, options.without);
+    if (choose_faults(options).faults.empty())
+        throw UsageError("--without: found every kind of fault, expected at least one to be left");
     options.has_starts = options.has_starts || at_start_;
     options.faults_at_a_time =
         small_number("--faults", faults_, options.faults_at_a_time, most_faults_at_a_time);

@@ -49,6 +49,11 @@ private:
     std::optional<std::string> case_;
     std::optional<std::string> out_;
     std::vector<std::string> only_;
+    std::vector<std::string> with_;
+    std::vector<std::string> without_;
+    std::optional<std::string> horizon_;
+    std::optional<std::string> jobs_;
+    bool real_time_ = false;
     std::optional<std::string> faults_;
     std::optional<std::string> random_;
     std::optional<std::string> seed_;

@@ -21,9 +21,10 @@ namespace {
 using processes::Members;
 using scenarios::json::Value;
 
-/// Version 2 adds `effects_output`, `start_timeout_s` and `{n:WIDTH}`. A file without a version is
-/// of version 1.
-constexpr std::uint32_t worker_file_version = 2;
+/// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
+/// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
+/// outages and duplicates among its usual faults.
+constexpr std::uint32_t worker_file_version = 3;
 
 struct MemberInfo {
     std::string_view key;
@@ -34,7 +35,7 @@ struct MemberInfo {
 };
 
 constexpr std::array members_of_a_test = {
-    MemberInfo{"worker_file", "The version of this format.", "2"},
+    MemberInfo{"worker_file", "The version of this format.", "3"},
     MemberInfo{"command",
                "The worker's program and arguments. {name} becomes worker-1, worker-2 and so on. "
                "{host} and\n"
@@ -87,6 +88,12 @@ constexpr std::array members_of_a_test = {
     MemberInfo{"restarts", "Restart a worker that exits, as a supervisor would.", "true"},
     MemberInfo{"patience_s", "How many seconds a trial waits without progress.", "10"},
     MemberInfo{"start_timeout_s", "How many seconds a worker may take to start.", "60"},
+    MemberInfo{"horizon_s",
+               "How many seconds are skipped before a message counts as lost or stuck.", "7200"},
+    MemberInfo{"real_time", "Leave the workers' clocks alone, and wait for their timers.", "true"},
+    MemberInfo{"jobs", "The number of trials that run side by side.", "4"},
+    MemberInfo{"with", "Also inject these kinds of fault.", R"(["empty restart"])"},
+    MemberInfo{"without", "Leave out these kinds of fault.", R"(["published twice"])"},
     MemberInfo{"only", "Inject only these kinds of fault.", R"(["killed before", "answer lost"])"},
     MemberInfo{"at_start", "Also inject faults while workers start.", "true"},
     MemberInfo{"faults", "Faults in one trial: 1, or 2 to try every pair as well.", "2"},
@@ -108,14 +115,19 @@ Value document_of(const TestOptions& options) {
     using scenarios::json::number_value;
     using scenarios::json::text_value;
     Value document = scenarios::json::object_value();
-    if (processes::needs_new_format(options.setup))
-        processes::put(document, "worker_file", number_value(worker_file_version));
+    processes::put(document, "worker_file", number_value(worker_file_version));
     processes::put(document, "command", list_of(options.command));
     processes::write_setup(options.setup, document);
-    Value faults = scenarios::json::list_value();
-    for (const processes::Fault fault : options.faults)
-        faults.children.push_back(text_value(std::string(info_of(fault).name)));
-    processes::put(document, "only", std::move(faults));
+    const auto put_faults = [&](const char* key, const std::vector<processes::Fault>& faults) {
+        Value names = scenarios::json::list_value();
+        for (const processes::Fault fault : faults)
+            names.children.push_back(text_value(std::string(info_of(fault).name)));
+        processes::put(document, key, std::move(names));
+    };
+    put_faults("only", options.only);
+    put_faults("with", options.with);
+    put_faults("without", options.without);
+    if (options.jobs) processes::put(document, "jobs", number_value(*options.jobs));
     if (options.accepted) processes::put(document, "accept", text_value(*options.accepted));
     if (options.has_starts)
         processes::put(document, "at_start", {.kind = Value::Kind::boolean, .text = "true"});
@@ -164,17 +176,18 @@ void read_accepted(Members& members, TestOptions& options) {
     }
 }
 
-void read_kinds_of_fault(Members& members, TestOptions& options) {
-    std::vector<std::string_view> names;
-    for (const processes::FaultInfo& info : processes::every_fault()) names.push_back(info.name);
-    for (const std::string& name : members.texts("only")) {
-        const auto fault = processes::fault_named(name);
-        if (!fault)
+std::vector<processes::Fault> read_kinds_of_fault(Members& members, std::string_view key) {
+    std::vector<processes::Fault> faults;
+    for (const std::string& name : members.texts(key)) {
+        const std::vector<processes::Fault> named = processes::faults_named(name);
+        if (named.empty())
             throw scenarios::BadInput(
-                members.place("only"),
-                fmt::format("found '{}'{}", name, scenarios::json::advice(name, names)));
-        options.faults.push_back(*fault);
+                members.place(key),
+                fmt::format("found '{}'{}", name,
+                            scenarios::json::advice(name, processes::fault_names())));
+        faults.insert(faults.end(), named.begin(), named.end());
     }
+    return faults;
 }
 
 }  // namespace
@@ -183,7 +196,8 @@ TestOptions read_test_file(const std::string& file) {
     const Value document = scenarios::json::parse(read_file(file), file);
     Members members(document, file, "");
     TestOptions options;
-    members.number("worker_file", 1, worker_file_version, 1);
+    if (members.number("worker_file", 1, worker_file_version, 1) < worker_file_version)
+        options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
     members.required("command");
     options.command = members.texts("command");
     if (options.command.empty() || options.command.front().empty())
@@ -199,7 +213,10 @@ TestOptions read_test_file(const std::string& file) {
             members.place("effects_output"),
             "found together with 'effects' or 'effects_in', expected only one of them");
     read_accepted(members, options);
-    read_kinds_of_fault(members, options);
+    options.only = read_kinds_of_fault(members, "only");
+    options.with = read_kinds_of_fault(members, "with");
+    options.without = read_kinds_of_fault(members, "without");
+    if (members.optional("jobs")) options.jobs = members.number("jobs", 1, most_test_jobs);
     options.has_starts = members.boolean("at_start");
     options.faults_at_a_time =
         members.number("faults", 1, most_faults_at_a_time, options.faults_at_a_time);
@@ -228,8 +245,9 @@ std::string test_file_text(const TestOptions& options) {
         const Value* const value = document.find(info.key);
         const Value* const usual_value = usual.find(info.key);
         const bool is_set = value && !(usual_value && print(*value) == print(*usual_value));
-        // Every test needs these two.
-        const bool is_shown = is_set || info.key == "command" || info.key == "message";
+        // Every test needs these.
+        const bool is_shown =
+            is_set || info.key == "worker_file" || info.key == "command" || info.key == "message";
         text += fmt::format("\n  {}\"{}\": {},\n", is_shown ? "" : "// ", info.key,
                             is_set ? on_one_line(*value) : std::string(info.example));
     }

@@ -62,6 +62,8 @@ struct Request {
     std::optional<std::chrono::milliseconds> timeout = {};
     /// How long a message must have been idle before this request claims it.
     std::optional<std::chrono::milliseconds> idle_threshold = {};
+    /// It asks for messages in the place where `Broker::publish` puts them, and will not fail.
+    bool reads_published = false;
     /// It belongs to the same transaction as the connection's previous request.
     bool continues_transaction = false;
     /// It may touch data that it does not name.
@@ -204,7 +206,7 @@ public:
 
     /// Removes the messages in these places. Readers of the places must not notice.
     virtual void clear(const std::vector<Place>& places) = 0;
-    /// Removes all data. No client is connected.
+    /// Removes all data, as a restart without persistence does. No client is connected.
     virtual void clear_all() = 0;
 };
 

@@ -15,9 +15,9 @@ readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
 readonly all=(redis postgresql pages exports advice audit bugs backend workers)
 
 # How long each takes on two cores that nobody else uses, rounded up.
-declare -rA minutes=([exports]=1 [backend]=1 [workers]=15 [advice]=5 [bugs]=6 [pages]=15 [audit]=15 [postgresql]=25
+declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=5 [bugs]=6 [pages]=15 [audit]=15 [postgresql]=25
     [redis]=25)
-readonly quick_first=(exports backend advice workers bugs pages audit postgresql redis)
+readonly quick_first=(exports backend advice bugs pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
 readonly simulator="sim model properties explore scenarios/catalog scenarios/chat scenarios/format
@@ -33,7 +33,7 @@ declare -rA folders=(
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
-    [workers]="model/protocol.h model/redis/wire bridge explore/processes tests/workers"
+    [workers]="model/protocol.h model/redis/wire bridge explore/processes examples/workers tests/workers"
 )
 
 redis() { tests/conformance/judge.sh --only redis "$@"; }
@@ -60,7 +60,7 @@ backend() { tests/chat_backend.sh "$redeliver"; }
 workers() {
     tests/workers/streams.sh "$redeliver" "$@"
     tests/workers/databases.sh "$redeliver" "$@"
-    tests/workers/queues.sh "$redeliver" "$@"
+    tests/workers/libraries.sh "$redeliver" "$@"
     tests/workers/verdicts.sh "$redeliver" "$@"
 }
 

@@ -107,6 +107,8 @@ void EffectCounter::choose(processes::Record& first) {
         refuse_missing_effects(tallies);
     if (!setup_.effects_in) refuse_ambiguity(tallies);
     is_chosen_ = true;
+    may_expire_ = std::ranges::any_of(
+        chosen_, [&](const EffectPlace& place) { return tallies.at(place).expires; });
     if (processes::MessageTemplate(setup_.message).is_ordered() && !shows_order_)
         throw NotTestable(fmt::format(
             "{{k}} in --message asks for the order of effects, but {} cannot show an order: name a "

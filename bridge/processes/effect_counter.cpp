@@ -66,6 +66,12 @@ std::string EffectCounter::existing_effects(const std::function<void()>& attend)
     return last_printed_.text;
 }
 
+void EffectCounter::copy_choice(const EffectCounter& other) {
+    std::vector<model::Protocol*> own = std::move(protocols_);
+    *this = other;
+    protocols_ = std::move(own);
+}
+
 void EffectCounter::next_trial() {
     keys_.clear();
     expected_.clear();
@@ -145,7 +151,7 @@ Tallies EffectCounter::tally_places() {
 }
 
 void EffectCounter::keep_expiring(const std::function<void()>& skip) {
-    if (!setup_.effects_in) return skip();
+    if (!setup_.effects_in || !may_expire_) return skip();
     const Tallies before = tally_places();
     skip();
     Tallies after = tally_places();

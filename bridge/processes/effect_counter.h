@@ -54,6 +54,9 @@ public:
     /// or if the user must choose.
     void choose(processes::Record& first);
 
+    /// Takes over what another counter for the same workers has chosen and learnt.
+    void copy_choice(const EffectCounter& other);
+
     /// Where effects are counted: `the stream 'done'`.
     std::string source() const;
     /// Sentences about places that may show effects and are not checked.
@@ -95,6 +98,7 @@ private:
     std::map<processes::EffectPlace, std::uint32_t> units_;
     std::vector<std::string> unchecked_;
     bool shows_order_ = true;
+    bool may_expire_ = true;
     bool is_slow_ = false;
     Printed last_printed_;
     std::unordered_set<std::string> old_lines_;

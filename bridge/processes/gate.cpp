@@ -9,6 +9,7 @@
 #include <array>
 #include <cerrno>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -68,7 +69,35 @@ bool Gate::has_connected(ClientId client, const model::Protocol& protocol) const
     });
 }
 
-void Gate::poll(std::chrono::milliseconds timeout, const std::vector<int>& others) {
+void Gate::begin_outage(ClientId client, const model::Protocol& protocol) {
+    for (Listener& listener : clients_.at(client).listeners)
+        if (listener.protocol == &protocol && !std::exchange(listener.is_down, true))
+            stop_listening(listener.descriptor, listener.port);
+    for (const ConnectionId id : connections_of(client))
+        if (sockets_.at(id).protocol == &protocol) close(id);
+}
+
+void Gate::end_outage() {
+    for (auto& [id, client] : clients_)
+        for (Listener& listener : client.listeners)
+            if (std::exchange(listener.is_down, false)) listen_again(listener.descriptor);
+}
+
+bool Gate::has_input() const {
+    std::vector<::pollfd> events;
+    for (const auto& [id, socket] : sockets_)
+        if (!socket.has_left) events.push_back({socket.descriptor.get(), POLLIN, 0});
+    for (const auto& [id, client] : clients_)
+        for (const Listener& listener : client.listeners)
+            if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    return ::poll(events.data(), events.size(), 0) > 0;
+}
+
+void Gate::add_skipped_time(Moment::duration time) {
+    for (auto& [id, socket] : sockets_) socket.skipped += time;
+}
+
+void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& others) {
     std::vector<::pollfd> events;
     std::vector<ConnectionId> ids;
     std::set<model::Protocol*> protocols;
@@ -81,13 +110,15 @@ void Gate::poll(std::chrono::milliseconds timeout, const std::vector<int>& other
     }
     for (const auto& [id, client] : clients_)
         for (const Listener& listener : client.listeners)
-            events.push_back({listener.descriptor.get(), POLLIN, 0});
+            events.push_back({listener.is_down ? -1 : listener.descriptor.get(), POLLIN, 0});
     for (const model::Protocol* const protocol : protocols)
         for (const auto& [descriptor, has_output] : protocol->sockets())
             events.push_back(
                 {descriptor, static_cast<short>(POLLIN | (has_output ? POLLOUT : 0)), 0});
     for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
-    ::poll(events.data(), events.size(), static_cast<int>(timeout.count()));
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout);
+    const ::timespec time = {seconds.count(), std::chrono::nanoseconds(timeout - seconds).count()};
+    ::ppoll(events.data(), events.size(), &time, nullptr);
 
     auto event = events.begin();
     for (const ConnectionId id : ids) {
@@ -190,6 +221,7 @@ const model::Request* Gate::request(ConnectionId id) try {
     if (request && socket.number == 0) {
         socket.number = ++last_request_;
         socket.asked_at = std::chrono::steady_clock::now();
+        socket.skipped = {};
     }
     if (!request && socket.has_left) {
         socket.is_closing = true;

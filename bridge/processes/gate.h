@@ -36,6 +36,8 @@ public:
         /// When the current request arrived, and its number among all requests. 0 if there is none.
         Moment asked_at = {};
         std::uint64_t number = 0;
+        /// The time that the client's clock has skipped since then.
+        Moment::duration skipped{};
         /// From `execute` on.
         model::Request request = {};
         model::Response reply = {};
@@ -55,9 +57,16 @@ public:
     void remove_client(ClientId client);
     bool has_connected(ClientId client, const model::Protocol& protocol) const;
 
+    /// Closes the client's connections to the server, and refuses new ones until `end_outage`.
+    void begin_outage(ClientId client, const model::Protocol& protocol);
+    void end_outage();
+
     /// Accepts, reads and writes what it can. First it waits up to `timeout` for a socket or for
     /// one of the other descriptors.
-    void poll(std::chrono::milliseconds timeout, const std::vector<int>& others);
+    void poll(std::chrono::microseconds timeout, const std::vector<int>& others);
+    /// Whether a client has sent something that `poll` has yet to read.
+    bool has_input() const;
+    void add_skipped_time(Moment::duration time);
 
     /// Those whose requests came first come first.
     std::vector<ConnectionId> connections_of(ClientId client) const;
@@ -86,6 +95,7 @@ private:
         model::Protocol* protocol = nullptr;
         std::uint16_t port = 0;
         bool has_connected = false;
+        bool is_down = false;
     };
     struct Client {
         std::shared_ptr<const processes::WorkerLog> log;

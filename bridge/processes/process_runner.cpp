@@ -69,16 +69,55 @@ ProcessRunner::ProcessRunner(Options options, std::unique_ptr<model::Broker> bro
              .workers = options_.setup.workers,
              .on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
-                            : std::function<void(std::string_view)>()}),
+                            : std::function<void(std::string_view)>(),
+             .why_real_time = options_.setup.is_real_time ? "--real-time is given" : ""}),
       numbers_(message_, options_.folder) {
     if (!options_.setup.publish && !broker_->has_own_clock())
         throw NotTestable(fmt::format(
             "{} ignores the clock that redeliver preloads, probably because it is linked "
             "statically: install a dynamically linked one, or use the built-in broker",
             broker_->description()));
+    if (!broker_->has_own_clock() && pool_.has_clock())
+        pool_.use_real_time(broker_->description() + " ignores the preloaded clock");
+}
+
+void ProcessRunner::copy_baseline(const ProcessRunner& other) {
+    seen_ = other.seen_;
+    effects_.copy_choice(other.effects_);
+    numbers_.start_after(other.numbers_);
+    has_checked_clock_ = true;
+}
+
+void ProcessRunner::learn_from(const ProcessRunner& other) {
+    const Observations& theirs = other.seen_;
+    seen_.futile_waits.insert(theirs.futile_waits.begin(), theirs.futile_waits.end());
+    seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
+    seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
+    seen_.was_restarted |= theirs.was_restarted;
+    seen_.has_claims |= theirs.has_claims;
+    seen_.longest_threshold = std::max(seen_.longest_threshold, theirs.longest_threshold);
+    if (theirs.step_limits > seen_.step_limits) {
+        seen_.step_limits = theirs.step_limits;
+        seen_.longest_step = theirs.longest_step;
+    }
+    for (const auto& [name, reason] : theirs.requests.skipped())
+        seen_.requests.add_skipped(name, reason);
+    for (std::string& refusal : other.refusals()) other_refusals_.insert(std::move(refusal));
+    if (pool_.has_clock() && !other.pool_.has_clock()) {
+        pool_.use_real_time(other.pool_.why_real_time());
+        can_keep_ = false;
+    }
 }
 
 Record ProcessRunner::run(const TrialPlan& plan) {
+    while (true) {
+        must_repeat_ = false;
+        Record record = run_once(plan);
+        if (!must_repeat_) return record;
+    }
+}
+
+Record ProcessRunner::run_once(const TrialPlan& plan) {
     if (plan.idle_for.count() > 0) {
         prepare(Processes::kept);
         return run_trial(plan, 0);
@@ -102,8 +141,12 @@ Record ProcessRunner::run(const TrialPlan& plan) {
 Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     numbers_.start_after(
         effects_.existing_effects([&] { options_.attend("the --effects command"); }));
-    prepare(Processes::fresh);
+    if (has_checked_clock_)
+        prepare(Processes::fresh);
+    else
+        start_and_check_clock();
     Record record = run_trial(plan, messages);
+    if (must_repeat_) return record;
     seen_.needs_single_messages |= effects_.needs_single_messages();
     if (seen_.needs_single_messages && record.unpublished.empty() && messages > 1) {
         prepare(Processes::fresh);
@@ -117,6 +160,8 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     }
     if (record.ending == Record::Ending::undecided)
         throw NotTestable("in a trial without faults, " + record.why, telling_log(record));
+    // The poison message may keep the workers from ever showing an effect.
+    if (must_repeat_ || (poison_ && !record.deaf.empty() && record.effects.empty())) return record;
     try {
         effects_.choose(record);
     } catch (const NotTestable& error) {
@@ -126,6 +171,23 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     if (!message_.is_ordered()) record.order.clear();
     seen_.has_baseline = true;
     return record;
+}
+
+void ProcessRunner::start_and_check_clock() {
+    has_checked_clock_ = true;
+    try {
+        prepare(Processes::fresh);
+    } catch (const NotTestable& error) {
+        // Programs that are built with a sanitizer refuse to run behind a preloaded library.
+        const auto& log = error.log();
+        const auto mentions = [&](const char* word) {
+            return log && log->text().find(word) != std::string::npos;
+        };
+        if (!pool_.has_clock() || (!mentions("LD_PRELOAD") && !mentions("Error relocating"))) throw;
+        pool_.use_real_time("the worker does not start with the preloaded clock");
+        return prepare(Processes::fresh);
+    }
+    pool_.check_clock();
 }
 
 /// The messages come when all workers have started as well as they can.
@@ -153,19 +215,18 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                 plan, messages);
     if (matches_batches) trial.match_batches();
     Record record = trial.run();
+    must_repeat_ |= trial.must_be_repeated();
     if (messages == 0) return record;
     record.start = start_;
     used_places_ = trial.used_places();
-    // A worker may still be busy with a message that was left.
-    if (record.ending == Record::Ending::undecided ||
-        (options_.setup.publish && record.ending == Record::Ending::unfinished))
-        can_keep_ = false;
+    if (trial.has_marked_workers()) can_keep_ = false;
     return record;
 }
 
 void ProcessRunner::start_all() {
     stop();
     pool_.restore_names();
+    pool_.set_ahead({});
     broker_->clear_all();
     used_places_.clear();
     std::vector<Worker>& workers = pool_.workers();
@@ -240,20 +301,25 @@ std::vector<std::string> ProcessRunner::notes() const {
         notes.emplace_back(
             "the keys of the messages are hidden from redeliver, so every trial has a single "
             "message");
-    if (!broker_->has_own_clock())
-        notes.push_back(
-            fmt::format("{} follows the machine's clock, so trials wait for its real timeouts",
-                        broker_->description()));
+    if (!pool_.has_clock())
+        notes.push_back(fmt::format(
+            "workers run in real time, because {}: trials wait out every timer and outage, and a "
+            "timer of more than {} s (--patience) is not tested",
+            pool_.why_real_time(), options_.setup.patience.count()));
+    for (const std::string& server : seen_.fatal_outages)
+        notes.push_back(fmt::format(
+            "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",
+            server));
     if (seen_.futile_waits.contains("SIGTERM"))
         notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
     return notes;
 }
 
 std::vector<std::string> ProcessRunner::refusals() const {
-    std::vector<std::string> refusals;
+    std::set<std::string> refusals = other_refusals_;
     for (const model::Protocol* const protocol : protocols_)
-        for (std::string& refusal : protocol->refusals()) refusals.push_back(std::move(refusal));
-    return refusals;
+        for (std::string& refusal : protocol->refusals()) refusals.insert(std::move(refusal));
+    return {refusals.begin(), refusals.end()};
 }
 
 }  // namespace redeliver::bridge

@@ -31,6 +31,11 @@ public:
     ProcessRunner(const ProcessRunner&) = delete;
     ProcessRunner& operator=(const ProcessRunner&) = delete;
 
+    /// Takes the place of the trials without faults, which another runner has run.
+    void copy_baseline(const ProcessRunner& other);
+    /// Adds what another runner of the same workers has observed since.
+    void learn_from(const ProcessRunner& other);
+
     /// The first trial must have no fault. It throws unless that trial shows the workers at work.
     processes::Record run(const processes::TrialPlan& plan);
     /// Kills the workers, and throws if one survives.
@@ -44,6 +49,7 @@ public:
     const model::Broker& broker() const { return *broker_; }
     const EffectCounter& effects() const { return effects_; }
     const Observations& seen() const { return seen_; }
+    bool has_worker_clock() const { return pool_.has_clock(); }
     /// Whether work takes longer than the idle threshold of the workers' claims.
     bool is_hasty() const;
     processes::Usage usage() const;
@@ -52,6 +58,8 @@ public:
     std::vector<std::string> refusals() const;
 
 private:
+    processes::Record run_once(const processes::TrialPlan& plan);
+    void start_and_check_clock();
     processes::Record run_trial(const processes::TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches = false);
     processes::Record run_first(const processes::TrialPlan& plan, std::uint32_t messages);
@@ -72,6 +80,9 @@ private:
     MessageNumbers numbers_;
     Observations seen_;
 
+    std::set<std::string> other_refusals_;
+    bool has_checked_clock_ = false;
+    bool must_repeat_ = false;
     /// How many workers take part, or 0 for all.
     std::uint32_t crew_ = 0;
     /// Whether the next trial can use the processes that are running.

@@ -3,6 +3,7 @@
 #include "bridge/processes/trial.h"
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include <fmt/format.h>
@@ -19,13 +20,14 @@ Trial::Trial(const TrialContext& context, processes::TrialPlan plan, std::uint32
       clock_runs_(!is_tracked() || plan_.clock == processes::Clock::runs) {}
 
 Trial::~Trial() {
+    end_stretch(RecoveryHistory::Result::unknown);
     if (publisher_) gate.remove_client(publisher_->client);
 }
 
 processes::Record Trial::run() {
     began_ = moved_ = last_step_ = ticked_ = now();
     broker_time_ = sim::WallTime(std::chrono::duration_cast<sim::Duration>(
-        std::chrono::system_clock::now().time_since_epoch()));
+        std::chrono::system_clock::now().time_since_epoch() + pool.ahead()));
     broker.rewind(broker_time_);
     gate.next_trial();
     effects.next_trial();
@@ -33,7 +35,9 @@ processes::Record Trial::run() {
     for (Worker& worker : pool.workers()) {
         worker.last_turn = 0;
         worker.in_hand.clear();
-        worker.is_retrying = false;
+        worker.is_retrying = worker.must_read_again = worker.has_taken_probe = false;
+        worker.has_seen_outage = false;
+        worker.overshoot = 0ms;
         if (worker.child) record_.logs.push_back(worker.log);
         // A read may date from before time was skipped, when its worker still held a lock.
         if (message_count_ == 0 && is_tracked()) wake_readers(worker, false);
@@ -41,7 +45,8 @@ processes::Record Trial::run() {
     name_messages();
 
     // Every wait has its own limit. This one ends workers that make progress for ever.
-    const auto limit = setup.start_timeout.value_or(60s) + (20 + message_count_) * setup.patience;
+    const auto limit = setup.start_timeout.value_or(60s) + (20 + message_count_) * setup.patience +
+                       2 * processes::long_outage_time;
     while (!is_over_) {
         attend(waiting_for_);
         serve();
@@ -50,6 +55,9 @@ processes::Record Trial::run() {
             give_up(fmt::format("the workers were still busy after {} s", limit.count()));
     }
     if (paused_) resume();
+    if (resumed_ && resumed_->first->child) resumed_->first->child->signal(SIGCONT);
+    gate.end_outage();
+    record_.has_worker_clock = has_clock();
     if (memory_full_) broker.heal(model::ServerFault::memory_full);
     if (slow_ && gate.find(slow_->first)) gate.answer(slow_->first);
     if (!message.is_ordered()) record_.order.clear();
@@ -65,6 +73,7 @@ void Trial::serve() {
     poll_timeout_ = 0ms;
     // Workers that retry at once never let the trial settle, where lasting faults usually end.
     awaits_lasting_fault();
+    if (outage_ && outage_left() <= 0ms) end_outage();
 }
 
 /// Serves everything but steps, which it collects in `turns_`.
@@ -74,7 +83,13 @@ void Trial::poll() {
         for (const int descriptor : publisher_->child->descriptors())
             descriptors.push_back(descriptor);
     gate.poll(poll_timeout_, descriptors);
-    poll_timeout_ = quiet() < 100ms ? 2ms : 5ms;
+    // On a busy machine, looking at the workers too often takes the processor from them.
+    const auto since_skip = std::chrono::ceil<std::chrono::microseconds>(now() - last_skip_);
+    poll_timeout_ = is_skipping()
+                        ? std::clamp<std::chrono::microseconds>(since_skip / 3, 300us, 5ms)
+                    : quiet() < 100ms ? 2ms
+                                      : 5ms;
+    are_asleep_ = false;
     tick();
     pool.read_output();
     check_for_exits();
@@ -86,6 +101,7 @@ void Trial::poll() {
     std::multimap<std::uint64_t, std::pair<ConnectionId, Worker*>> in_order;
     for (Worker& worker : pool.workers()) {
         worker.waiting.clear();
+        worker.waits_for_messages = false;
         if (!worker.is_served()) continue;
         for (const ConnectionId id : gate.connections_of(worker.client))
             in_order.emplace(gate.find(id)->number - 1, std::pair(id, &worker));
@@ -97,6 +113,7 @@ void Trial::poll() {
         return is_gone(turn.connection) || !turn.worker->is_served();
     });
     for (Worker& worker : pool.workers()) std::erase_if(worker.waiting, is_gone);
+    if (resumed_) continue_resumed();
 }
 
 bool Trial::take_turn() {
@@ -204,6 +221,11 @@ void Trial::give_up(std::string why) {
     is_over_ = true;
 }
 
+void Trial::repeat(std::string why) {
+    must_be_repeated_ = true;
+    give_up(std::move(why));
+}
+
 Event& Trial::log_event(Event::Kind kind, const std::string& who, std::uint32_t number,
                         std::string what) {
     const auto at = std::chrono::duration_cast<std::chrono::microseconds>(now() - began_);
@@ -212,6 +234,19 @@ Event& Trial::log_event(Event::Kind kind, const std::string& who, std::uint32_t 
                                              .who = who,
                                              .message = number,
                                              .what = std::move(what)});
+}
+
+bool Trial::has_marked_workers() const {
+    // A connection that an outage has closed fails only when the worker uses it again.
+    for (const auto& [key, before] : cut_off_)
+        for (const Worker& worker : pool.workers())
+            if (worker.child && worker.client == key.first &&
+                connections_to(worker, *key.second) < before)
+                return true;
+    // A worker may still be busy with a message that was left.
+    return !probes_.empty() || has_lost_data_ ||
+           record_.ending == processes::Record::Ending::undecided ||
+           (!is_tracked() && record_.ending == processes::Record::Ending::unfinished);
 }
 
 std::vector<model::Place> Trial::used_places() {

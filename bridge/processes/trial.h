@@ -22,7 +22,8 @@ namespace redeliver::bridge {
 /// If redeliver publishes, the broker tracks each delivery, and its clock stands still while
 /// anybody works. With --publish a library keeps the queue: the clock runs, and a message is
 /// finished when it is only where the first trial left its messages. In both cases time is skipped
-/// when the workers are idle and a message is unfinished.
+/// when the workers are idle and a message is unfinished: on all clocks, or in real time only on
+/// the broker's.
 class Trial : private TrialContext {
 public:
     /// With no messages, the trial only waits until the workers have started.
@@ -32,12 +33,19 @@ public:
     /// Lets a fault also fire at a request that covers its message in a batch.
     void match_batches() { matches_batches_ = true; }
     processes::Record run();
+    /// Whether redeliver's own handling of time has spoilt the trial. Another one will go better.
+    bool must_be_repeated() const { return must_be_repeated_; }
+    /// Whether the workers are in a state that could affect the next trial.
+    bool has_marked_workers() const;
     /// The places that still hold this trial's messages.
     std::vector<model::Place> used_places();
 
 private:
     using Messages = processes::Messages;
     using Milliseconds = std::chrono::milliseconds;
+
+    /// After so many `rounds_`, workers are taken to retry without end.
+    static constexpr std::uint32_t max_rounds = 20;
 
     /// What the trial knows about the current request of a connection.
     struct Exchange {
@@ -68,11 +76,39 @@ private:
     struct Publisher {
         ClientId client{};
         std::shared_ptr<processes::WorkerLog> log;
+        Messages messages = {};
+        Moment started = {};
+        std::unique_ptr<WorkerClock> clock = {};
         std::unique_ptr<Child> child = {};
         std::vector<model::Place> before = {};
         std::optional<Moment> first_write = {};
         /// Workers wait from its first write until the ids of the messages are learnt.
         bool holds_workers = true;
+    };
+
+    struct Outage {
+        model::Protocol* server = nullptr;
+        Milliseconds length{0};
+        Moment began = {};
+        /// The record's `skipped` and the number of its steps at that moment.
+        Milliseconds skipped{0};
+        std::size_t steps = 0;
+        bool loses_data = false;
+        /// Workers that have ended, and start again afterwards.
+        std::vector<Worker*> absent = {};
+    };
+    enum class Awaited : std::uint8_t { recovery, effect, readers, probe };
+    /// A stretch of skipped time in which the trial waits for one thing.
+    struct Stretch {
+        Awaited awaited = Awaited::recovery;
+        std::string situation = {};
+        /// What earlier trials knew about the situation, once this one has asked.
+        std::optional<RecoveryHistory::Result> earlier = {};
+        /// The record's `skipped` when it began.
+        Milliseconds began{0};
+        /// How far the broker's clock has gone beyond the workers', once that has been decided.
+        std::optional<Milliseconds> broker_lead = {};
+        std::uint32_t nudges = 0;
     };
 
     // trial.cpp: the loop and the record.
@@ -83,6 +119,7 @@ private:
     void tick();
     void count_effects(const std::function<void()>& meanwhile);
     void give_up(std::string why);
+    void repeat(std::string why);
     processes::Event& log_event(processes::Event::Kind kind, const std::string& who,
                                 std::uint32_t number, std::string what);
     bool is_baseline() const { return !plan_.fault && plan_.clock == processes::Clock::stands; }
@@ -95,8 +132,12 @@ private:
     // trial_publishing.cpp
     void name_messages();
     std::uint32_t add_message(std::uint64_t number, bool is_poison, bool is_expected);
+    /// Queues the messages for `publish_next`, or starts the --publish command.
+    void publish(const Messages& messages);
+    bool publishes_late_duplicate();
+    bool take_fault(processes::Fault fault, std::string_view step, std::uint32_t number);
     void publish_next();
-    void start_publisher();
+    void start_publisher(const Messages& messages);
     void serve_publisher();
     void learn_publication();
 
@@ -106,6 +147,7 @@ private:
     void observe_request(Worker& worker, const model::Request& request);
     void attribute(ConnectionId id, const model::Request& request);
     bool wants_turn(const Exchange& exchange, const Worker& worker, const model::Request& request);
+    std::uint32_t max_occurrences(const Exchange& exchange) const;
     void finish_request(ConnectionId id, Worker& worker);
     bool attribute_by_result(ConnectionId id, const Worker& worker, const Messages& moved);
     void count_skipped(const Gate::Connection& connection, const Exchange& exchange,
@@ -129,19 +171,39 @@ private:
     void log_fault(processes::Fault fault, ConnectionId id, const Worker& worker);
     void disturb(Worker& worker);
     void resume();
+    void continue_resumed();
     void restart(Worker& worker);
     void check_for_exits();
     bool awaits_lasting_fault();
     bool awaits_processes();
     bool has_started(Worker& worker);
 
+    // trial_outages.cpp
+    void begin_idle_outage();
+    void begin_outage(processes::Fault fault, model::Protocol& server);
+    Milliseconds outage_left() const;
+    bool awaits_outage();
+    void end_outage();
+    std::size_t connections_to(const Worker& worker, const model::Protocol& server) const;
+
+    // trial_listening.cpp: whether workers still take messages.
+    void note_read(Worker& worker, const model::Request& request, bool is_new);
+    static bool is_listening(const Worker& worker);
+    std::vector<Worker*> silent_workers(const Messages& left);
+    bool awaits_listeners();
+    bool checks_for_deafness(const Messages& left);
+    bool awaits_probe();
+
     // trial_settling.cpp: when the trial is over.
     void settle();
+    void finish(const Messages& left);
+    void find_stranded_records();
     void settle_start_up();
     bool awaits_servers();
     bool awaits_readers();
     bool may_be_working(bool counts_all);
-    void settle_effects();
+    bool offers_recovery(const Messages& left);
+    bool awaits_effects();
     bool awaits_missing_effects(const Messages& missing, Moment::duration waited);
     void learn_resting_places();
     Messages unfinished() const;
@@ -155,8 +217,23 @@ private:
                     std::string_view what);
     Milliseconds work_time() const;
 
-    // trial_time.cpp: skipping time.
-    bool offers_recovery(const Messages& left);
+    // trial_clock.cpp: skipping time on all clocks.
+    bool has_clock() const { return pool.has_clock(); }
+    /// Whether time has been skipped since the last progress.
+    bool is_skipping() const { return skipping_since_ == moved_; }
+    bool awaits_horizon(Awaited awaited, std::string_view what, const std::string& situation = {});
+    void end_stretch(RecoveryHistory::Result result);
+    Milliseconds latest_expiry();
+    bool nudges_blocked_workers(Milliseconds elapsed, Milliseconds end);
+    void advance(Milliseconds least, Milliseconds most);
+    void prepare_for_step(Worker& worker, Milliseconds step, bool overshoots);
+    bool are_all_asleep();
+    Milliseconds next_deadline();
+    void log_skipped_time(Milliseconds time, bool is_on_broker_alone);
+    bool blames_clock(const Worker& worker);
+
+    // trial_real_time.cpp: skipping time on the broker's clock alone.
+    bool offers_recovery_in_real_time(const Messages& left);
     bool offers_claims(const Messages& left);
     bool offers_library_recovery(const Messages& left);
     bool wakes_batching_reader();
@@ -171,9 +248,10 @@ private:
     bool matches_batches_ = false;
     processes::Record record_;
     bool is_over_ = false;
+    bool must_be_repeated_ = false;
     std::string waiting_for_;
     /// How long the next poll may wait.
-    Milliseconds poll_timeout_{0};
+    std::chrono::microseconds poll_timeout_{0};
 
     processes::MessageTracker tracker_;
     processes::Locations locations_;
@@ -182,6 +260,8 @@ private:
     /// The number of each message in its template, and whether it is the poison.
     std::vector<std::pair<std::uint64_t, bool>> numbers_;
     Messages to_publish_;
+    /// They are published when an outage is over.
+    Messages postponed_;
     Messages published_;
     Messages expected_;
     std::optional<Publisher> publisher_;
@@ -206,6 +286,16 @@ private:
 
     std::vector<processes::PlannedFault> ahead_;
     std::optional<std::pair<Worker*, Worker::State>> paused_;
+    /// It gets SIGCONT when the reply to its held request is there.
+    std::optional<std::pair<Worker*, Moment>> resumed_;
+    std::optional<Outage> outage_;
+    /// How many connections each worker had to a server before its outage.
+    std::map<std::pair<ClientId, const model::Protocol*>, std::size_t> cut_off_;
+    bool has_lost_data_ = false;
+    /// Messages that show whether a worker is deaf. Only the last one may be untaken.
+    Messages probes_;
+    bool is_probing_ = false;
+    bool has_stopped_listeners_ = false;
     std::optional<std::pair<ConnectionId, Moment>> slow_;
     /// When the memory became full, and after how many steps.
     std::optional<std::pair<Moment, std::size_t>> memory_full_;
@@ -217,6 +307,8 @@ private:
     /// When a worker last made progress.
     Moment moved_{};
     Moment last_step_{};
+    /// The value of `moved_` when the messages had been waited for long enough.
+    Moment waited_until_{};
     Moment next_count_{};
     bool has_counted_ = false;
     Moment next_lock_check_{};
@@ -226,6 +318,20 @@ private:
     Moment ticked_{};
     bool clock_runs_ = false;
     std::uint32_t skips_ = 0;
+    std::optional<Stretch> stretch_;
+    /// How often time has been skipped again after progress.
+    std::uint32_t rounds_ = 0;
+    /// The value of `moved_` at the last step of the clock, and when that step was.
+    Moment skipping_since_{};
+    Moment last_skip_{};
+    /// Whether all workers have been seen to sleep since the last poll.
+    bool are_asleep_ = false;
+    std::map<ClientId, std::uint32_t> repeats_at_skip_;
+    /// How many events there were after the last one about skipped time, and what time it tells.
+    std::size_t skip_event_ = 0;
+    Milliseconds logged_time_{0};
+    /// A message was published to wake blocked workers. Its steps are no progress.
+    std::uint32_t nudge_ = 0;
     /// Since a step last changed anything.
     std::uint32_t idle_skips_ = 0;
     std::uint32_t skips_in_pause_ = 0;

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,6 +12,7 @@
 #include "bridge/processes/effect_counter.h"
 #include "bridge/processes/gate.h"
 #include "bridge/processes/message_numbers.h"
+#include "bridge/processes/recovery_history.h"
 #include "bridge/processes/worker_pool.h"
 #include "explore/processes/message.h"
 #include "explore/processes/request_history.h"
@@ -42,17 +44,34 @@ struct Observations {
     std::set<std::string> frequent;
     /// The `Location::pattern` of each place in which a finished message stays.
     std::set<std::string> resting;
+    /// Those in which it does not expire.
+    std::set<std::string> lasting_records;
     /// No key can be seen in the queue or in the effects, so every trial has a single message.
     bool needs_single_messages = false;
+    /// The same, for the queue alone.
+    bool has_hidden_keys = false;
 
     /// The idle thresholds of the workers' claims.
     std::optional<Milliseconds> longest_threshold;
     std::optional<Milliseconds> shortest_threshold;
     bool has_claims = false;
 
+    /// Whether idle workers wait in a blocking read.
+    bool blocks = false;
+    /// Whether a worker that does not ask for messages has taken a probe.
+    bool has_standby = false;
+    /// A longer step of the clock has made a worker's timeouts fire, and the worker did not survive
+    /// that. `step_limits` counts how often the limit was lowered.
+    std::optional<Milliseconds> longest_step;
+    std::uint32_t step_limits = 0;
+
+    std::shared_ptr<RecoveryHistory> recoveries = std::make_shared<RecoveryHistory>();
+
     /// Long waits that came to nothing once. Later trials keep them short.
     std::set<std::string> futile_waits;
     bool was_restarted = false;
+    /// The servers whose outage has made a worker exit.
+    std::set<std::string> fatal_outages;
 };
 
 /// Everything that outlives a trial.

@@ -54,6 +54,13 @@ void Trial::inject(Fault fault, ConnectionId id, Worker& worker) {
         server.inject(ServerFault::slow, id);
         exchange.fault_after = fault;
         break;
+    case Fault::short_outage:
+    case Fault::long_outage:
+        // A step that is known only by its result gets its reply first.
+        if (is_executed) gate.answer(id);
+        return begin_outage(fault, server);
+    case Fault::published_twice:
+    case Fault::empty_restart: break;
     case Fault::forgotten:
         if (!is_executed) broker.checkpoint();
         [[fallthrough]];
@@ -107,7 +114,11 @@ void Trial::log_fault(Fault fault, ConnectionId id, const Worker& worker) {
 
 /// The worker has seen an error. It may back off, and the trial is not over before it is back.
 void Trial::disturb(Worker& worker) {
-    worker.must_read_again = worker.has_read;
+    worker.must_read_again = true;
+    worker.waits_for_messages = worker.has_read_since_skip = false;
+    worker.reads = 0;
+    worker.overshoot = 0ms;
+    end_stretch(RecoveryHistory::Result::unknown);
     worker.forget_polls();
     worker.heard = moved_ = now();
     disturbed_.insert(worker.client);
@@ -116,16 +127,36 @@ void Trial::disturb(Worker& worker) {
 void Trial::resume() {
     const auto [worker, state] = *std::exchange(paused_, std::nullopt);
     if (worker->state != Worker::State::paused) return;
-    worker->child->signal(SIGCONT);
+    if (resumed_ && resumed_->first->child) resumed_->first->child->signal(SIGCONT);
+    resumed_.emplace(worker, now());
     worker->state = state;
+    worker->must_read_again = has_clock() && skips_in_pause_ > 0;
+    worker->has_read_since_skip = false;
+    worker->overshoot = 0ms;
+    end_stretch(RecoveryHistory::Result::unknown);
     worker->forget_polls();
     worker->heard = moved_ = now();
     idle_skips_ = 0;
     log_event(Event::Kind::resumed, worker->name, 0, "resumes");
 }
 
+/// If the worker woke up before its reply was there, its timeout would fire after skipped time.
+void Trial::continue_resumed() {
+    const auto [worker, since] = *resumed_;
+    const auto is_unanswered = [&](ConnectionId id) {
+        return gate.find(id)->number != 0 && std::ranges::count(worker->waiting, id) == 0;
+    };
+    if (worker->child && now() - since < 200ms &&
+        std::ranges::any_of(gate.connections_of(worker->client), is_unanswered))
+        return;
+    if (worker->child && worker->state != Worker::State::paused) worker->child->signal(SIGCONT);
+    resumed_.reset();
+    worker->heard = moved_ = now();
+}
+
 void Trial::restart(Worker& worker) {
     pool.stop(worker);
+    if (outage_) return outage_->absent.push_back(&worker);
     pool.start(worker);
     record_.logs.push_back(worker.log);
     moved_ = now();
@@ -149,6 +180,13 @@ void Trial::check_for_exits() {
         moved_ = now();
         const bool was_leaving = worker.state == Worker::State::leaving;
         pool.stop(worker);
+        if (worker.has_seen_outage && !was_leaving) {
+            for (const auto& [key, connections] : cut_off_)
+                if (key.first == worker.client) seen.fatal_outages.emplace(key.second->name());
+            restart(worker);
+            continue;
+        }
+        if (!was_leaving && is_skipping() && blames_clock(worker)) return;
         constexpr std::uint32_t max_restarts = 15;
         // Many workers exit if their start-up fails, and leave the rest to a supervisor.
         constexpr std::uint32_t max_failed_starts = 3;
@@ -166,6 +204,7 @@ void Trial::check_for_exits() {
 
 /// Ends the faults that last for a while. Returns whether one still does.
 bool Trial::awaits_lasting_fault() {
+    if (resumed_) return true;
     if (memory_full_) {
         const auto [since, steps] = *memory_full_;
         if (now() - since < 250ms && record_.steps.size() < steps + 10) return true;

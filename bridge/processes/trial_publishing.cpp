@@ -9,6 +9,7 @@
 
 namespace redeliver::bridge {
 using namespace std::chrono_literals;
+using processes::Fault;
 
 void Trial::name_messages() {
     if (message_count_ == 0) return;
@@ -24,10 +25,43 @@ void Trial::name_messages() {
         if (is_left_out)
             record_.unpublished.insert(number);
         else
-            to_publish_.push_back(number);
+            postponed_.push_back(number);
     }
-    is_single_ = to_publish_.size() == 1;
-    if (setup.publish) start_publisher();
+    is_single_ = postponed_.size() == 1;
+    for (const std::uint32_t number : expected_)
+        if (take_fault(Fault::published_twice, processes::publish_step, number))
+            postponed_.insert(std::ranges::find(postponed_, number), number);
+    begin_idle_outage();
+    if (!outage_) publish(std::exchange(postponed_, {}));
+}
+
+void Trial::publish(const Messages& messages) {
+    moved_ = now();
+    if (setup.publish) return start_publisher(messages);
+    to_publish_.insert(to_publish_.end(), messages.begin(), messages.end());
+}
+
+/// Whether this fault is planned for a moment that is no request. It then counts as injected.
+bool Trial::take_fault(Fault fault, std::string_view step, std::uint32_t number) {
+    const auto due = std::ranges::find_if(ahead_, [&](const processes::PlannedFault& each) {
+        return each.fault == fault && each.at.command == step && each.at.message == number;
+    });
+    if (due == ahead_.end()) return false;
+    ahead_.erase(due);
+    record_.was_struck = ahead_.empty();
+    log_event(processes::Event::Kind::other_fault, "", number,
+              fmt::format("{}: {}", info_of(fault).name, step));
+    return true;
+}
+
+bool Trial::publishes_late_duplicate() {
+    return std::ranges::any_of(expected_, [&](std::uint32_t number) {
+        if (!take_fault(Fault::published_twice, processes::idle_step, number)) return false;
+        // The copy starts like any new message: nobody has had it, and its fetch is a step.
+        std::erase_if(touched_, [&](const auto& each) { return each.second == number; });
+        publish({number});
+        return true;
+    });
 }
 
 std::uint32_t Trial::add_message(std::uint64_t number, bool is_poison, bool is_expected) {
@@ -51,7 +85,7 @@ void Trial::publish_next() {
     } catch (const model::ProtocolViolation& violation) {
         throw NotTestable(fmt::format("a worker {}", violation.what()));
     }
-    published_.push_back(index);
+    if (std::ranges::count(published_, index) == 0) published_.push_back(index);
     producers_turn_ = ++turn_count_;
     moved_ = last_step_ = now();
     log_event(processes::Event::Kind::published, "producer", index, "published");
@@ -60,9 +94,9 @@ void Trial::publish_next() {
         if (location.state == model::Item::State::unread) effects.add_queue(location.pattern);
 }
 
-void Trial::start_publisher() {
+void Trial::start_publisher(const Messages& messages) {
     std::string keys;
-    for (const std::uint32_t index : to_publish_)
+    for (const std::uint32_t index : messages)
         keys += fmt::format("{}'{}'", keys.empty() ? "" : " ",
                             replaced(record_.keys[index - 1], "'", "'\\''"));
     auto log = std::make_shared<processes::WorkerLog>("the --publish command");
@@ -71,10 +105,19 @@ void Trial::start_publisher() {
     std::string command = replaced(*setup.publish, "{keys}", keys);
     for (const auto& [placeholder, value] : broker.placeholders(port))
         command = replaced(std::move(command), placeholder, value);
-    auto child = std::make_unique<Child>(Child::Command{.words = {"/bin/sh", "-c", command},
-                                                        .environment = broker.environment(port)});
-    publisher_ = Publisher{.client = client, .log = std::move(log), .child = std::move(child)};
-    published_ = std::exchange(to_publish_, {});
+    // Libraries stamp a job with the publisher's time.
+    auto clock = pool.make_clock();
+    std::map<std::string, std::string> environment = broker.environment(port);
+    if (clock) environment.merge(clock->environment());
+    publisher_ = Publisher{.client = client,
+                           .log = std::move(log),
+                           .messages = messages,
+                           .started = now(),
+                           .clock = std::move(clock),
+                           .child = std::make_unique<Child>(Child::Command{
+                               .words = {"/bin/sh", "-c", command}, .environment = environment})};
+    for (const std::uint32_t index : messages)
+        if (std::ranges::count(published_, index) == 0) published_.push_back(index);
 }
 
 void Trial::serve_publisher() {
@@ -104,7 +147,7 @@ void Trial::serve_publisher() {
                 broker.name(), broker.address_variable()),
             publisher.log);
     const auto timeout = std::max(setup.start_timeout.value_or(60s), setup.patience);
-    if (!end && now() - began_ > timeout)
+    if (!end && now() - publisher.started > timeout)
         throw NotTestable(fmt::format("the --publish command did not finish within {} s: it must "
                                       "close its connections and exit",
                                       timeout.count()),
@@ -114,7 +157,7 @@ void Trial::serve_publisher() {
     if (publisher.holds_workers && (end || is_overdue)) {
         learn_publication();
         publisher.holds_workers = false;
-        for (const std::uint32_t index : published_)
+        for (const std::uint32_t index : publisher.messages)
             log_event(processes::Event::Kind::published, "producer", index, "published");
     }
     if (!end) return;
@@ -145,13 +188,20 @@ void Trial::learn_publication() {
     bool is_seen_in_line = false;
     for (const auto& [index, list] : locations_)
         for (const processes::Location& location : list) is_seen_in_line |= is_line(location.kind);
-    if (locations_.empty() || (!is_seen_in_line && queued_items(after) > queued_items(before))) {
+    const Messages& messages = publisher_->messages;
+    const bool is_hidden =
+        seen.has_baseline ? seen.has_hidden_keys
+                          : locations_.empty() ||
+                                (!is_seen_in_line && queued_items(after) > queued_items(before));
+    if (is_hidden) {
         // The payload is encrypted, or in a format that redeliver cannot decode.
-        seen.needs_single_messages = true;
+        seen.needs_single_messages = seen.has_hidden_keys = true;
         if (!is_single_) return give_up("no key can be seen in the queue");
-        tracker_.adopt_all(published_.front(), before, after, common_ids);
+        tracker_.adopt_all(messages.front(), before, after, common_ids);
         relocate();
     }
+    // Later, a message is also in the places that show its effect.
+    if (seen.has_baseline) return;
     for (const auto& [index, list] : locations_)
         for (const processes::Location& location : list) effects.add_queue(location.pattern);
 }

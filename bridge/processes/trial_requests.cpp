@@ -20,11 +20,15 @@ using Role = model::Request::Role;
 using Meaning = model::Request::Meaning;
 using Skipped = processes::RequestHistory::Skipped;
 
+}  // namespace
+
 /// How many steps of one name a message may have. A batch of rows repeats one statement thousands
 /// of times, and each repeat would cost a trial for every kind of fault.
-std::uint32_t max_occurrences(bool is_inferred) { return is_inferred ? 3 : 50; }
-
-}  // namespace
+std::uint32_t Trial::max_occurrences(const Exchange& exchange) const {
+    constexpr std::uint32_t usual = 50;
+    // Retries during an outage or after skipped time are no sign of a loop.
+    return exchange.is_inferred ? 3 : usual + 3 * rounds_ + (cut_off_.empty() ? 0 : usual);
+}
 
 void Trial::serve_connection(ConnectionId id, Worker& worker) {
     using State = Gate::Connection::State;
@@ -59,6 +63,7 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
         seen.servers.emplace(connection.protocol->name());
         if (connection.protocol == &broker) pool.check_reach(worker, connection);
         observe_request(worker, request);
+        note_read(worker, request, true);
         if (message_count_ == 0 && connection.protocol == &broker && request.role != Role::setup &&
             plan_.idle_for == 0ms)
             if (const auto fault = begin_step(id, worker, request, false)) {
@@ -72,14 +77,15 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
 
     if (request.role == Role::waiting) {
         worker.last_waiting = now();
-        worker.has_read = true;
-        worker.must_read_again = false;
+        worker.has_read = seen.blocks = true;
         if (connection.has_left) {
             gate.cut(id);
             return false;
         }
         // The broker's clock may stand still, but the client's own timeouts do not.
-        if (!request.timeout || now() - connection.asked_at < *request.timeout) {
+        if (!request.timeout ||
+            now() - connection.asked_at + connection.skipped < *request.timeout) {
+            note_read(worker, request, false);
             worker.waiting.push_back(id);
             return false;
         }
@@ -103,10 +109,8 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
 void Trial::observe_request(Worker& worker, const model::Request& request) {
     if (message_count_ == 0) seen.requests.add_background(request);
     for (const std::string& text : request.texts) numbers.avoid(text);
-    if (request.meaning == Meaning::reads || seen.fetches.contains(request.name)) {
+    if (request.meaning == Meaning::reads || seen.fetches.contains(request.name))
         worker.has_read = true;
-        worker.must_read_again = false;
-    }
     if (request.idle_threshold || request.meaning == Meaning::claims ||
         request.meaning == Meaning::lists_pending)
         has_looked_ = seen.has_claims = true;
@@ -158,7 +162,7 @@ bool Trial::wants_turn(const Exchange& exchange, const Worker& worker,
     if (fruitless != fruitless_.end() && fruitless->second.first >= 2) return false;
     const std::string name = name_of(exchange, request);
     if (occurrences_[{name, exchange.messages.front(), exchange.is_inferred}] <
-        max_occurrences(exchange.is_inferred))
+        max_occurrences(exchange))
         return true;
     const bool is_delivery =
         request.meaning == Meaning::reads || request.meaning == Meaning::claims;
@@ -204,6 +208,7 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
     }
     if (exchange.step && message_count_ > 0) finish_step(id, worker, before, moved);
     if (late_fault) inject(*late_fault, id, worker);
+    if (!gate.find(id)) return;
     if (exchange.fault_after) return inject_after(*exchange.fault_after, id, worker);
     if (worker.state != Worker::State::paused) gate.answer(id);
 }
@@ -240,7 +245,7 @@ bool Trial::attribute_by_result(ConnectionId id, const Worker& worker, const Mes
     transactions_[id] = {exchange.messages, exchange.is_inferred};
     const std::string name = name_of(exchange, request);
     if (occurrences_[{name, exchange.messages.front(), exchange.is_inferred}] <
-        max_occurrences(exchange.is_inferred))
+        max_occurrences(exchange))
         return true;
     seen.requests.add_skipped(name, Skipped::repeated);
     return false;
@@ -259,8 +264,13 @@ void Trial::count_skipped(const Gate::Connection& connection, const Exchange& ex
 
     // Work that is no step still shows that the worker is busy. Only a write about a message counts
     // for ever: anything else that repeats may be a heartbeat.
-    const bool is_work = has_messages() && !is_poll && !is_background &&
-                         (is_named ? connection.reply.changed_data : repeats <= 3);
+    const bool may_have_message =
+        !seen.has_baseline ||
+        std::ranges::count(touched_, worker.client, &std::pair<ClientId, std::uint32_t>::first) > 0;
+    const bool is_work =
+        has_messages() && !is_poll && !is_background &&
+        (is_named ? connection.reply.changed_data
+                  : repeats <= 3 && !is_skipping() && (may_have_message || !has_clock()));
     if (is_work) moved_ = now();
     if (is_work || repeats == 1) worker.heard = now();
     if (!is_work) worker.repeats = std::max(worker.repeats, repeats);

@@ -60,6 +60,7 @@ std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
     // Later trials know an inferred step by its name, before it is executed.
     traits.is_late = is_late && !exchange.is_inferred;
     traits.server = server.name();
+    traits.is_for_broker = &server == &broker;
     for (const model::ServerFault fault : request.faults)
         traits.server_faults.insert(fault_of(fault));
     std::vector<processes::Step> addresses = {step};
@@ -82,6 +83,7 @@ std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
         moved_ = last_step_ = now();
         worker.last_turn = ++turn_count_;
         worker.is_ready = true;
+        worker.reads = 0;
     }
     const auto due = std::ranges::find_if(ahead_, [&](const processes::PlannedFault& fault) {
         return std::ranges::count(addresses, fault.at) > 0;
@@ -173,7 +175,9 @@ void Trial::finish_step(ConnectionId id, Worker& worker, const Locations& before
         traits.is_late && !traits.is_fetch && connection.protocol == &broker && broker.can_undo();
     const ClientId first_sender =
         first_senders_.emplace(std::pair(step.command, step.message), worker.client).first->second;
-    traits.is_incidental = (first_sender != worker.client && !reply.changed_data) ||
+    // Later messages are probes and wake-up calls, which not every trial has.
+    const bool is_extra = step.message > message_count_;
+    traits.is_incidental = is_extra || (first_sender != worker.client && !reply.changed_data) ||
                            (traits.is_late && !traits.is_fetch && !settles_any &&
                             seen.requests.is_background(exchange.shape));
     if (is_baseline()) {
@@ -186,6 +190,10 @@ void Trial::finish_step(ConnectionId id, Worker& worker, const Locations& before
         fruitless_.clear();
         woken_batchers_.clear();
         idle_skips_ = 0;
+        // Progress starts the wait again. A message that fails at every delivery must not do so for
+        // ever.
+        if (rounds_ <= max_rounds && step.message != nudge_)
+            end_stretch(RecoveryHistory::Result::fruitful);
         has_onlooker_ = has_background_ = false;
     } else {
         auto& [times, answer] = fruitless_[{worker.client, exchange.shape, exchange.messages}];
@@ -220,6 +228,7 @@ bool Trial::note_departure(std::uint32_t number, const Locations& before,
 }
 
 void Trial::note_holder(Worker& worker, std::uint32_t number, bool is_fetch, bool settles) {
+    worker.has_taken_probe |= std::ranges::count(probes_, number) > 0;
     const bool is_new = touched_.emplace(worker.client, number).second;
     if (is_fetch || is_new)
         worker.in_hand[number] = {.since = now(), .waited = worker.waited, .was_fetched = is_fetch};

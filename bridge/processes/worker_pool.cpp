@@ -1,5 +1,6 @@
 #include "bridge/processes/worker_pool.h"
 
+#include <algorithm>
 #include <csignal>
 #include <thread>
 #include <utility>
@@ -56,6 +57,8 @@ void WorkerPool::start(Worker& worker) {
     for (std::string& word : command.words)
         for (const auto& [placeholder, value] : placeholders)
             word = replaced(std::move(word), placeholder, value);
+    worker.clock = make_clock();
+    if (worker.clock) command.environment.merge(worker.clock->environment());
     worker.child = std::make_unique<Child>(command);
     worker.state = Worker::State::starting;
     worker.started = worker.heard = std::chrono::steady_clock::now();
@@ -69,6 +72,7 @@ void WorkerPool::stop(Worker& worker) {
     read_output(worker);
     if (options_.on_line) options_.on_line(std::exchange(worker.partial_line, {}));
     worker.child.reset();
+    worker.clock.reset();
     worker.waiting.clear();
     worker.in_hand.clear();
     gate_.remove_client(worker.client);
@@ -80,6 +84,36 @@ void WorkerPool::rename(Worker& worker) { worker.name = fmt::format("worker-{}",
 void WorkerPool::restore_names() {
     last_name_ = 0;
     for (Worker& worker : workers_) rename(worker);
+}
+
+void WorkerPool::check_clock() {
+    for (const Worker& worker : workers_) {
+        if (!worker.clock) continue;
+        const std::vector<pid_t> family = worker.child->processes();
+        // Launchers and helpers, such as a compiler, have no timers that matter.
+        std::vector<pid_t> clients;
+        for (const pid_t process : family)
+            for (const ConnectionId id : gate_.connections_of(worker.client))
+                if (const Gate::Connection& connection = *gate_.find(id);
+                    std::ranges::count(clients, process) == 0 &&
+                    has_connection({process}, connection.client_port, connection.server_port) ==
+                        true)
+                    clients.push_back(process);
+        if (clients.empty() && !family.empty()) clients.push_back(family.back());
+        for (const pid_t process : clients)
+            if (std::string why = worker.clock->why_ignored_by(process); !why.empty())
+                return use_real_time(std::move(why));
+    }
+}
+
+std::unique_ptr<WorkerClock> WorkerPool::make_clock() const {
+    return has_clock() ? std::make_unique<WorkerClock>(ahead_) : nullptr;
+}
+
+void WorkerPool::set_ahead(std::chrono::milliseconds ahead) {
+    ahead_ = ahead;
+    for (const Worker& worker : workers_)
+        if (worker.clock) worker.clock->set_ahead(ahead);
 }
 
 void WorkerPool::read_output() {

@@ -7,10 +7,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bridge/processes/gate.h"
 #include "bridge/system/child.h"
+#include "bridge/system/worker_clock.h"
 
 namespace redeliver::bridge {
 
@@ -23,10 +25,14 @@ struct WorkerProcess {
         Moment::duration waited{};
         bool was_fetched = false;
         /// Time was skipped past its idle threshold.
+        bool is_old = false;
+        /// It is old, and another thread of the worker may still have been processing it.
         bool is_outdated = false;
     };
 
     ClientId client{};
+    /// Null if workers keep the machine's clock.
+    std::unique_ptr<WorkerClock> clock = {};
     std::unique_ptr<Child> child = {};
     std::shared_ptr<processes::WorkerLog> log = {};
     /// The end of its output, until the line is complete.
@@ -54,8 +60,21 @@ struct WorkerProcess {
     std::uint32_t repeats = 0;
     /// It has asked for messages at some time.
     bool has_read = false;
-    /// A fault has disturbed it, and it has not asked for messages since.
+    /// Whether one of its `waiting` reads is for the trial's messages.
+    bool waits_for_messages = false;
+    /// How often it has asked for them since its last step, error or long step of the clock.
+    std::uint32_t reads = 0;
+    /// Something in this trial may have stopped it from reading, so the trial must check.
     bool must_read_again = false;
+    /// It has taken a message that was published to see whether it still does.
+    bool has_taken_probe = false;
+    /// The step of the clock after its last read, if that passed one of its timeouts. Otherwise 0.
+    std::chrono::milliseconds overshoot{0};
+    bool has_read_since_skip = false;
+    /// It never sleeps, so the clock does not wait for that.
+    bool is_spinning = false;
+    /// An outage has cut it off from a server.
+    bool has_seen_outage = false;
     /// It repeats a request about a message without getting anywhere.
     bool is_retrying = false;
 };
@@ -88,6 +107,8 @@ public:
         std::uint32_t workers = 1;
         /// If set, workers print to a pseudo-terminal, and this gets each line.
         std::function<void(std::string_view line)> on_line = {};
+        /// Why workers keep the machine's clock. Empty if they get redeliver's.
+        std::string why_real_time = {};
     };
 
     WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Options options);
@@ -99,6 +120,19 @@ public:
     void stop(Worker& worker);
     void rename(Worker& worker);
     void restore_names();
+
+    /// Whether the workers' clocks can be set ahead, and if not, why.
+    bool has_clock() const { return options_.why_real_time.empty(); }
+    const std::string& why_real_time() const { return options_.why_real_time; }
+    /// Workers that start from now on keep the machine's clock.
+    void use_real_time(std::string why) { options_.why_real_time = std::move(why); }
+    /// Calls `use_real_time` unless every process that talks to a server follows the clock.
+    void check_clock();
+    /// A clock at the workers' time, for another program. Null in real time.
+    std::unique_ptr<WorkerClock> make_clock() const;
+    std::chrono::milliseconds ahead() const { return ahead_; }
+    /// It may go back only while no worker is running.
+    void set_ahead(std::chrono::milliseconds ahead);
 
     void read_output();
     std::vector<int> descriptors() const;
@@ -114,6 +148,7 @@ private:
     Options options_;
     std::vector<Worker> workers_;
     std::uint32_t last_name_ = 0;
+    std::chrono::milliseconds ahead_{0};
     bool has_checked_reach_ = false;
 };
 

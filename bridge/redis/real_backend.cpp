@@ -50,6 +50,7 @@ class RealBackend final : public wire::Backend {
 public:
     explicit RealBackend(std::function<void()> attend) : attend_(std::move(attend)) {
         start();
+        is_valkey_ = ask(0, {"INFO", "server"}).find("valkey_version") != std::string::npos;
         // A server that is linked statically ignores the preloaded clock.
         const auto seconds = [&] {
             const std::vector<std::string> time = wire::strings_in(ask(0, {"TIME"}));
@@ -125,7 +126,8 @@ public:
     void set_time(sim::WallTime now) override {
         clock_.set(now);
         // Valkey reads the time of day only once a millisecond.
-        if (std::chrono::abs(now - std::exchange(now_, now)) > 1s) std::this_thread::sleep_for(2ms);
+        if (std::chrono::abs(now - std::exchange(now_, now)) > 1s && is_valkey_)
+            std::this_thread::sleep_for(2ms);
     }
 
     void checkpoint(const std::set<std::uint32_t>& databases) override {
@@ -229,6 +231,7 @@ private:
     std::function<void()> attend_;
     ServerClock clock_;
     sim::WallTime now_{};
+    bool is_valkey_ = false;
     bool has_own_clock_ = false;
     std::uint16_t port_ = 0;
     std::unique_ptr<Child> process_;

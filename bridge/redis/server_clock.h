@@ -3,23 +3,17 @@
 #include <map>
 #include <string>
 
-#include "bridge/system/descriptor.h"
+#include "bridge/system/memory_file.h"
 #include "sim/time.h"
 
 namespace redeliver::bridge {
 
 /// The time of day of a real server. The server must be linked dynamically, and started with
 /// `environment()`. Only its own replies show whether it follows this clock.
-///
-/// The preloaded library and the shared time are files in memory, so nothing is left on the disk,
-/// and no path with a space gets into LD_PRELOAD.
 class ServerClock {
 public:
     /// Throws NotTestable.
     ServerClock();
-    ~ServerClock();
-    ServerClock(const ServerClock&) = delete;
-    ServerClock& operator=(const ServerClock&) = delete;
 
     std::map<std::string, std::string> environment() const;
 
@@ -27,10 +21,9 @@ public:
     void set(sim::WallTime now);
 
 private:
-    Descriptor library_;
-    Descriptor page_;
+    MemoryFile library_;
     /// Microseconds since the epoch, as server_clock_preloaded.cpp reads them.
-    volatile long* time_ = nullptr;
+    MemoryFile page_;
 };
 
 }  // namespace redeliver::bridge

@@ -183,6 +183,8 @@ Child::Activity Child::activity() const {
     return activity;
 }
 
+bool Child::runs() const { return keeper_ > 0 && is_any_thread_running(keeper_); }
+
 void Child::mark_sleepers_as_background() {
     for (const auto& [id, doing] : threads_of(processes()))
         if (doing == ThreadState::Doing::sleeping) background_threads_.insert(id);

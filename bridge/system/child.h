@@ -68,6 +68,8 @@ public:
     bool kill();
 
     Activity activity() const;
+    /// The same as `activity().runs`, and much quicker.
+    bool runs() const;
     /// Threads that sleep now are background threads from now on.
     void mark_sleepers_as_background();
     std::vector<pid_t> processes() const;

@@ -1,5 +1,11 @@
 #include "bridge/system/process_tree.h"
 
+#include <dirent.h>
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <sys/syscall.h>
+
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -7,50 +13,100 @@
 
 #include <fmt/format.h>
 
+#include "bridge/system/descriptor.h"
+
 namespace redeliver::bridge {
 namespace {
 
-namespace fs = std::filesystem;
 using Doing = ThreadState::Doing;
 
-std::string first_line_of(const fs::path& path) {
-    std::ifstream file(path);
-    std::string line;
-    std::getline(file, line);
-    return line;
+/// The start of a file in /proc, without the last line break. Streams are too slow for this.
+std::string text_of(const std::string& path) {
+    const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    std::array<char, 4096> block;
+    const ::ssize_t size = file.is_open() ? ::read(file.get(), block.data(), block.size()) : 0;
+    std::string text(block.data(), static_cast<std::size_t>(std::max<::ssize_t>(size, 0)));
+    if (text.ends_with('\n')) text.pop_back();
+    return text;
 }
 
-/// Empty if the process is gone or belongs to another user.
-std::vector<fs::path> entries_of(pid_t pid, const char* folder) {
-    std::vector<fs::path> entries;
-    std::error_code gone;
-    for (fs::directory_iterator each(fmt::format("/proc/{}/{}", pid, folder), gone), end;
-         !gone && each != end; each.increment(gone))
-        entries.push_back(each->path());
+/// Their paths. Empty if the process is gone or belongs to another user.
+std::vector<std::string> entries_of(pid_t pid, const char* folder) {
+    std::vector<std::string> entries;
+    const std::string path = fmt::format("/proc/{}/{}/", pid, folder);
+    ::DIR* const list = ::opendir(path.c_str());
+    if (!list) return entries;
+    while (const ::dirent* const entry = ::readdir(list))
+        if (entry->d_name[0] != '.') entries.push_back(path + entry->d_name);
+    ::closedir(list);
     return entries;
 }
 
-Doing activity_of(const fs::path& thread) {
-    const std::string stat = first_line_of(thread / "stat");
+pid_t id_of(const std::string& thread) { return std::stoi(thread.substr(thread.rfind('/') + 1)); }
+
+void add_children(const std::string& thread, std::vector<pid_t>& family) {
+    const std::string text = text_of(thread + "/children");
+    if (text.empty()) return;
+    std::istringstream children(text);
+    for (pid_t child = 0; children >> child;) family.push_back(child);
+}
+
+bool is_running(const std::string& thread) {
+    const std::string stat = text_of(thread + "/stat");
     const auto name_end = stat.rfind(')');
-    if (name_end == std::string::npos || name_end + 2 >= stat.size()) return Doing::waiting;
-    if (stat[name_end + 2] == 'R' || stat[name_end + 2] == 'D') return Doing::running;
-    const std::string place = first_line_of(thread / "wchan");
+    return name_end != std::string::npos && name_end + 2 < stat.size() &&
+           (stat[name_end + 2] == 'R' || stat[name_end + 2] == 'D');
+}
+
+struct SystemCall {
+    long number = -1;
+    std::array<std::uint64_t, 6> arguments = {};
+};
+
+SystemCall system_call_of(const std::string& thread) {
+    // `7 0x7ffd0 0x1 0x4e20 ...`, or `running`.
+    std::istringstream words(text_of(thread + "/syscall"));
+    SystemCall call;
+    if (!(words >> call.number)) return {};
+    for (std::uint64_t& argument : call.arguments) words >> std::hex >> argument;
+    return call;
+}
+
+bool has_timeout(const SystemCall& call) {
+    const auto& arguments = call.arguments;
+    switch (call.number) {
+    case SYS_nanosleep:
+    case SYS_clock_nanosleep: return true;
+    case SYS_ppoll: return arguments[2] != 0;
+    case SYS_pselect6: return arguments[4] != 0;
+    case SYS_epoll_pwait2: return arguments[3] != 0;
+#ifdef SYS_epoll_wait
+    case SYS_epoll_wait:
+#endif
+    case SYS_epoll_pwait: return static_cast<int>(arguments[3]) > 0;
+    case SYS_futex: {
+        const int operation = static_cast<int>(arguments[1]) & FUTEX_CMD_MASK;
+        return (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && arguments[3] != 0;
+    }
+    default: return false;
+    }
+}
+
+Doing activity_of(const std::string& thread) {
+    if (is_running(thread)) return Doing::running;
+    const std::string place = text_of(thread + "/wchan");
     // It has woken up between the two reads.
-    if (place == "0" && first_line_of(thread / "syscall") == "running") return Doing::running;
+    if (place == "0" && text_of(thread + "/syscall") == "running") return Doing::running;
     if (place.find("nanosleep") != std::string::npos) return Doing::sleeping;
     if (place == "do_wait") return Doing::awaiting_a_child;
     if (place == "wait_woken" || place == "sk_wait_data") return Doing::awaiting_a_socket;
     // The name of poll depends on what the kernel's compiler has inlined.
     for (const char* const in_poll : {"poll_schedule_timeout", "do_poll", "do_sys_poll"}) {
         if (!place.starts_with(in_poll)) continue;
-        // The number of the system call, and then its arguments: `7 0x7ffd0 0x1 0x4e20`.
-        std::istringstream words(first_line_of(thread / "syscall"));
-        std::string number;
-        std::string sockets;
-        std::string count;
-        words >> number >> sockets >> count;
-        if (count == "0x1") return Doing::awaiting_a_socket;
+        const SystemCall call = system_call_of(thread);
+        if (call.arguments[1] == 1) return Doing::awaiting_a_socket;
+        // This is how the preloaded clock sleeps.
+        if (call.number == SYS_ppoll && call.arguments[1] == 0) return Doing::sleeping;
     }
     return Doing::waiting;
 }
@@ -76,10 +132,8 @@ std::string socket_name(std::uint16_t client_port, std::uint16_t server_port) {
 std::vector<pid_t> descendants_of(pid_t pid) {
     std::vector<pid_t> family = {pid};
     for (std::size_t i = 0; i < family.size(); ++i)
-        for (const fs::path& thread : entries_of(family[i], "task")) {
-            std::istringstream children(first_line_of(thread / "children"));
-            for (pid_t child = 0; children >> child;) family.push_back(child);
-        }
+        for (const std::string& thread : entries_of(family[i], "task"))
+            add_children(thread, family);
     family.erase(family.begin());
     return family;
 }
@@ -87,9 +141,34 @@ std::vector<pid_t> descendants_of(pid_t pid) {
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
     std::vector<ThreadState> threads;
     for (const pid_t pid : processes)
-        for (const fs::path& thread : entries_of(pid, "task"))
-            threads.push_back({std::stoi(thread.filename()), activity_of(thread)});
+        for (const std::string& thread : entries_of(pid, "task"))
+            threads.push_back({id_of(thread), activity_of(thread)});
     return threads;
+}
+
+bool is_any_thread_running(pid_t ancestor) {
+    std::vector<pid_t> family;
+    add_children(fmt::format("/proc/{0}/task/{0}", ancestor), family);
+    for (std::size_t i = 0; i < family.size(); ++i)
+        for (const std::string& thread : entries_of(family[i], "task")) {
+            if (is_running(thread)) return true;
+            add_children(thread, family);
+        }
+    return false;
+}
+
+std::vector<pid_t> threads_in_timed_waits(pid_t process) {
+    std::vector<pid_t> threads;
+    for (const std::string& thread : entries_of(process, "task"))
+        if (has_timeout(system_call_of(thread))) threads.push_back(id_of(thread));
+    return threads;
+}
+
+bool has_mapped(pid_t process, std::string_view name) {
+    std::ifstream maps(fmt::format("/proc/{}/maps", process));
+    for (std::string line; std::getline(maps, line);)
+        if (line.find(name) != std::string::npos) return true;
+    return false;
 }
 
 std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,
@@ -98,11 +177,11 @@ std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uin
     if (socket.empty()) return {};
     bool has_seen_all = true;
     for (const pid_t pid : processes) {
-        const std::vector<fs::path> files = entries_of(pid, "fd");
+        const std::vector<std::string> files = entries_of(pid, "fd");
         has_seen_all = has_seen_all && !files.empty();
-        for (const fs::path& file : files) {
+        for (const std::string& file : files) {
             std::error_code error;
-            if (fs::read_symlink(file, error) == socket) return true;
+            if (std::filesystem::read_symlink(file, error) == socket) return true;
             has_seen_all = has_seen_all && !error;
         }
     }

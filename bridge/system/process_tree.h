@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 /// What /proc shows of the processes that redeliver has started.
@@ -24,6 +25,13 @@ struct ThreadState {
 };
 
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
+
+/// Cheaper than `threads_of`, for a caller that asks a thousand times a second.
+bool is_any_thread_running(pid_t ancestor);
+/// The threads that are in a system call with a timeout.
+std::vector<pid_t> threads_in_timed_waits(pid_t process);
+/// Whether the process has mapped a file with this text in its name.
+bool has_mapped(pid_t process, std::string_view name);
 
 /// Whether one of the processes has the client's end of a loopback connection. Nothing if that
 /// cannot be told.

@@ -94,8 +94,29 @@ void ServerSocket::wait(std::chrono::milliseconds timeout) const {
 
 void ServerSocket::finish() const { ::shutdown(socket_.get(), SHUT_WR); }
 
+void stop_listening(const Descriptor& socket, std::uint16_t port) {
+    ::shutdown(socket.get(), SHUT_RDWR);
+    // A port that the kernel chose is free again now, and somebody else could take it.
+    ::sockaddr_in place{};
+    place.sin_family = AF_INET;
+    place.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    place.sin_port = htons(port);
+    const bool is_bound =
+        ::bind(socket.get(), reinterpret_cast<::sockaddr*>(&place), sizeof place) == 0;
+    if (!is_bound && errno != EINVAL)
+        throw NotTestable("cannot keep a port during an outage: " + system_error_text());
+}
+
+void listen_again(const Descriptor& socket) {
+    if (::listen(socket.get(), SOMAXCONN) != 0)
+        throw NotTestable("cannot listen on 127.0.0.1 again: " + system_error_text());
+}
+
 Descriptor listen_on_loopback(std::uint16_t& port) {
     Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    // Connections that linger after an outage must not block the port.
+    const int on = 1;
+    ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
     ::sockaddr_in place{};
     place.sin_family = AF_INET;
     place.sin_addr.s_addr = htonl(INADDR_LOOPBACK);

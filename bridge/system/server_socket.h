@@ -46,5 +46,8 @@ private:
 
 /// Listens on a free loopback port, and says which. Throws NotTestable.
 Descriptor listen_on_loopback(std::uint16_t& port);
+/// The socket refuses connections, and keeps its port for `listen_again`. Both throw NotTestable.
+void stop_listening(const Descriptor& socket, std::uint16_t port);
+void listen_again(const Descriptor& socket);
 
 }  // namespace redeliver::bridge

@@ -36,6 +36,7 @@ private:
     /// Returns whether a violation is confirmed.
     bool check_without_faults(const TrialPlan& trial, const Record& record);
     void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried);
+    void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried);
     void try_pairs();
     void try_random();
     void confirm_all();
@@ -77,7 +78,12 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
         check_without_faults(hasty, run_(hasty));
         if (has_enough()) return;
     }
-    const auto singles = plan_singles(result_.baseline.points, plan_.faults, plan_.expected);
+    auto singles = plan_singles(result_.baseline.points, plan_.faults, plan_.expected);
+    if (plan_.limits_long_outages())
+        result_.skips_long_outages =
+            std::erase_if(singles, [](const PlannedFault& each) {
+                return each.fault == Fault::long_outage && is_request(each.at);
+            }) > 0;
     const auto starts = plan_starts(result_.calm, plan_.faults);
     result_.planned = singles.size();
     result_.is_planned = true;
@@ -107,8 +113,17 @@ bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record
 }
 
 void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried) {
-    for (const PlannedFault& fault : faults)
-        if (!has_time() || try_out({.fault = fault}, tried, faults.size())) return;
+    std::vector<TrialPlan> trials;
+    trials.reserve(faults.size());
+    for (const PlannedFault& fault : faults) trials.push_back({.fault = fault});
+    try_each(trials, tried);
+}
+
+void Campaign::try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried) {
+    plan_.on_queued(trials);
+    for (const TrialPlan& trial : trials)
+        if (!has_time() || try_out(trial, tried, trials.size())) break;
+    plan_.on_queued({});
 }
 
 void Campaign::confirm_all() {
@@ -154,8 +169,7 @@ void Campaign::try_pairs() {
     }
     all.insert(all.end(), others.begin(), others.end());
     result_.pairs.planned = all.size();
-    for (const TrialPlan& pair : all)
-        if (!has_time() || try_out(pair, result_.pairs.tried, all.size())) return;
+    try_each(all, result_.pairs.tried);
 }
 
 /// Each adds a fault to a trial that has been seen, so that its step is known to come.
@@ -248,6 +262,11 @@ void Campaign::narrow(Sequel& sequel) const {
     const auto is_guilty = [&](const PlannedFault& fault) {
         return guilty_.contains({fault.fault, fault.at.command});
     };
+    if (result_.skips_long_outages) {
+        const auto is_long = [](const auto& each) { return each.fault == Fault::long_outage; };
+        std::erase_if(sequel.next, is_long);
+        if (std::ranges::any_of(faults_of(sequel.plan), is_long)) sequel.next.clear();
+    }
     const std::size_t before = sequel.next.size();
     if (std::ranges::any_of(faults_of(sequel.plan), is_guilty))
         sequel.next.clear();

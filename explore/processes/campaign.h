@@ -78,6 +78,10 @@ struct CampaignPlan {
     std::function<bool()> has_time = [] { return true; };
     /// Called once the injection points are known.
     std::function<void()> on_planned = [] {};
+    /// Called with trials that will be run in this order, so that they can be run ahead.
+    std::function<void(const std::vector<TrialPlan>& trials)> on_queued = [](const auto&) {};
+    /// Whether a long outage takes a real minute. It is then injected only while workers are idle.
+    std::function<bool()> limits_long_outages = [] { return false; };
     /// Called after each trial with faults.
     std::function<void(std::size_t done, std::size_t of)> on_trial = [](std::size_t, std::size_t) {
     };
@@ -95,6 +99,8 @@ struct CampaignResult {
     /// Names of steps in trials with faults.
     std::set<std::string> recovery_steps;
     bool is_planned = false;
+    /// Whether long outages at steps were left out, because of the time that they take.
+    bool skips_long_outages = false;
     /// Whether it was stopped neither by time nor by an exception.
     bool is_finished = false;
     std::size_t planned = 0;

@@ -1,5 +1,6 @@
 #include "explore/processes/case.h"
 
+#include <algorithm>
 #include <limits>
 #include <vector>
 
@@ -34,6 +35,14 @@ PlannedFault read_fault(const Value& planned, const std::string& file, const std
     PlannedFault read{.at = {fault.text("command"), fault.number("message", 0, any),
                              fault.number("occurrence", 1, any), fault.boolean("inferred")},
                       .fault = fault.named<Fault>("kind", fault_named, faults)};
+    const bool is_outage = read.fault == Fault::short_outage || read.fault == Fault::long_outage;
+    if (read.fault == Fault::published_twice && is_request(read.at))
+        fault.refuse("command", "publish or idle");
+    if (read.fault == Fault::empty_restart && read.at.command != idle_step)
+        fault.refuse("command", "idle");
+    if (!is_request(read.at) &&
+        (!is_new_kind(read.fault) || (is_outage && read.at.command == publish_step)))
+        fault.refuse("command", "the name of a request, such as XACK");
     fault.finish();
     return read;
 }
@@ -50,10 +59,17 @@ Value fault_value(const PlannedFault& planned) {
 }
 
 /// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
-/// OVERTAKEN. Version 3 adds inferred steps and newer options.
+/// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
+/// that are published twice, empty restarts, DEAF and the options for time.
 std::uint64_t version_of(const Case& recorded) {
-    if (needs_new_format(recorded.setup) ||
-        has_single_message({.fault = recorded.fault, .then = recorded.then}))
+    const Setup& setup = recorded.setup;
+    const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
+    if (setup.is_real_time || setup.horizon != Setup().horizon ||
+        recorded.breach.promise == Promise::none_deaf ||
+        std::ranges::any_of(faults_of(plan), is_new_kind, &PlannedFault::fault))
+        return 4;
+    if (setup.effects_output || setup.start_timeout || has_single_message(plan) ||
+        (setup.message + setup.poison.value_or("")).find("{n:") != std::string::npos)
         return 3;
     const bool is_new = !recorded.then.empty() ||
                         (recorded.fault && recorded.fault->at.message == 0) ||

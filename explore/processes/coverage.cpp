@@ -50,10 +50,10 @@ void check_settlement(const Baseline& baseline, std::vector<Gap>& gaps) {
             return step.command == name && (!traits.is_late || traits.can_undo || traits.is_fetch);
         });
         if (!is_point)
-            add(
-                fmt::format("the request that settles a message{} is not a step, so no fault was "
-                            "injected between the work and its acknowledgement",
-                            name.empty() ? "" : " (" + name + ")"));
+            add(fmt::format(
+                "the request that settles a message ({}) is not a step, so no fault was "
+                "injected between the work and its acknowledgement",
+                name));
     }
 }
 
@@ -98,8 +98,8 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
     if (!plan.has_starts) add(skipped[Skipped::start_up], "requests at start-up (use --at-start)");
 }
 
-void list_faults(const CampaignResult& result, const CampaignPlan& plan, bool has_chosen_faults,
-                 std::vector<Gap>& gaps) {
+void list_faults(const CampaignResult& result, const CampaignPlan& plan,
+                 const std::string& left_out, std::vector<Gap>& gaps) {
     const auto add = [&](std::string text) {
         gaps.push_back({Gap::Kind::faults, std::move(text)});
     };
@@ -115,7 +115,9 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan, bool ha
     });
     if (!late.empty())
         add("faults just before steps that are known only by their result: " + listed(late));
-    if (has_chosen_faults) add("kinds of fault that --only leaves out");
+    if (result.skips_long_outages)
+        add("long outages at steps, because each takes a real minute (use --with long-outage)");
+    if (!left_out.empty()) add(left_out);
 }
 
 void list_options(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
@@ -146,7 +148,7 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
 }  // namespace
 
 std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
-                         const Usage& usage, bool has_chosen_faults) {
+                         const Usage& usage, const std::string& left_out) {
     std::vector<Gap> gaps;
     if (!result.is_planned) {
         gaps.push_back({Gap::Kind::faults, "no fault was injected", true});
@@ -160,7 +162,7 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});
     list_requests(result, plan, usage, gaps);
-    list_faults(result, plan, has_chosen_faults, gaps);
+    list_faults(result, plan, left_out, gaps);
     list_options(result, plan, setup, usage, gaps);
     return gaps;
 }

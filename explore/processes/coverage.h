@@ -38,9 +38,9 @@ struct Usage {
     std::vector<std::string> unchecked_effects = {};
 };
 
-/// `has_chosen_faults` says whether --only named the kinds in the plan.
+/// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.
 std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
-                         const Usage& usage, bool has_chosen_faults);
+                         const Usage& usage, const std::string& left_out);
 
 /// Whether every planned fault fired and broke nothing, and no gap prevents a pass.
 bool passes(const CampaignResult& result, const std::vector<Gap>& gaps);

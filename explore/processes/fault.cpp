@@ -22,6 +22,10 @@ constexpr std::array faults = {
     FaultInfo{Fault::memory_full, "memory full", "the broker's memory is full at {}"},
     FaultInfo{Fault::failed, "failed", "the HTTP stub answers {} with 503 and does nothing"},
     FaultInfo{Fault::slow, "slow", "the HTTP stub answers {} only after the idle threshold"},
+    FaultInfo{Fault::short_outage, "short outage", "the server is down for 3 s {}"},
+    FaultInfo{Fault::long_outage, "long outage", "the server is down for a minute {}"},
+    FaultInfo{Fault::published_twice, "published twice", "it is published a second time {}"},
+    FaultInfo{Fault::empty_restart, "empty restart", "the broker restarts without its data {}"},
 };
 
 }  // namespace
@@ -38,6 +42,31 @@ std::optional<Fault> fault_named(std::string_view name) {
     return found->fault;
 }
 
+std::vector<Fault> faults_named(std::string_view name) {
+    if (name == "outage") return {Fault::short_outage, Fault::long_outage};
+    const auto fault = fault_named(name);
+    return fault ? std::vector{*fault} : std::vector<Fault>();
+}
+
+std::vector<std::string_view> fault_names() {
+    std::vector<std::string_view> names;
+    for (const FaultInfo& info : faults) {
+        if (info.fault == Fault::short_outage) names.emplace_back("outage");
+        names.push_back(info.name);
+    }
+    return names;
+}
+
+bool is_new_kind(Fault fault) { return fault >= Fault::short_outage; }
+
+std::string idle_step_of(std::string_view server) {
+    return std::string(idle_step).append(" (").append(server).append(")");
+}
+
+bool is_request(const Step& step) {
+    return !step.command.starts_with(idle_step) && step.command != publish_step;
+}
+
 bool has_single_message(const TrialPlan& plan) {
     return plan.is_single || std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
                return each.at.is_inferred;
@@ -45,8 +74,9 @@ bool has_single_message(const TrialPlan& plan) {
 }
 
 bool strikes_at_start(const TrialPlan& plan) {
-    return std::ranges::any_of(faults_of(plan),
-                               [](const PlannedFault& each) { return each.at.message == 0; });
+    return std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
+        return each.at.message == 0 && is_request(each.at);
+    });
 }
 
 std::vector<PlannedFault> faults_of(const TrialPlan& plan) {

@@ -25,8 +25,15 @@ enum class Fault : std::uint8_t {
     forgotten,
     memory_full,
     failed,
-    slow
+    slow,
+    short_outage,
+    long_outage,
+    published_twice,
+    empty_restart
 };
+
+inline constexpr std::chrono::seconds short_outage_time{3};
+inline constexpr std::chrono::seconds long_outage_time{60};
 
 struct FaultInfo {
     Fault fault;
@@ -41,6 +48,12 @@ std::span<const FaultInfo> every_fault();
 const FaultInfo& info_of(Fault fault);
 /// Hyphens may stand for its blanks.
 std::optional<Fault> fault_named(std::string_view name);
+/// The same for options, where `outage` stands for both of its lengths. Empty for an unknown name.
+std::vector<Fault> faults_named(std::string_view name);
+/// What `faults_named` knows.
+std::vector<std::string_view> fault_names();
+/// Whether it came after the release of commit 41af4f6, whose files must not get it unasked.
+bool is_new_kind(Fault fault);
 
 /// A step of the protocol: the n-th time that this command concerns this message, whoever sends it.
 /// Two trials of the same workers have the same steps, while who gets which message may differ.
@@ -52,6 +65,15 @@ struct Step {
     bool is_inferred = false;
     friend auto operator<=>(const Step&, const Step&) = default;
 };
+
+/// Faults can also be planned for two moments that are no request. `idle` is before the first
+/// message is published, or with a message, after all work is done. `publish` is when the message
+/// is published.
+inline constexpr std::string_view idle_step = "idle";
+inline constexpr std::string_view publish_step = "publish";
+/// `idle (PostgreSQL)`: the same for an outage of a server that is not the broker.
+std::string idle_step_of(std::string_view server);
+bool is_request(const Step& step);
 
 struct PlannedFault {
     Step at;
@@ -81,12 +103,13 @@ struct TrialPlan {
     bool is_single = false;
     /// Publishes nothing, and watches the workers for this long.
     std::chrono::milliseconds idle_for{0};
+    friend bool operator==(const TrialPlan&, const TrialPlan&) = default;
 };
 
 /// Whether the plan asks for a single message, or has a fault that needs one.
 bool has_single_message(const TrialPlan& plan);
 
-/// Whether something strikes before there is any message.
+/// Whether a fault is planned for a request of the start-up.
 bool strikes_at_start(const TrialPlan& plan);
 /// All that strike, in the order in which they are told.
 std::vector<PlannedFault> faults_of(const TrialPlan& plan);

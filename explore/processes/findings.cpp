@@ -1,6 +1,7 @@
 #include "explore/processes/findings.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace redeliver::processes {
@@ -17,8 +18,12 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
     for (const Tried& each : tried)
         if (breaks(each.breaches, promise) && !known.has(promise, plan_of(each)))
             culprits.push_back(each);
-    std::ranges::stable_sort(culprits, {}, [](const Tried& each) {
-        return std::pair(each.then.size(), each.fault.fault);
+    std::ranges::stable_sort(culprits, {}, [&](const Tried& each) {
+        // A fault that takes several messages with it says more than one that takes a single one.
+        const bool takes = promise == Promise::none_lost || promise == Promise::none_stuck;
+        const auto victims =
+            takes ? std::ranges::count(each.breaches, promise, &Breach::promise) : 0;
+        return std::tuple(each.then.size(), -victims, each.fault.fault);
     });
     return culprits;
 }

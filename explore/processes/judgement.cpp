@@ -15,6 +15,7 @@ constexpr std::array promises = {
                 "it is claimed from a worker that is still processing it"},
     PromiseInfo{Promise::all_at_work, "ENDED", "the worker exits"},
     PromiseInfo{Promise::none_overtaken, "OVERTAKEN", "it takes effect after a later message"},
+    PromiseInfo{Promise::none_deaf, "DEAF", "the worker stays alive and takes no more messages"},
 };
 
 std::uint32_t count_of(const Effects& effects, std::uint32_t message) {
@@ -67,10 +68,12 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
     }
     for (const TakenMessage& taken : record.taken)
         breaches.push_back({Promise::none_taken, taken.message});
-    // Where nobody is left to claim it, that nobody is left is what is wrong.
-    if (record.ended.empty())
-        for (const std::uint32_t message : record.left)
+    // If no worker is there to take a message, the finding is about the workers.
+    const bool are_all_deaf = !record.deaf.empty() && !record.is_deafness_hidden;
+    for (const std::uint32_t message : record.left)
+        if (record.ended.empty() && (!are_all_deaf || message == record.poison))
             breaches.push_back({Promise::none_stuck, message});
+    if (!record.deaf.empty()) breaches.push_back({Promise::none_deaf, 0});
     if (!record.ended.empty()) breaches.push_back({Promise::all_at_work, 0});
     for (const std::uint32_t message : overtaken(record.order, expected))
         breaches.push_back({Promise::none_overtaken, message});

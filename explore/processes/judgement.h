@@ -18,7 +18,8 @@ enum class Promise : std::uint8_t {
     none_stuck,
     none_taken,
     all_at_work,
-    none_overtaken
+    none_overtaken,
+    none_deaf
 };
 
 struct PromiseInfo {

@@ -52,6 +52,14 @@ KnownBreaches::KnownBreaches(std::string_view text, const std::string& file) {
 void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     line = trimmed(line);
     if (line.empty() || line.front() == '#') return;
+    if (constexpr std::string_view version = "version"; line.starts_with(version)) {
+        const std::string_view number = trimmed(line.substr(version.size()));
+        if (number != "1" && number != "2")
+            throw scenarios::BadInput(place,
+                                      fmt::format("found version '{}', expected 1 or 2", number));
+        knows_new_kinds_ = number == "2";
+        return;
+    }
     const Promise promise = take(line, every_promise(), &PromiseInfo::breach, place).promise;
     Culprits culprits;
     while (culprits.empty() || !line.empty()) {
@@ -99,8 +107,9 @@ void KnownBreaches::add(Promise promise, const TrialPlan& plan) {
     all_.emplace(promise, culprits_of(plan));
 }
 
-std::string KnownBreaches::text() const {
+std::string KnownBreaches::text(bool covers_new_kinds) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
+    if (covers_new_kinds) text += "version 2\n";
     for (const auto& [promise, culprits] : all_) {
         std::string faults;
         for (const auto& [fault, command] : culprits)

@@ -29,10 +29,13 @@ public:
     bool has(Promise promise, const TrialPlan& plan) const;
     void add(Promise promise, const PlannedFault& fault);
     void add(Promise promise, const TrialPlan& plan);
+    /// Whether the file has the line `version 2`. An older file knows nothing of newer kinds of
+    /// fault, so they are not injected unless an option names them.
+    bool knows_new_kinds() const { return knows_new_kinds_; }
     bool empty() const { return all_.empty(); }
     std::size_t size() const { return all_.size(); }
 
-    std::string text() const;
+    std::string text(bool covers_new_kinds = true) const;
 
 private:
     /// A fault at a command, whichever message it is about.
@@ -42,6 +45,7 @@ private:
     static Culprits culprits_of(const TrialPlan& plan);
 
     std::set<std::pair<Promise, Culprits>> all_;
+    bool knows_new_kinds_ = false;
 };
 
 }  // namespace redeliver::processes

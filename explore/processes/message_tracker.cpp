@@ -95,10 +95,12 @@ void MessageTracker::learn_ids(const std::vector<Place>& before, const std::vect
     }
     ids_ = std::move(earlier_ids);
     ids_.merge(records);
+    const auto earlier_numbers = numbers_;
     for (const auto& [id, message] : found) learn_id(id, message, common_ids);
     for (const Place& place : before)
         for (const Item& item : place.items)
-            if (numbers_.contains(item.text)) older_numbers_.emplace(place.name, item.text);
+            if (numbers_.contains(item.text) && !earlier_numbers.contains(item.text))
+                older_numbers_.emplace(place.name, item.text);
     cache_.clear();
 }
 

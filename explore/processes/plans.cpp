@@ -24,10 +24,29 @@ std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Reco
     case Fault::memory_full:
     case Fault::failed:
     case Fault::slow: applies = !traits.is_late && traits.server_faults.contains(fault); break;
+    case Fault::published_twice:
+    case Fault::empty_restart: applies = false; break;
     default: break;
     }
     if (!applies || traits.is_incidental) return {};
     return PlannedFault{step, fault, traits.former_names};
+}
+
+/// The moments that are no request at which this fault can be injected.
+std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& expected) {
+    if (calm.steps.empty() || expected.empty() || !is_new_kind(fault)) return {};
+    if (fault == Fault::published_twice) {
+        std::vector<Step> steps = {{std::string(idle_step), expected.begin()->first}};
+        for (const auto& [message, times] : expected)
+            if (!calm.unpublished.contains(message))
+                steps.push_back({std::string(publish_step), message});
+        return steps;
+    }
+    std::set<Step> steps = {{std::string(idle_step)}};
+    if (fault != Fault::empty_restart)
+        for (const auto& [step, traits] : calm.traits)
+            if (!traits.is_for_broker) steps.insert({idle_step_of(traits.server)});
+    return {steps.begin(), steps.end()};
 }
 
 /// What was done about a message, and how often it was delivered. A fault that changes nothing of
@@ -52,14 +71,16 @@ std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fau
     std::vector<PlannedFault> all;
     std::vector<PlannedFault> others;
     std::set<std::pair<Fault, std::string>> begun;
-    for (const Fault fault : faults)
-        for (const Step& step : calm.steps) {
-            const auto planned = planned_at(step, fault, calm);
-            if (!planned) continue;
-            const bool counts = expected.contains(step.message);
-            const bool is_new = counts && begun.emplace(fault, step.command).second;
-            (is_new ? all : others).push_back(*planned);
-        }
+    const auto add = [&](const PlannedFault& planned) {
+        const bool counts = planned.at.message == 0 || expected.contains(planned.at.message);
+        const bool is_new = counts && begun.emplace(planned.fault, planned.at.command).second;
+        (is_new ? all : others).push_back(planned);
+    };
+    for (const Fault fault : faults) {
+        for (const Step& step : other_moments(fault, calm, expected)) add({step, fault});
+        for (const Step& step : calm.steps)
+            if (const auto planned = planned_at(step, fault, calm)) add(*planned);
+    }
     all.insert(all.end(), others.begin(), others.end());
     return all;
 }
@@ -79,10 +100,14 @@ Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm
                  const std::vector<Fault>& faults) {
     Sequel sequel{.plan = plan};
     const std::vector<PlannedFault> struck = faults_of(plan);
-    const auto last = std::ranges::find(record.steps, struck.back().at);
-    if (last == record.steps.end()) return sequel;
+    auto first = record.steps.begin();
+    if (is_request(struck.back().at)) {
+        first = std::ranges::find(record.steps, struck.back().at);
+        if (first == record.steps.end()) return sequel;
+        ++first;
+    }
     std::map<std::uint32_t, bool> goes_its_way;
-    for (auto step = last + 1; step != record.steps.end(); ++step) {
+    for (auto step = first; step != record.steps.end(); ++step) {
         const auto [known, is_new] = goes_its_way.emplace(step->message, false);
         if (is_new)
             known->second = course_of(step->message, record) == course_of(step->message, calm);

@@ -35,7 +35,10 @@ struct Event {
         ended,
         started,
         time_passed,
-        other_fault
+        other_fault,
+        server_back,  ///< an outage is over
+        stopped,      ///< by redeliver, and not as a fault
+        deaf
     };
     Kind kind = Kind::asked;
     /// Since the start of the trial, including the time that was skipped.
@@ -55,6 +58,12 @@ struct EndedWorker {
     std::shared_ptr<const WorkerLog> log = {};
 };
 
+/// A worker that is alive and takes no messages.
+struct DeafWorker {
+    std::string name;
+    std::shared_ptr<const WorkerLog> log = {};
+};
+
 /// A message that was claimed from a worker that was still processing it.
 struct TakenMessage {
     std::uint32_t message = 0;
@@ -70,6 +79,7 @@ struct StepTraits {
     bool can_undo = false;
     /// It gave the message to the worker.
     bool is_fetch = false;
+    bool is_for_broker = true;
     bool changes_broker = false;
     /// A timer or a race between workers caused it, so another trial may not have it.
     bool is_incidental = false;
@@ -100,10 +110,17 @@ struct Record {
     /// Messages that the broker still holds as unfinished, and where.
     std::vector<std::uint32_t> left = {};
     std::map<std::uint32_t, std::string> last_seen_in = {};
-    /// How long redeliver waited for them by the machine's clock, and how much time it skipped.
+    /// How long nothing had happened when redeliver stopped waiting, on the workers' clock and on
+    /// the broker's. The first is the machine's time unless `has_worker_clock`.
     std::chrono::milliseconds waited{0};
+    std::chrono::milliseconds waited_on_broker{0};
+    bool has_worker_clock = false;
+    /// How much time was skipped in the whole trial.
     std::chrono::milliseconds skipped{0};
     std::vector<EndedWorker> ended = {};
+    std::vector<DeafWorker> deaf = {};
+    /// Whether another worker still took messages, so that nobody would have noticed.
+    bool is_deafness_hidden = false;
     std::vector<TakenMessage> taken = {};
 
     /// The highest count of any place that is checked.
@@ -123,5 +140,8 @@ struct Record {
     std::vector<std::shared_ptr<const WorkerLog>> logs = {};
     std::chrono::microseconds took{0};
 };
+
+/// A rounded time for people: `0.3 s`, `45 s`, `12 minutes`, `2 hours`.
+std::string time_text(std::chrono::milliseconds time);
 
 }  // namespace redeliver::processes

@@ -21,11 +21,6 @@ std::string without_password(std::string url) {
     return colon < at ? url.erase(colon, at - colon) : url;
 }
 
-bool needs_new_format(const Setup& setup) {
-    return setup.effects_output || setup.start_timeout ||
-           (setup.message + setup.poison.value_or("")).find("{n:") != std::string::npos;
-}
-
 Setup read_setup(Members& members) {
     Setup setup;
     setup.workers = members.number("workers", 1, most_workers, setup.workers);
@@ -46,6 +41,9 @@ Setup read_setup(Members& members) {
     if (members.optional("start_timeout_s"))
         setup.start_timeout =
             std::chrono::seconds{members.number("start_timeout_s", 1, most_patience)};
+    setup.is_real_time = members.boolean("real_time");
+    if (members.optional("horizon_s"))
+        setup.horizon = std::chrono::seconds{members.number("horizon_s", 1, most_horizon)};
     return setup;
 }
 
@@ -71,6 +69,10 @@ void write_setup(const Setup& setup, Value& object) {
     if (setup.start_timeout)
         put(object, "start_timeout_s",
             number_value(static_cast<std::uint64_t>(setup.start_timeout->count())));
+    if (setup.is_real_time)
+        put(object, "real_time", Value{.kind = Value::Kind::boolean, .text = "true"});
+    if (setup.horizon != Setup().horizon)
+        put(object, "horizon_s", number_value(static_cast<std::uint64_t>(setup.horizon.count())));
 }
 
 }  // namespace redeliver::processes

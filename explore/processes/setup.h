@@ -12,6 +12,7 @@ namespace redeliver::processes {
 inline constexpr std::uint32_t most_workers = 16;
 inline constexpr std::uint32_t most_messages = 1000;
 inline constexpr std::uint32_t most_patience = 3600;
+inline constexpr std::uint32_t most_horizon = 30 * 24 * 3600;
 
 /// What a command is tested with.
 struct Setup {
@@ -43,11 +44,12 @@ struct Setup {
     std::chrono::seconds patience{10};
     /// How long a worker may take to start. Without it, a minute, or `patience` if that is longer.
     std::optional<std::chrono::seconds> start_timeout = {};
+    /// Whether workers keep the machine's clock.
+    bool is_real_time = false;
+    /// How much time must pass without progress before a message is lost or stuck.
+    std::chrono::seconds horizon = std::chrono::hours{2};
     friend bool operator==(const Setup&, const Setup&) = default;
 };
-
-/// Whether it uses something that worker files of version 1 and cases of version 2 do not have.
-bool needs_new_format(const Setup& setup);
 
 /// What is missing is as usual. Throws scenarios::BadInput.
 Setup read_setup(Members& members);

@@ -35,7 +35,7 @@ std::string fault_table(const std::vector<processes::Tried>& trials,
                         const Look& look) {
     constexpr std::size_t margin = 11;
     constexpr std::size_t gap = 3;
-    constexpr std::size_t fault_width = 13;
+    constexpr std::size_t fault_width = 15;
     std::set<processes::Fault> faults;
     std::vector<std::string> names;
     std::map<std::pair<std::string, processes::Fault>, Outcomes> cells;

@@ -35,7 +35,7 @@ std::string seconds_text(double seconds) {
 bool is_trouble(Event::Kind kind) {
     using Kind = Event::Kind;
     return kind == Kind::crashed || kind == Kind::paused || kind == Kind::cut ||
-           kind == Kind::ended || kind == Kind::other_fault;
+           kind == Kind::ended || kind == Kind::other_fault || kind == Kind::deaf;
 }
 
 /// `XAUTOCLAIM, delivery 2, from worker-1`
@@ -109,15 +109,17 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
                                  : fmt::format("; not confirmed in {} with fresh processes",
                                                counted(finding.tries, "trial"));
     std::string lines = labelled(info_of(finding.breach.promise).breach, text, look);
-    if (finding.breach.promise == Promise::all_at_work && finding.record.ended.front().log)
-        lines += output_lines(*finding.record.ended.front().log);
+    const auto log =
+        finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
+        : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
+                                                       : nullptr;
+    if (log) lines += output_lines(*log);
     if (!place_of(finding.breach, finding.record).empty())
         lines += labelled(
             "", "If that place does not show an effect, choose one with --effects-in.", look);
     if (told.replay.empty()) return lines;
     lines += whole_line("replay", told.replay) + whole_line("page", told.page);
-    if (finding.breach.promise == Promise::all_at_work)
-        lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
+    if (log) lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
     return lines;
 }
 
@@ -143,6 +145,41 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
     return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
 }
 
+/// ` after 2 hours`: how long redeliver waited before it said that nothing more will happen.
+std::string evidence_of(const Record& record) {
+    using namespace std::chrono_literals;
+    const std::string waited = processes::time_text(record.waited);
+    const std::string on_broker = processes::time_text(record.waited_on_broker);
+    if (record.waited == 0ms) return {};
+    if (record.waited_on_broker <= record.waited + 1min || on_broker == waited)
+        return fmt::format(" after {}{}", waited, record.has_worker_clock ? "" : " of real time");
+    return fmt::format(" after {} on the broker's clock and {} {}", on_broker, waited,
+                       record.has_worker_clock ? "on the workers'" : "of real time");
+}
+
+/// When a fault is injected, in the form that its sentence needs.
+std::string moment_of(const processes::PlannedFault& planned) {
+    const processes::Step& at = planned.at;
+    if (at.command == processes::publish_step) return "right away";
+    if (!is_request(at))
+        return at.message == 0 ? "while the workers are idle" : "after it has been processed";
+    const std::string step = at.message == 0 ? "the first " + at.command
+                             : at.occurrence > 1
+                                 ? fmt::format("the {} {}", ordinal(at.occurrence), at.command)
+                                 : at.command;
+    return is_new_kind(planned.fault) ? "at " + step : step;
+}
+
+/// The server that an outage is about, or nothing for the broker.
+std::string server_of(const processes::Step& step, const Record& record) {
+    if (const auto traits = record.traits.find(step); traits != record.traits.end())
+        return traits->second.is_for_broker ? "" : traits->second.server;
+    const auto name = step.command.find('(');
+    return name == std::string::npos
+               ? ""
+               : step.command.substr(name + 1, step.command.size() - name - 2);
+}
+
 /// What happens to the message or the worker.
 std::string consequence_of(const Finding& finding) {
     const auto& [promise, message] = finding.breach;
@@ -153,16 +190,20 @@ std::string consequence_of(const Finding& finding) {
             (promise == Promise::none_lost ? "it is missing from " : "it shows twice in ") + place;
     if (promise == Promise::all_at_work && !record.ended.empty())
         text += " with " + record.ended.front().how;
+    if (promise == Promise::none_deaf)
+        return fmt::format("{} is alive, but has taken no message{}{}", record.deaf.front().name,
+                           evidence_of(record),
+                           record.is_deafness_hidden ? ", which another worker hides" : "");
     const auto place = record.last_seen_in.find(message);
-    if (place == record.last_seen_in.end()) return text;
+    const bool has_place = place != record.last_seen_in.end();
     if (promise == Promise::none_lost)
-        return fmt::format("{}, and ends up in '{}'", text, place->second);
-    if (promise != Promise::none_stuck) return text;
-    const auto minutes = std::chrono::floor<std::chrono::minutes>(record.skipped).count();
-    return fmt::format(
-        "{} is still unfinished in '{}'{}", message == record.poison ? "this poison message" : "it",
-        place->second,
-        minutes > 1 ? fmt::format(" after {} minutes on the broker's clock", minutes) : "");
+        return text + (has_place ? fmt::format(", and ends up in '{}'", place->second) : "") +
+               (evidence_of(record).empty() ? ""
+                                            : fmt::format(" (checked{})", evidence_of(record)));
+    if (promise != Promise::none_stuck || !has_place) return text;
+    return fmt::format("{} is still unfinished in '{}'{}",
+                       message == record.poison ? "this poison message" : "it", place->second,
+                       evidence_of(record));
 }
 
 }  // namespace
@@ -221,17 +262,22 @@ std::string output_lines(const processes::WorkerLog& log) {
 std::string sentence(const Finding& finding) {
     std::string text;
     for (const processes::PlannedFault& planned : faults_of(finding.plan)) {
-        std::string step = planned.at.command;
-        if (planned.at.message == 0)
-            step = fmt::format("the first {}", step);
-        else if (planned.at.occurrence > 1)
-            step = fmt::format("the {} {}", ordinal(planned.at.occurrence), step);
         std::string happens(info_of(planned.fault).sentence);
-        happens.replace(happens.find("{}"), 2, step);
+        happens.replace(happens.find("{}"), 2, moment_of(planned));
+        if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
+            const std::string server = server_of(planned.at, finding.record);
+            happens.replace(0, any.size(),
+                            server.empty()     ? "the broker"
+                            : server == "HTTP" ? "the HTTP stub"
+                                               : server);
+        }
         text += (text.empty() ? "" : "; then ") + happens;
     }
-    return fmt::format("{}; {}", text.empty() ? "without any fault" : text,
-                       consequence_of(finding));
+    if (text.empty())
+        text = finding.breach.promise == Promise::none_deaf && finding.record.poison > 0
+                   ? "the poison message arrives"
+                   : "without any fault";
+    return fmt::format("{}; {}", text, consequence_of(finding));
 }
 
 std::string file_name(const Finding& finding, const std::string& key) {

@@ -64,6 +64,7 @@ Json json_of(const ToldFinding& told) {
                  {"hits", finding.hits},
                  {"confirmed", finding.is_confirmed()}};
     if (!told.key.empty()) json.add("message", told.key);
+    if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));
     if (!finding.plan.then.empty()) json.add("then", json_of(finding.plan.then));
     if (!told.case_file.empty()) {

@@ -38,6 +38,9 @@ TraceWords words_of(Event::Kind kind) {
     case Kind::started: return {"Restarted", "restart"};
     case Kind::time_passed: return {"ClockStepped", ""};
     case Kind::other_fault: return {"Disturbed", "partition"};
+    case Kind::server_back: return {"Healed", "resume"};
+    case Kind::stopped: return {"Stopped", ""};
+    case Kind::deaf: return {"Deaf", "pause"};
     }
     return {};
 }
@@ -60,10 +63,15 @@ std::string told(const Event& event, const std::string& key) {
     case Kind::crashed:
     case Kind::paused:
     case Kind::cut:
-    case Kind::other_fault: return fmt::format("A fault fires for {} ({}).", event.who, event.what);
+    case Kind::other_fault:
+        return fmt::format("A fault fires{} ({}).", event.who.empty() ? "" : " for " + event.who,
+                           event.what);
+    case Kind::stopped:
+    case Kind::deaf:
     case Kind::resumed:
     case Kind::ended:
     case Kind::started: return fmt::format("{} {}.", event.who, event.what);
+    case Kind::server_back:
     case Kind::time_passed: return event.what + ".";
     }
     return event.what;
@@ -78,6 +86,7 @@ std::string_view sentence_of(Promise promise) {
         return "No message is claimed from a worker that is still processing it.";
     case Promise::all_at_work: return "No worker exits.";
     case Promise::none_overtaken: return "Messages that belong together take effect in order.";
+    case Promise::none_deaf: return "Every worker goes on taking messages.";
     }
     return "";
 }
@@ -90,6 +99,7 @@ std::string_view evidence_of(Promise promise) {
     case Promise::none_taken: return "is claimed while a worker is processing it";
     case Promise::all_at_work: return "A worker exits";
     case Promise::none_overtaken: return "takes effect after a later one";
+    case Promise::none_deaf: return "A worker is alive and takes no messages";
     }
     return "";
 }
@@ -102,6 +112,7 @@ std::string_view name_of(Promise promise) {
     case Promise::none_taken: return "none_is_claimed_too_early";
     case Promise::all_at_work: return "no_worker_ends";
     case Promise::none_overtaken: return "none_is_overtaken";
+    case Promise::none_deaf: return "no_worker_goes_deaf";
     }
     return "";
 }
@@ -110,8 +121,10 @@ std::string_view name_of(Promise promise) {
 const Event* last_about(const Record& record, const Breach& breach) {
     const Event* last = nullptr;
     for (const Event& event : record.events) {
-        const bool is_about = breach.message == 0 ? event.kind == Event::Kind::ended
-                                                  : event.message == breach.message;
+        const Event::Kind about_worker =
+            breach.promise == Promise::none_deaf ? Event::Kind::deaf : Event::Kind::ended;
+        const bool is_about =
+            breach.message == 0 ? event.kind == about_worker : event.message == breach.message;
         const bool is_about_effects =
             breach.promise == Promise::none_twice || breach.promise == Promise::none_overtaken;
         const bool counts = !is_about_effects || event.kind == Event::Kind::took_effect;
@@ -142,7 +155,8 @@ TracePromise broken_promise(const processes::Finding& finding) {
     for (const Event& event : record.events) {
         const bool overtakes =
             breach.promise == Promise::none_overtaken && event.kind == Event::Kind::took_effect;
-        const bool matters = event.message == breach.message || event.message == 0 || overtakes;
+        const bool matters = event.message == breach.message || event.message == 0 || overtakes ||
+                             breach.promise == Promise::none_deaf;
         if (!matters || &event > last) continue;
         const std::string key = event.message == 0 ? "" : record.keys.at(event.message - 1);
         promise.why.push_back({.step = number_of(record, event),
@@ -177,7 +191,8 @@ TraceStep trace_step(const Record& record, const Event& event) {
 
 /// `of o-1`
 std::string whose(const processes::Step& step, const Record& record) {
-    return step.message == 0 ? "at the start" : "of " + record.keys.at(step.message - 1);
+    if (step.message > 0) return "of " + record.keys.at(step.message - 1);
+    return is_request(step) ? "at the start" : "workers";
 }
 
 std::vector<TraceNode> nodes_of(const Record& record) {

@@ -19,6 +19,7 @@ add_layer_tests(cli
         serve_test.cpp
         sweep_test.cpp
         terminal_test.cpp
+        test_faults_test.cpp
         usage_test.cpp
         workers_test.cpp
     USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json

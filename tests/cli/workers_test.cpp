@@ -37,10 +37,10 @@ protected:
     }
 };
 
-TEST_F(WorkersTest, FindsNothingWrongWithRightWorkersUnderAnyFault) {
-    const Finished finished = test("none");
+TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
+    const Finished finished = test("none", {"--without", "outage"});
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("35 of 35 tried"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("39 of 39 tried"),
                                     Not(HasSubstr("undecided"))));
 }
 
@@ -223,7 +223,7 @@ TEST_F(WorkersTest, TellsWhatItHasFoundWhenItIsInterrupted) {
     interrupted.signal_after = "first ";
     const Finished finished = run_program(interrupted);
     EXPECT_EQ(finished.exit_code, 130);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 35 tried"), HasSubstr("\nTWICE      o-1"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 51 tried"), HasSubstr("\nTWICE      o-1"),
                                     HasSubstr("--case out/twice-o-1.json")));
 }
 

@@ -11,6 +11,7 @@
 #include "explore/processes/case.h"
 #include "explore/processes/coverage.h"
 #include "explore/processes/message.h"
+#include "explore/processes/plans.h"
 #include "scenarios/json/bad_input.h"
 
 namespace redeliver::processes {
@@ -19,6 +20,7 @@ namespace processes_test {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Not;
 using testing::Pair;
 using testing::ThrowsMessage;
 using testing::UnorderedElementsAre;
@@ -81,6 +83,24 @@ TEST(WorkerJudgement, BlamesAWorkerThatEndsAndNotItsMessages) {
     EXPECT_THAT(judge(record, both_once), ElementsAre(Breach{Promise::all_at_work, 0}));
 }
 
+TEST(WorkerJudgement, BlamesDeafWorkersAndNotTheMessagesThatTheyLeave) {
+    Record record = record_with({{2, 1}}, {1});
+    record.deaf.push_back({.name = "worker-1"});
+    const Breach deaf = {Promise::none_deaf, 0};
+    EXPECT_THAT(judge(record, both_once), ElementsAre(deaf));
+    // Another worker was there, and could have finished the message.
+    record.is_deafness_hidden = true;
+    EXPECT_THAT(judge(record, both_once), ElementsAre(Breach{Promise::none_stuck, 1}, deaf));
+}
+
+TEST(WorkerJudgement, ReportsAPoisonMessageThatADeafWorkerLeaves) {
+    Record record = record_with(both_once, {3});
+    record.poison = 3;
+    record.deaf.push_back({.name = "worker-1"});
+    EXPECT_THAT(judge(record, both_once),
+                ElementsAre(Breach{Promise::none_stuck, 3}, Breach{Promise::none_deaf, 0}));
+}
+
 TEST(WorkerJudgement, WantsNoMessageToTakeEffectAfterALaterOne) {
     const auto breaches = [](EffectOrder order, std::uint32_t times_of_first) {
         Record record = record_with({{1, times_of_first}, {2, 1}});
@@ -100,6 +120,36 @@ TEST(WorkerJudgement, SaysNothingOfWhatIsUndecided) {
     Record record = record_with({});
     record.ending = Record::Ending::undecided;
     EXPECT_THAT(judge(record, both_once), IsEmpty());
+}
+
+/// The injection points of a fault, for a worker that calls the HTTP stub for its first message.
+std::vector<Step> points_of(Fault fault) {
+    Record baseline;
+    baseline.steps = {{"POST /charges", 1}, {"XACK", 1}};
+    StepTraits& call = baseline.traits[baseline.steps.front()];
+    call.is_for_broker = false;
+    call.server = "HTTP";
+    std::vector<Step> points;
+    for (const PlannedFault& each : plan_singles(baseline, {fault}, both_once))
+        points.push_back(each.at);
+    return points;
+}
+
+TEST(WorkerPlans, HaveOutagesAtEachStepAndForEachIdleServer) {
+    for (const Fault fault : faults_named("outage"))
+        EXPECT_THAT(points_of(fault),
+                    UnorderedElementsAre(Step{"idle"}, Step{"idle (HTTP)"},
+                                         Step{"POST /charges", 1}, Step{"XACK", 1}));
+    EXPECT_THAT(faults_named("outage"), ElementsAre(Fault::short_outage, Fault::long_outage));
+}
+
+TEST(WorkerPlans, PublishEachMessageTwiceAndOneAgainAfterItsWork) {
+    EXPECT_THAT(points_of(Fault::published_twice),
+                UnorderedElementsAre(Step{"publish", 1}, Step{"publish", 2}, Step{"idle", 1}));
+}
+
+TEST(WorkerPlans, RestartOnlyTheIdleBrokerWithoutItsData) {
+    EXPECT_THAT(points_of(Fault::empty_restart), ElementsAre(Step{"idle"}));
 }
 
 /// Workers that do as a test says: two messages, a read and an acknowledgement each.
@@ -138,6 +188,19 @@ TEST(WorkerCampaign, TriesEveryFaultAtEveryStepOnce) {
         }
     EXPECT_EQ(tried.size(), 8u);
     EXPECT_THAT(result.findings, IsEmpty());
+}
+
+TEST(WorkerCampaign, HasLongOutagesOnlyForIdleWorkersInRealTime) {
+    Pretended workers;
+    CampaignResult result;
+    try_every_fault([&](const TrialPlan& plan) { return workers.run(plan); },
+                    {.faults = {Fault::long_outage},
+                     .expected = both_once,
+                     .limits_long_outages = [] { return true; }},
+                    [](const Record&) {}, result);
+    ASSERT_EQ(result.tried.size(), 1u);
+    EXPECT_EQ(result.tried.front().fault.at, Step{"idle"});
+    EXPECT_TRUE(result.skips_long_outages);
 }
 
 TEST(WorkerCampaign, TriesAFindingAgainWithFreshProcesses) {
@@ -300,7 +363,7 @@ protected:
     }
     std::vector<Gap> gaps(const processes::Setup& setup = {}) const {
         return gaps_of(result, {.faults = {Fault::killed_before}, .expected = both_once}, setup, {},
-                       false);
+                       "");
     }
 
     CampaignResult result;
@@ -412,6 +475,33 @@ TEST(WorkerCase, NeedsVersion3ForInferredStepsAndNewerOptions) {
     }
 }
 
+TEST(WorkerCase, NeedsVersion4ForNewerFaultsDeafWorkersAndTheOptionsForTime) {
+    std::vector<Case> cases(7, recorded);
+    cases[0].fault = {{"XACK", 1}, Fault::short_outage};
+    cases[1].fault = {{"idle"}, Fault::empty_restart};
+    cases[2].fault = {{"publish", 2}, Fault::published_twice};
+    cases[3].then = {{{"idle (HTTP)"}, Fault::long_outage}};
+    cases[4].breach = {Promise::none_deaf, 0};
+    cases[5].setup.is_real_time = true;
+    cases[6].setup.horizon = std::chrono::seconds{60};
+    for (const Case& each : cases) {
+        EXPECT_THAT(write_case(each), HasSubstr("\"worker_case\": 4"));
+        EXPECT_EQ(read_case(write_case(each), "case.json"), each);
+    }
+}
+
+TEST(WorkerCase, RefusesAFaultAtAMomentThatCannotHaveIt) {
+    for (const PlannedFault& fault : {PlannedFault{{"XACK", 1}, Fault::published_twice},
+                                      PlannedFault{{"XACK", 1}, Fault::empty_restart},
+                                      PlannedFault{{"publish", 1}, Fault::short_outage},
+                                      PlannedFault{{"idle"}, Fault::paused}}) {
+        Case wrong = recorded;
+        wrong.fault = fault;
+        EXPECT_THAT([&] { read_case(write_case(wrong), "case.json"); },
+                    ThrowsMessage<scenarios::BadInput>(HasSubstr("/fault/command")));
+    }
+}
+
 std::string with(std::string_view found, std::string_view replacement) {
     std::string text = write_case(recorded);
     return text.replace(text.find(found), found.size(), replacement);
@@ -423,7 +513,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
             EXPECT_THAT([&] { read_case(text, "case.json"); },
                         ThrowsMessage<scenarios::BadInput>(HasSubstr(word)));
     };
-    refusal(with("\"worker_case\": 1", "\"worker_case\": 4"), {"case.json:2", "version 4"});
+    refusal(with("\"worker_case\": 1", "\"worker_case\": 5"), {"case.json:2", "version 5"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
     refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "'pausd'", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});
@@ -460,6 +550,21 @@ TEST(KnownBreaches, AreReadAsTheyAreWritten) {
     EXPECT_EQ(KnownBreaches(known.text(), "known.txt").text(), known.text());
     EXPECT_THAT([] { KnownBreaches("\nTWICE killed XACK", "known.txt"); },
                 ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found 'killed XACK'")));
+}
+
+TEST(KnownBreaches, CoverNewerFaultsFromVersion2On) {
+    KnownBreaches known;
+    known.add(Promise::none_deaf, {{"idle"}, Fault::long_outage});
+    known.add(Promise::none_twice, {{"publish", 1}, Fault::published_twice});
+    EXPECT_THAT(known.text(), HasSubstr("\nversion 2\n"));
+    const KnownBreaches again(known.text(), "known.txt");
+    EXPECT_TRUE(again.knows_new_kinds());
+    EXPECT_EQ(again.text(), known.text());
+
+    EXPECT_THAT(known.text(false), Not(HasSubstr("version")));
+    EXPECT_FALSE(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").knows_new_kinds());
+    EXPECT_THAT([] { KnownBreaches("\nversion 3", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '3'")));
 }
 
 }  // namespace processes_test

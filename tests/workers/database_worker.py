@@ -7,6 +7,7 @@ It reads a group of a stream, as worker.py does, and writes a row for each order
 
 import os
 import sys
+import time
 
 import psycopg
 from group import Group
@@ -18,6 +19,7 @@ MISTAKES = """
     no_unique_key    what is done again is written again
     looks_first      whether the row is there, and writes it then: two may look at once
     commits_last     acknowledges before its COMMIT
+    gives_up         acknowledges after three attempts to reach the database, which are 5 s apart
 """.split("\n")
 
 
@@ -34,7 +36,7 @@ class Worker:
                 os.environ["DATABASE_URL"], autocommit=self.mistake == "commits_itself"
             )
         with self.database.cursor() as cursor:
-            if self.mistake in ("none", "commits_itself"):
+            if self.mistake in ("none", "commits_itself", "gives_up"):
                 cursor.execute("insert into paid_once (order_id) values (%s) on conflict do nothing", [order])
             elif self.mistake == "looks_first":
                 cursor.execute("select 1 from paid where order_id = %s", [order])
@@ -48,10 +50,19 @@ class Worker:
         if self.mistake != "commits_last":
             acknowledge()
 
+    def write_or_give_up(self, order, acknowledge):
+        for _ in range(3):
+            try:
+                return self.write(order, acknowledge)
+            except psycopg.OperationalError:
+                time.sleep(5)
+        return acknowledge()
+
     def do_all(self, entries):
         for number, fields in entries:
             order = fields[fields.index("order") + 1]
-            self.write(order, lambda done=number: self.group.acknowledge(done))
+            write = self.write_or_give_up if self.mistake == "gives_up" else self.write
+            write(order, lambda done=number: self.group.acknowledge(done))
 
     def run(self):
         self.group.make()

@@ -54,7 +54,7 @@ poison=(--poison 'order=x-{n} poison=yes')
 worker=(python3 "$root/tests/workers/worker.py")
 if [[ ${2-} == --short ]]; then
     judge no_unique_key 1 TWICE --first
-    judge none 0 faults
+    judge none 0 faults --without outage --without published-twice
     exit 0
 fi
 judge_all

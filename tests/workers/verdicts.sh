@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs test_verdicts.py with its packages from PyPI and a PostgreSQL of its own. --short leaves out the
-# workers of public libraries, Redis 8 and Valkey. The two servers come from conda-forge, if micromamba is there.
+# Runs test_verdicts.py and test_time_and_outages.py with their packages from PyPI and a PostgreSQL of their own.
+# --short leaves out the workers of public libraries, Redis 8 and Valkey. The two servers come from conda-forge,
+# if micromamba is there.
 #
 #   tests/workers/verdicts.sh REDELIVER [--short]
 
@@ -37,3 +38,4 @@ if [[ ${2-} != --short ]]; then
     fi
 fi
 "$scratch/python/bin/python3" "$here/test_verdicts.py" "${classes[@]}"
+"$scratch/python/bin/python3" "$here/test_time_and_outages.py"

@@ -5,4 +5,4 @@ set -eu
 cd "$(dirname "$0")"
 export FORM="${1:?pass right or wrong}"
 shift
-exec redeliver test --publish './worker publish {keys}' --effects-in 'paid:{}' "$@" -- ./worker
+exec redeliver test --publish './worker publish {keys}' --effects-in 'paid:{}' --real-time "$@" -- ./worker

@@ -4,5 +4,5 @@ set -euo pipefail
 cd "$(dirname "$0")"
 export FORM=$1
 shift
-exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' "$@" -- \
-    dramatiq shop --processes 1 --threads 1
+exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' \
+    --accept library-faults.txt "$@" -- dramatiq shop --processes 1 --threads 1

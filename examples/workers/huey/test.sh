@@ -4,5 +4,6 @@ set -euo pipefail
 cd "$(dirname "$0")"
 export FORM=$1
 shift
-exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' "$@" -- \
-    huey_consumer shop.huey --workers 1
+# With several messages, a fault also loses whichever one Huey is fetching at that moment.
+exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' \
+    --accept library-faults.txt --messages 1 "$@" -- huey_consumer shop.huey --workers 1

@@ -5,5 +5,5 @@ set -eu
 cd "$(dirname "$0")"
 export FORM="${1:?pass right or wrong}"
 shift
-exec redeliver test --publish 'ruby publish.rb {keys}' --effects-in 'paid:{}' "$@" -- \
-    sidekiq --require ./worker.rb --concurrency 1
+exec redeliver test --publish 'ruby publish.rb {keys}' --effects-in 'paid:{}' \
+    --accept library-faults.txt "$@" -- sidekiq --require ./worker.rb --concurrency 1

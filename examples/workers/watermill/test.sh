@@ -6,4 +6,4 @@ cd "$(dirname "$0")"
 export FORM="${1:?pass right or wrong}"
 shift
 exec redeliver test --message 'payload=o-{n} _watermill_message_uuid=00000000-0000-4000-8000-{n:12}' \
-    --effects-in 'paid:{}' "$@" -- ./worker '{name}'
+    --effects-in 'paid:{}' --real-time "$@" -- ./worker '{name}'

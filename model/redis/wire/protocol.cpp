@@ -291,6 +291,8 @@ void RedisProtocol::clear(const std::vector<Place>& places) {
 
 void RedisProtocol::clear_all() {
     for (const std::uint32_t database : databases_) backend_->ask(database, {"FLUSHALL"});
+    if (backend_->is_real()) backend_->ask(0, {"SCRIPT", "FLUSH"});
+    scripts_.clear();
     data_changed();
 }
 

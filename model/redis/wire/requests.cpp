@@ -177,6 +177,11 @@ void RedisProtocol::predict(Client& client) {
         for (const auto& [key, id] : entries.value_or(Entries()))
             request.item_ids.push_back(item_id(client.database, key, to_string(id)));
         finds_something = !entries || !entries->empty();
+        const auto is_source = [&](const auto& stream) {
+            return source_ == ReadGroup{client.database, stream.first, client.read->group};
+        };
+        request.reads_published =
+            client.read && entries && std::ranges::any_of(client.read->streams, is_source);
         const auto wants_new = [](const auto& stream) { return stream.second == ">"; };
         if (client.read && std::ranges::all_of(client.read->streams, wants_new))
             block = client.read->block;

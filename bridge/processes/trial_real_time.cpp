@@ -1,4 +1,5 @@
-// Skipping time, so that idle thresholds, leases and locks pass at once.
+// Skipping time on the broker's clock alone, for workers that keep the machine's. Idle thresholds,
+// leases and locks pass at once, and the workers' own timers are waited for.
 
 #include <algorithm>
 
@@ -17,8 +18,7 @@ constexpr std::uint32_t max_skips = 30;
 
 }  // namespace
 
-/// Gives the workers the chance to recover messages. Returns false once they have had every chance.
-bool Trial::offers_recovery(const Messages& left) {
+bool Trial::offers_recovery_in_real_time(const Messages& left) {
     const bool has_workers = std::ranges::any_of(pool.workers(), &Worker::is_served);
     if (!has_workers && paused_ && skips_in_pause_ == 0) skip_past_threshold();
     if (!has_workers) return false;
@@ -106,7 +106,10 @@ void Trial::skip_past_threshold() {
     Milliseconds time = std::min<Milliseconds>(seen.longest_threshold.value_or(60s), 24h * 365);
     for (std::uint32_t i = 0; i < idle_skips_; ++i) time *= 10;
     time += 1s;
+    if (idle_skips_ + 1 == max_idle_skips)
+        time = std::max<Milliseconds>({time, setup.horizon, latest_expiry()});
     skip_time(time);
+    record_.waited_on_broker = (idle_skips_ == 0 ? 0ms : record_.waited_on_broker) + time;
     ++skips_;
     ++idle_skips_;
     ++skips_in_pause_;
@@ -129,7 +132,7 @@ void Trial::skip_past_threshold() {
     moved_ = now();
     // A worker that blocks for ever looks at old messages only when a new one arrives.
     if (!will_look && std::ranges::any_of(pool.workers(), &Worker::is_served))
-        to_publish_.push_back(add_message(numbers.reserve(1), false, false));
+        publish({add_message(numbers.reserve(1), false, false)});
 }
 
 /// Ends blocking reads as if their time were over. Unless `wakes_all`, only those with a timeout.

@@ -1,0 +1,152 @@
+#include "bridge/processes/parallel_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace redeliver::bridge {
+namespace {
+
+using processes::Record;
+using processes::TrialPlan;
+
+/// Thrown into the trial of a job that must end.
+struct JobStopped : std::exception {};
+
+}  // namespace
+
+ParallelRunner::ParallelRunner(ProcessRunner::Options options, MakeBroker make_broker,
+                               std::uint32_t jobs)
+    : options_(std::move(options)),
+      make_broker_(std::move(make_broker)),
+      jobs_(jobs),
+      alone_(options_, make_broker_([this] { options_.attend("the broker"); })) {}
+
+ParallelRunner::~ParallelRunner() { stop_jobs(); }
+
+void ParallelRunner::queue(std::vector<TrialPlan> plans) {
+    stop_jobs();
+    plans_ = std::move(plans);
+    records_.assign(plans_.size(), std::nullopt);
+    next_ = 0;
+}
+
+Record ParallelRunner::run(const TrialPlan& plan) {
+    if (jobs_ > 1 && plans_.size() > 1 && next_ < plans_.size() && plan == plans_[next_]) {
+        std::optional<Record> record = await_next();
+        if (record) return verified(plan, std::move(*record));
+        stop_jobs();
+        fall_back(*failure_);
+    }
+    stop_jobs();
+    return alone_.run(plan);
+}
+
+std::optional<Record> ParallelRunner::await_next() {
+    if (threads_.empty() && !records_[next_]) {
+        alone_.stop();
+        next_to_start_ = next_;
+        const auto open = std::count_if(records_.begin() + static_cast<std::ptrdiff_t>(next_),
+                                        records_.end(), [](const auto& each) { return !each; });
+        while (std::cmp_less(threads_.size(), std::min<std::ptrdiff_t>(jobs_, open)))
+            threads_.emplace_back([this] { run_job(); });
+    }
+    std::unique_lock lock(mutex_);
+    while (!records_[next_] && !failure_) {
+        changed_.wait_for(lock, std::chrono::milliseconds{20});
+        const std::string waiting_for = waiting_for_;
+        lock.unlock();
+        options_.attend(waiting_for);
+        lock.lock();
+    }
+    waiting_for_.clear();
+    if (failure_) return {};
+    return std::move(records_[next_++]);
+}
+
+void ParallelRunner::run_job() try {
+    std::size_t index = 0;
+    const auto attend = [&](std::string_view waiting_for) {
+        if (is_stopping_) throw JobStopped();
+        const std::lock_guard lock(mutex_);
+        if (index == next_) waiting_for_ = waiting_for;
+    };
+    ProcessRunner::Options options = options_;
+    options.attend = attend;
+    ProcessRunner runner(std::move(options), make_broker_([&] { attend("the broker"); }));
+    std::unique_lock lock(mutex_);
+    runner.copy_baseline(alone_);
+    while (true) {
+        while (next_to_start_ < plans_.size() && records_[next_to_start_]) ++next_to_start_;
+        if (next_to_start_ == plans_.size()) return;
+        index = next_to_start_++;
+        runner.learn_from(alone_);
+        lock.unlock();
+        Record record = runner.run(plans_[index]);
+        lock.lock();
+        alone_.learn_from(runner);
+        records_[index] = std::move(record);
+        changed_.notify_one();
+    }
+} catch (const JobStopped&) {
+    return;
+} catch (const std::exception& error) {
+    // If it has nothing to do with the other jobs, the trial fails again when it runs alone.
+    const std::lock_guard lock(mutex_);
+    failure_ = failure_.value_or(error.what());
+}
+
+std::set<std::string> ParallelRunner::troubles_of(const Record& record) const {
+    if (record.ending == Record::Ending::undecided) return {record.why};
+    if (!record.was_struck) return {"a planned fault never fired"};
+    std::set<std::string> troubles;
+    for (const processes::Breach& breach : judge(record, alone_.expected()))
+        troubles.emplace(info_of(breach.promise).breach);
+    return troubles;
+}
+
+Record ParallelRunner::verified(const TrialPlan& plan, Record record) {
+    const std::set<std::string> troubles = troubles_of(record);
+    if (std::ranges::includes(seen_alone_, troubles)) return record;
+    stop_jobs();
+    const bool is_violation = record.ending != Record::Ending::undecided && record.was_struck;
+    // A race between the workers does not show every time.
+    const int attempts = is_violation ? 3 : 1;
+    Record again;
+    for (int i = 0; i < attempts; ++i) {
+        again = alone_.run(plan);
+        seen_alone_.merge(troubles_of(again));
+        if (std::ranges::includes(seen_alone_, troubles)) return again;
+    }
+    // A busy machine alone can leave a trial undecided now and then.
+    constexpr std::uint32_t max_disturbed = 3;
+    if (is_violation || ++disturbed_trials_ > max_disturbed)
+        fall_back(fmt::format("a result did not recur when its trial ran alone: {}",
+                              fmt::join(troubles, ", ")));
+    return again;
+}
+
+void ParallelRunner::fall_back(std::string why) {
+    jobs_ = 1;
+    why_serial_ = std::move(why);
+}
+
+void ParallelRunner::stop_jobs() {
+    is_stopping_ = true;
+    for (std::thread& thread : threads_) thread.join();
+    threads_.clear();
+    is_stopping_ = false;
+}
+
+void ParallelRunner::stop() {
+    stop_jobs();
+    alone_.stop();
+}
+
+const ProcessRunner& ParallelRunner::alone() {
+    stop_jobs();
+    return alone_;
+}
+
+}  // namespace redeliver::bridge

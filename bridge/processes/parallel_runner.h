@@ -1,0 +1,78 @@
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "bridge/processes/process_runner.h"
+#include "explore/processes/judgement.h"
+
+namespace redeliver::bridge {
+
+/// Runs the trials that are queued side by side, each job with its own broker and workers, and
+/// returns their records in order. Any other trial runs with nothing else running.
+///
+/// Jobs may disturb each other through a port or a file. So the first trial with each kind of bad
+/// result is repeated alone, and if the result differs, all further trials run one at a time.
+class ParallelRunner {
+public:
+    using MakeBroker = std::function<std::unique_ptr<model::Broker>(std::function<void()> attend)>;
+
+    ParallelRunner(ProcessRunner::Options options, MakeBroker make_broker, std::uint32_t jobs);
+    ~ParallelRunner();
+    ParallelRunner(const ParallelRunner&) = delete;
+    ParallelRunner& operator=(const ParallelRunner&) = delete;
+
+    /// Announces the next calls of `run`, and forgets those that were announced before.
+    void queue(std::vector<processes::TrialPlan> plans);
+    processes::Record run(const processes::TrialPlan& plan);
+    /// Kills all workers, and throws if one survives.
+    void stop();
+
+    /// Stops the jobs, and returns the runner of trials that run alone. It knows what all jobs have
+    /// observed.
+    const ProcessRunner& alone();
+    /// Why trials stopped running side by side. Empty if they did not.
+    const std::string& why_serial() const { return why_serial_; }
+
+private:
+    /// Nothing if a job has failed.
+    std::optional<processes::Record> await_next();
+    processes::Record verified(const processes::TrialPlan& plan, processes::Record record);
+    /// What is wrong with a trial, such as `TWICE` or why it is undecided.
+    std::set<std::string> troubles_of(const processes::Record& record) const;
+    void run_job();
+    void stop_jobs();
+    void fall_back(std::string why);
+
+    ProcessRunner::Options options_;
+    MakeBroker make_broker_;
+    std::uint32_t jobs_;
+    ProcessRunner alone_;
+    std::vector<processes::TrialPlan> plans_;
+    std::set<std::string> seen_alone_;
+    std::uint32_t disturbed_trials_ = 0;
+    std::string why_serial_;
+
+    std::vector<std::thread> threads_;
+    std::atomic<bool> is_stopping_ = false;
+    /// Guards the members below, and `alone_` while there are threads.
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    std::vector<std::optional<processes::Record>> records_;
+    /// The plan that `run` gets next, and the one that a job starts next.
+    std::size_t next_ = 0;
+    std::size_t next_to_start_ = 0;
+    std::optional<std::string> failure_;
+    std::string waiting_for_;
+};
+
+}  // namespace redeliver::bridge

@@ -1,0 +1,79 @@
+#include "bridge/system/worker_clock.h"
+
+#include <algorithm>
+#include <string_view>
+#include <thread>
+
+#include "bridge/system/process_tree.h"
+
+namespace redeliver::bridge {
+
+/// The shared object that is built from worker_clock_preloaded.cpp.
+std::string_view worker_clock_library();
+
+namespace {
+
+constexpr const char* page_name = "redeliver-worker-clock";
+
+}  // namespace
+
+WorkerClock::WorkerClock(Duration ahead)
+    : file_(page_name, std::string(sizeof(ClockPage), 0)),
+      page_(*static_cast<ClockPage*>(file_.data())) {
+    set_ahead(ahead);
+}
+
+std::map<std::string, std::string> WorkerClock::environment() const {
+    static const MemoryFile library("worker-clock.so", worker_clock_library());
+    return {{"LD_PRELOAD", library.preload()}, {ClockPage::variable, file_.path()}};
+}
+
+std::string WorkerClock::why_ignored_by(pid_t process) const {
+    if (!has_mapped(process, page_name))
+        return "the worker ignores the preloaded clock, as Go and statically linked programs do";
+    if (has_kernel_timers()) return "the worker's timers run in the kernel (timerfd)";
+    // A thread may be between two waits, so one look proves nothing.
+    constexpr int looks = 5;
+    std::vector<pid_t> unknown = threads_in_timed_waits(process);
+    for (int look = 0; look < looks && !unknown.empty(); ++look) {
+        const std::vector<pid_t> waiting = threads_in_timed_waits(process);
+        std::erase_if(unknown, [&](pid_t thread) {
+            return is_waiting(thread) || std::ranges::count(waiting, thread) == 0;
+        });
+        if (!unknown.empty()) std::this_thread::sleep_for(std::chrono::milliseconds{5});
+    }
+    return unknown.empty() ? "" : "the worker has timers that bypass the C library";
+}
+
+void WorkerClock::set_ahead(Duration ahead) {
+    page_.ahead = ahead.count();
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (const int process = wait.process;
+            process != 0 && until(wait) < Duration(ClockPage::longest_slice))
+            ::tgkill(process, wait.thread, ClockPage::wake_signal);
+    page_.is_moving = false;
+}
+
+WorkerClock::Duration WorkerClock::until(const ClockPage::Wait& wait) const {
+    return Duration(wait.deadline - page_.ahead) -
+           std::chrono::steady_clock::now().time_since_epoch();
+}
+
+std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
+    std::optional<Duration> next;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (wait.thread != 0) next = std::min(next.value_or(Duration::max()), until(wait));
+    return next;
+}
+
+void WorkerClock::forget_overdue() {
+    for (ClockPage::Wait& wait : page_.waits)
+        if (wait.thread != 0 && until(wait) < Duration::zero()) wait.thread = wait.process = 0;
+}
+
+bool WorkerClock::is_waiting(pid_t thread) const {
+    return std::ranges::any_of(page_.waits,
+                               [&](const ClockPage::Wait& wait) { return wait.thread == thread; });
+}
+
+}  // namespace redeliver::bridge

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <csignal>
+#include <cstdint>
+
+namespace redeliver::bridge {
+
+/// The memory that redeliver shares with all processes of one worker. Times are in nanoseconds.
+struct ClockPage {
+    static constexpr const char* variable = "REDELIVER_WORKER_CLOCK";
+    /// Makes a waiting thread look at the clock. Programs ignore it unless they have a handler.
+    static constexpr int wake_signal = SIGURG;
+    /// A thread that misses the signal looks at the clock this often.
+    static constexpr std::int64_t longest_slice = 50'000'000;
+
+    /// A thread that waits with a timeout.
+    struct Wait {
+        /// 0 if the slot is free.
+        std::atomic<int> thread;
+        /// The process, while `wake_signal` may be sent to the thread. Otherwise 0.
+        std::atomic<int> process;
+        /// On the worker's monotonic clock.
+        std::atomic<std::int64_t> deadline;
+    };
+
+    /// How far the worker's clocks are ahead of the machine's.
+    std::atomic<std::int64_t> ahead;
+    /// While this is set, no wait returns. A worker then sees a reply and the new time together.
+    std::atomic<bool> is_moving;
+    /// The worker has set a timer in the kernel, which `ahead` does not affect.
+    std::atomic<bool> has_kernel_timers;
+    std::array<Wait, 1024> waits;
+};
+
+}  // namespace redeliver::bridge

@@ -1,0 +1,150 @@
+"""The workers in examples/workers get the right verdict. libraries.sh runs this file."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+EXAMPLES = Path(__file__).resolve().parents[2] / "examples" / "workers"
+
+
+class Libraries(unittest.TestCase):
+    def install(self, name, *commands):
+        """Copies an example into a new folder, and runs the commands that install it there."""
+        scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = scratch / name
+        shutil.copytree(EXAMPLES / name, self.folder)
+        (scratch / "redeliver").symlink_to(os.environ["REDELIVER"])
+        self.path = f"{scratch}:{self.folder}/venv/bin:{os.environ['PATH']}"
+        for command in commands:
+            done = subprocess.run(
+                command, shell=True, cwd=self.folder, capture_output=True, text=True, check=False
+            )
+            self.assertEqual(done.returncode, 0, f"{command}: {done.stdout}{done.stderr}")
+
+    def install_python(self, name, requirements="requirements.txt"):
+        self.install(name, "python3 -m venv venv", f"venv/bin/pip install --requirement {requirements}")
+
+    def check(self, form, findings, *options, **variables):
+        """Runs test.sh to its end, and expects exactly these findings."""
+        began = time.monotonic()
+        done = subprocess.run(
+            ["./test.sh", form, "--json", *options],
+            cwd=self.folder,
+            env={**os.environ, "PATH": self.path, **variables},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.assertEqual(done.returncode, 1 if findings else 0, done.stdout + done.stderr)
+        report = json.loads(done.stdout)
+        print(
+            f"{self.folder.name} {form} {' '.join(options)}: {len(report['tried'])} trials in "
+            f"{time.monotonic() - began:.0f} s, {' '.join(sorted(findings)) or 'no finding'}",
+            file=sys.stderr,
+        )
+        confirmed = {each["what"] for each in report["findings"] if each["confirmed"]}
+        self.assertEqual(confirmed, findings, done.stdout)
+        return report
+
+    def check_both_forms(self):
+        self.check("right", set())
+        self.check("wrong", {"TWICE"}, "--first")
+
+    def test_arq(self):
+        self.install_python("arq")
+        self.check_both_forms()
+
+    def test_asynq(self):
+        self.install("asynq", "./build.sh")
+        self.check_both_forms()
+
+    def test_bee_queue(self):
+        self.install("bee-queue", "npm ci")
+        self.check_both_forms()
+
+    def test_bullmq(self):
+        self.install("bullmq", "npm ci")
+        self.check_both_forms()
+
+    def test_bullmq_6_1_2_goes_deaf(self):
+        self.install("bullmq", "npm install --save-exact bullmq@6.1.2")
+        self.check("right", {"DEAF"})
+
+    def test_celery(self):
+        self.install_python("celery")
+        self.check_both_forms()
+
+    def test_celery_with_kombu_5_3_7_goes_deaf(self):
+        self.install_python("celery", "requirements-old.txt")
+        self.check("right", {"DEAF"})
+
+    def test_dramatiq(self):
+        self.install_python("dramatiq")
+        self.check_both_forms()
+        report = self.check("wrong", {"TWICE"}, "--only", "killed-before", DELAY_MS="1000")
+        broken = {each["fault"]["command"] for each in report["tried"] if each["outcome"] == "broken"}
+        self.assertIn("EVAL ack", broken)
+
+    def test_faststream(self):
+        self.install_python("faststream")
+        self.check_both_forms()
+
+    def test_faststream_0_6_3_never_claims(self):
+        self.install_python("faststream", "requirements-old.txt")
+        self.check("right", {"STUCK"})
+
+    def test_huey(self):
+        self.install_python("huey")
+        self.check_both_forms()
+
+    def test_rq(self):
+        self.install_python("rq")
+        self.check_both_forms()
+
+    def test_rq_1_10_0_strands_a_job(self):
+        self.install_python("rq", "requirements-old.txt")
+        self.check("right", {"STUCK"})
+
+    def test_saq(self):
+        self.install_python("saq")
+        self.check_both_forms()
+
+    def test_saq_0_12_4_aborts_a_job(self):
+        self.install_python("saq", "requirements-old.txt")
+        self.check("right", {"LOST"})
+
+    def test_sidekiq(self):
+        self.install("sidekiq")
+        self.check_both_forms()
+
+    def test_spring(self):
+        self.install("spring", "mvn --quiet package")
+        self.check("right", set())
+        self.check("wrong", {"DEAF"})
+
+    def test_taskiq(self):
+        self.install_python("taskiq")
+        self.check("right", set())
+        self.check_every_victim_is_named()
+
+    def test_taskiq_0_5_5_loses_prefetched_tasks(self):
+        self.install_python("taskiq", "requirements-old.txt")
+        self.check_every_victim_is_named()
+
+    def check_every_victim_is_named(self):
+        report = self.check("wrong", {"LOST"}, "--workers", "1", "--only", "killed-before", MESSAGES="2")
+        self.assertGreater(len(report["findings"][0]["other_messages"]), 0)
+
+    def test_watermill(self):
+        self.install("watermill", "go build")
+        self.check_both_forms()
+
+
+if __name__ == "__main__":
+    unittest.main()
