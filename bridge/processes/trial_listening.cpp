@@ -34,8 +34,13 @@ bool Trial::is_listening(const Worker& worker) {
 std::vector<Worker*> Trial::silent_workers(const Messages& left) {
     // Workers may go on reading and still not take a message.
     const bool is_one_ignored = std::ranges::any_of(left, [&](std::uint32_t number) {
-        return std::ranges::count(touched_, number, &std::pair<ClientId, std::uint32_t>::second) ==
-               0;
+        // A heartbeat can pass for an inferred step.
+        return std::ranges::none_of(record_.steps,
+                                    [&](const processes::Step& step) {
+                                        return step.message == number && !step.is_inferred;
+                                    }) &&
+               (is_single_ || std::ranges::count(touched_, number,
+                                                 &std::pair<ClientId, std::uint32_t>::second) == 0);
     });
     std::vector<Worker*> silent;
     for (Worker& worker : pool.workers()) {
@@ -74,6 +79,8 @@ bool Trial::checks_for_deafness(const Messages& left) {
     }
     probes_.push_back(add_message(numbers.reserve(1), false, false));
     is_probing_ = true;
+    // Only a request that shows the probe proves that a worker has taken it.
+    is_single_ = false;
     end_stretch(RecoveryHistory::Result::unknown);
     publish({probes_.back()});
     return true;

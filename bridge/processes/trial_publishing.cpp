@@ -196,7 +196,7 @@ void Trial::learn_publication() {
     if (is_hidden) {
         // The payload is encrypted, or in a format that redeliver cannot decode.
         seen.needs_single_messages = seen.has_hidden_keys = true;
-        if (!is_single_) return give_up("no key can be seen in the queue");
+        if (!is_single_ && probes_.empty()) return give_up("no key can be seen in the queue");
         tracker_.adopt_all(messages.front(), before, after, common_ids);
         relocate();
     }
