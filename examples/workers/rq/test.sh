@@ -5,5 +5,5 @@ cd "$(dirname "$0")"
 export FORM=$1
 shift
 # RQ exits when its connection breaks during a job, and expects a supervisor to restart it.
-exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' --restart "$@" -- \
+exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' --restart --messages 1 "$@" -- \
     rq worker --url 'redis://{host}:{port}'
