@@ -1,0 +1,36 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+/// The state of a broker or a store at one moment, as reports show it.
+namespace redeliver::model {
+
+struct Column {
+    enum class Shows : std::uint8_t {
+        text,
+        message,  ///< The name of a message, or a broker's id for one.
+        instant,
+        /// How long ago something happened. The cell holds when it happened, in whole milliseconds
+        /// since the trial began, by the clock of the table's node.
+        age
+    };
+
+    std::string name;
+    Shows shows = Shows::text;
+    /// False for a column that changes all the time, so that it does not mark its row as changed.
+    bool is_compared = true;
+};
+
+/// The first cell of a row is its key. Rows must have the same order at every moment.
+struct Table {
+    /// Unique in a system.
+    std::string title;
+    std::vector<Column> columns;
+    std::vector<std::vector<std::string>> rows = {};
+    /// The node that holds the data.
+    std::string node = {};
+};
+
+}  // namespace redeliver::model
