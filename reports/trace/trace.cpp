@@ -146,8 +146,8 @@ std::vector<RowChange> row_changes(const PlainTable& before, const PlainTable& a
     return changes;
 }
 
-std::vector<TableChange> table_changes(const std::vector<PlainTable>& before,
-                                       const std::vector<PlainTable>& after) {
+std::vector<TableChange> changes_of_tables(const std::vector<PlainTable>& before,
+                                           const std::vector<PlainTable>& after) {
     using Kind = TableChange::Kind;
     std::vector<TableChange> changes;
     for (const PlainTable& table : before)
@@ -188,11 +188,11 @@ void add_tables(const scenarios::States& states, Trace& trace) {
         trace.rows_left_out = rows_in(after);
         if (trace.rows_left_out > most_rows) return false;
         if (!before) {
-            trace.tables = table_changes({}, after);
+            trace.tables = changes_of_tables({}, after);
         } else {
             TraceStep& step = trace.steps.at(std::max(state.after, first) - first);
             step.served = true;
-            step.tables = table_changes(*before, after);
+            step.tables = changes_of_tables(*before, after);
         }
         before = std::move(after);
         return true;
