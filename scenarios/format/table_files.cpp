@@ -99,8 +99,9 @@ void take_in_tables(Value& story, const FileReader& read) {
         }
     if (Value* const object = table_at(story, "/workload/arrivals")) {
         const TableOf table(*object, read, max_arrivals);
-        replace(*object, "instants",
-                instants_of_table(instants_in(table.table, table.column, table.path)));
+        replace(
+            *object, "instants",
+            instants_of_table(instants_in(table.table, table.column, table.path, max_arrivals)));
     }
 }
 

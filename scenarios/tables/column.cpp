@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <initializer_list>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -16,6 +18,11 @@
 namespace redeliver::scenarios::tables {
 
 namespace {
+
+using namespace std::chrono_literals;
+
+/// What the story wants to know from a column.
+enum class Wanted : std::uint8_t { lengths, instants };
 
 /// What a column holds, in the order of its rows.
 struct Times {
@@ -58,19 +65,63 @@ bool is_no_heading(std::string_view cell) {
            std::ranges::any_of(word, is_digit) || std::ranges::count(without_value, word) > 0;
 }
 
+/// Whether one of these is a word of the heading: `count` is one of `Request Count`.
+bool has_word(std::string_view heading, std::initializer_list<std::string_view> words) {
+    std::string plain = "_" + without_style(heading) + "_";
+    for (char& each : plain)
+        if (each < 'a' || each > 'z') each = '_';
+    return std::ranges::any_of(words, [&](std::string_view word) {
+        return plain.find(fmt::format("_{}_", word)) != std::string::npos;
+    });
+}
+
+bool names_a_rate(std::string_view heading) {
+    return has_word(heading, {"rate", "rps", "qps", "tps", "rpm", "per"}) ||
+           heading.find('/') != std::string_view::npos;
+}
+
+bool names_a_count(std::string_view heading) {
+    return has_word(heading, {"count", "counts", "requests", "messages", "events", "jobs", "calls",
+                              "hits", "arrivals"}) &&
+           !has_word(heading, {"id", "retry", "delivery", "attempt", "item", "token", "byte"});
+}
+
+/// The unit that a story names. Only a story can ask for days: a heading `day` means a date.
+std::optional<sim::Duration> unit_of_story(std::string_view text) {
+    const std::string word = without_style(text);
+    if (word == "d" || word == "day" || word == "days") return 24h;
+    return unit_named(text);
+}
+
+/// Whether a number can be a date of a spreadsheet from 2000 to 2099, in days since 1900.
+bool may_be_serial_date(std::int64_t billionths) {
+    return billionths >= 36'526 * billion && billionths < 73'051 * billion;
+}
+
+/// Whether three or more times follow each other at one interval, as in an export of a metric.
+bool are_evenly_spaced(const std::vector<sim::Duration>& times) {
+    if (times.size() < 3 || times[0] == times[1]) return false;
+    for (std::size_t at = 2; at < times.size(); ++at)
+        if (times[at] - times[at - 1] != times[1] - times[0]) return false;
+    return true;
+}
+
 /// One column of a table, from its first number on.
 class Readings {
 public:
-    Readings(const Csv& table, const Column& column, const std::string& file)
-        : table_(table), column_(column), file_(file) {
-        if (!column_.unit.empty() && !unit_named(column_.unit))
-            refuse(0, fmt::format("found the unit '{}', allowed are us, ms, s, m and h",
+    Readings(const Csv& table, const Column& column, const std::string& file, Wanted wanted)
+        : table_(table), column_(column), file_(file), wanted_(wanted) {
+        if (!column_.unit.empty() && !unit_of_story(column_.unit))
+            refuse(0, fmt::format("found the unit '{}', allowed are us, ms, s, m, h and d",
                                   printable(column_.unit, 40)));
         if (column.name.empty()) {
             take(only_column());
         } else {
             take_named();
         }
+        if (wanted == Wanted::instants && column.unit.empty() && names_a_rate(heading_) &&
+            has_word(heading_, {"requests", "req", "messages", "msg", "rate"}))
+            refuse_rate(printable(heading_, 40));  // `requests/s` is not a column of seconds.
         unit_ = unit_of(heading_);
     }
 
@@ -101,6 +152,8 @@ public:
                 has_decimals |=
                     reading->has_decimals || (reading->unclear == '\0' && amount >= thousand);
                 amount = in_microseconds(amount, row);
+            } else if (reading->is == Reading::Is::clock && wanted_ == Wanted::lengths) {
+                amount = length_of_clock(amount, row);
             }
             times.all.emplace_back(amount);
         }
@@ -118,7 +171,151 @@ public:
         return times;
     }
 
+    /// If this is a column of numbers without a unit, the only column of times beside it.
+    std::optional<Readings> times_beside() const {
+        if (unit_ || !first_row_of(at_) || !is_plain(at_)) return {};
+        std::optional<Readings> found;
+        for (std::size_t column = 0; column < width(); ++column) {
+            if (!first_row_of(column) || is_plain(column)) continue;
+            if (found) return {};
+            found.emplace(*this);
+            found->take(column);
+            found->unit_ = unit_of(found->heading_);
+        }
+        return found;
+    }
+
+    /// Refuses a table with a row for each interval, such as `08:15,2400`, which would otherwise be
+    /// read as one message for each row. `times` are those of this column.
+    void refuse_counts_beside(const std::vector<sim::Duration>& times) const {
+        const bool is_regular = are_evenly_spaced(times);
+        for (std::size_t column = 0; column < width(); ++column) {
+            if (column == at_ || !has_bare_numbers(column)) continue;
+            const std::string name = name_of(column);
+            const bool is_named_so = names_a_count(name) || names_a_rate(name);
+            const bool is_metric = is_regular && !is_row_number(column);
+            // A story that names its column of times has chosen, unless both signs are there.
+            if (column_.name.empty() ? !is_named_so && !is_metric : !is_named_so || !is_metric)
+                continue;
+            if (names_a_rate(name)) refuse_rate(name);
+            refuse(first_,
+                   fmt::format("the column '{0}' may count the messages of each row. If it does, "
+                               "set \"column\": \"{0}\". If each row is one message, {1}",
+                               name,
+                               is_named_so && is_metric
+                                   ? "remove that column"
+                                   : fmt::format("set \"column\": \"{}\"", name_of(at_))));
+        }
+    }
+
+    /// Reads this column as the number of messages in the interval that begins at the time of the
+    /// row. `starts` are the values of `clock`, and an interval is the shortest gap between two.
+    std::vector<sim::Duration> spread(const Readings& clock,
+                                      const std::vector<sim::Duration>& starts,
+                                      std::size_t most) const {
+        if (names_a_rate(heading_)) refuse_rate(printable(heading_, 40));
+        if (!names_a_count(heading_) && !are_evenly_spaced(starts))
+            refuse(first_, fmt::format("the column '{}' has no unit. If it holds times, add "
+                                       "\"unit\": \"ms\" or \"s\" in the story. If it counts "
+                                       "messages, give it the heading 'count'",
+                                       name_of(at_)));
+        const sim::Duration interval = shortest_gap(starts);
+        std::vector<sim::Duration> instants;
+        auto start = starts.begin();
+        for (std::size_t row = clock.first_; row < table_.size(); ++row) {
+            const std::int64_t count = count_at(row);
+            if (is_nothing(cell_at(row, clock.at_))) {
+                if (count > 0) refuse(row, "found a count without a time; add the time");
+                continue;
+            }
+            if (static_cast<std::uint64_t>(count) > most - instants.size())
+                refuse(row,
+                       fmt::format("the counts up to this row add up to more than {} messages; "
+                                   "use a shorter part of the table",
+                                   most));
+            for (std::int64_t each = 0; each < count; ++each)
+                instants.push_back(*start + interval / count * each +
+                                   interval % count * each / count);
+            ++start;
+        }
+        if (instants.empty()) refuse(first_, "all counts are 0, so no message arrives");
+        return instants;
+    }
+
 private:
+    [[noreturn]] void refuse_rate(const std::string& name) const {
+        refuse(first_, fmt::format("the column '{}' seems to hold rates, which a table cannot set. "
+                                   "Write them as a \"curve\" in the story, or convert them to a "
+                                   "column 'count'. If each row is one message, remove that column",
+                                   name));
+    }
+
+    sim::Duration shortest_gap(std::vector<sim::Duration> times) const {
+        std::ranges::sort(times);
+        times.erase(std::unique(times.begin(), times.end()), times.end());
+        if (times.size() < 2)
+            refuse(first_,
+                   "found counts for one time only, so the length of their interval is "
+                   "unknown; add a row with the next time and a count of 0");
+        sim::Duration gap = sim::Duration::max();
+        for (std::size_t at = 1; at < times.size(); ++at)
+            gap = std::min(gap, times[at] - times[at - 1]);
+        return gap;
+    }
+
+    std::int64_t count_at(std::size_t row) const {
+        const std::string_view cell = cell_at(row, at_);
+        if (is_nothing(cell)) return 0;
+        const auto reading = read_time(cell);
+        if (!reading || reading->is != Reading::Is::plain || reading->unclear != '\0' ||
+            reading->amount % billion != 0)
+            refuse(row, fmt::format("found '{}' in a column of counts; write whole numbers such as "
+                                    "2400",
+                                    printable(cell, 40)));
+        return reading->amount / billion;
+    }
+
+    /// Whether the column begins with a number, and its heading names no unit.
+    bool has_bare_numbers(std::size_t column) const {
+        const auto first = first_row_of(column);
+        if (!first || read_time(cell_at(*first, column))->is != Reading::Is::plain) return false;
+        const std::string_view heading = heading_above(*first, column);
+        return names_a_rate(heading) || !unit_in(heading);
+    }
+
+    /// Whether the column is an id by its heading, or counts up by one.
+    bool is_row_number(std::size_t column) const {
+        if (has_word(name_of(column), {"id"})) return true;
+        std::optional<std::int64_t> before;
+        for (std::size_t row = first_row_of(column).value(); row < table_.size(); ++row) {
+            const auto reading = read_time(cell_at(row, column));
+            if (!reading || (before && reading->amount != *before + billion)) return false;
+            before = reading->amount;
+        }
+        return true;
+    }
+
+    /// A stopwatch writes 90 seconds as `1:30`, and a spreadsheet writes 90 minutes in the same
+    /// way. `amount` is the cell read as hours and minutes.
+    std::int64_t length_of_clock(std::int64_t amount, std::size_t row) const {
+        const std::string_view cell = cell_at(row, at_);
+        if (cell.back() == 'm' || cell.back() == 'M')
+            refuse(row,
+                   fmt::format("found '{}', a time of day; write how long it took, such as 90s",
+                               printable(cell, 40)));
+        if (cell.find(':') != cell.rfind(':')) return amount;
+        const std::string heading = without_style(heading_);
+        const auto shows = [&](std::string_view form) {
+            return !unit_ && heading.find(form) != std::string::npos;
+        };
+        if (unit_ == 1min || (shows("m:ss") && !shows("h:mm"))) return amount / 60;
+        if (unit_ == 1h || (shows("h:mm") && !shows("m:ss"))) return amount;
+        refuse(row,
+               fmt::format("found '{}', which may be minutes:seconds or hours:minutes; set "
+                           "\"unit\": \"m\" in the story for the first, or \"h\" for the second",
+                           printable(cell, 40)));
+    }
+
     std::string_view cell_at(std::size_t row, std::size_t column) const {
         const auto cells = table_.row(row).cells;
         return column < cells.size() ? cells[column] : std::string_view{};
@@ -216,10 +413,20 @@ private:
                !unit_of(heading_above(first, column));
     }
 
+    /// Shows the cell that was probably meant as a time, such as one with the name of a zone.
+    void refuse_unreadable_time() const {
+        for (std::size_t row = 0; row < headings(); ++row)
+            for (const std::string_view cell : table_.row(row).cells)
+                if (cell.find(':') != std::string_view::npos && cell.front() >= '0' &&
+                    cell.front() <= '9')
+                    refuse(row, not_a_time(cell));
+    }
+
     std::size_t only_column() const {
         std::vector<std::size_t> columns;
         for (std::size_t column = 0; column < width(); ++column)
             if (first_row_of(column)) columns.push_back(column);
+        if (columns.empty()) refuse_unreadable_time();
         if (columns.empty())
             refuse(0,
                    "found no column of numbers, times such as 250ms or 08:15:30, or dates such as "
@@ -267,7 +474,10 @@ private:
 
     /// What the story says, or the last word of the heading: `duration_ms`, `Wait [s]`.
     std::optional<sim::Duration> unit_of(std::string_view heading) const {
-        if (!column_.unit.empty()) return unit_named(column_.unit);
+        return column_.unit.empty() ? unit_in(heading) : unit_of_story(column_.unit);
+    }
+
+    static std::optional<sim::Duration> unit_in(std::string_view heading) {
         while (!heading.empty() && std::string_view{")] "}.find(heading.back()) < 3)
             heading.remove_suffix(1);
         const std::size_t before = heading.find_last_of("_ ([-/");
@@ -275,7 +485,21 @@ private:
     }
 
     std::int64_t in_microseconds(std::int64_t billionths, std::size_t row) const {
+        if (unit_ == 24h) {
+            if (billionths >= 1'000'000 * billion)
+                refuse(row, fmt::format("found '{}', which is too large for a number of days",
+                                        printable(cell_at(row, at_), 40)));
+            // The nine decimals that are read of a day are exact to 0.1 ms only.
+            return sim::Duration(
+                       std::chrono::round<std::chrono::milliseconds>(in_unit(billionths, *unit_)))
+                .count();
+        }
         if (unit_) return in_unit(billionths, *unit_).count();
+        if (wanted_ == Wanted::instants && may_be_serial_date(billionths))
+            refuse(row, fmt::format("found '{}', a number without a unit. If it is a date from a "
+                                    "spreadsheet, which counts days, add \"unit\": \"d\" in the "
+                                    "story. If not, add \"unit\": \"ms\" or \"s\"",
+                                    printable(cell_at(row, at_), 40)));
         refuse(row,
                fmt::format("found '{}', a number without a unit; add \"unit\": \"ms\" or \"s\" "
                            "in the story",
@@ -285,6 +509,7 @@ private:
     const Csv& table_;
     const Column& column_;
     const std::string& file_;
+    Wanted wanted_;
     std::size_t at_ = 0;
     std::size_t first_ = 0;  ///< Row below the headings.
     std::string_view heading_;
@@ -305,25 +530,37 @@ void add_days(std::vector<sim::Duration>& times) {
     }
 }
 
+/// In the order of the rows.
+std::vector<sim::Duration> instants_of(const Readings& readings) {
+    Times times = readings.all();
+    if (times.are == Times::Are::clock_times) add_days(times.all);
+    return std::move(times.all);
+}
+
 }  // namespace
 
 std::vector<sim::Duration> lengths_in(const Csv& table, const Column& column,
                                       const std::string& file) {
-    Times times = Readings(table, column, file).all();
+    Times times = Readings(table, column, file, Wanted::lengths).all();
     if (times.are == Times::Are::moments)
         throw BadInput({.file = file}, "found dates, wanted is how long something took");
     return std::move(times.all);
 }
 
 std::vector<sim::Duration> instants_in(const Csv& table, const Column& column,
-                                       const std::string& file) {
-    Times times = Readings(table, column, file).all();
-    std::vector<sim::Duration>& instants = times.all;
-    if (times.are == Times::Are::clock_times) add_days(instants);
+                                       const std::string& file, std::size_t most) {
+    const Readings chosen(table, column, file, Wanted::instants);
+    std::vector<sim::Duration> instants;
+    if (const std::optional<Readings> clock = chosen.times_beside()) {
+        instants = chosen.spread(*clock, instants_of(*clock), most);
+    } else {
+        instants = instants_of(chosen);
+        chosen.refuse_counts_beside(instants);
+    }
     if (!std::ranges::is_sorted(instants)) std::ranges::sort(instants);
     const sim::Duration first = instants.front();
     for (sim::Duration& instant : instants) instant -= first;
-    return std::move(instants);
+    return instants;
 }
 
 }  // namespace redeliver::scenarios::tables

@@ -18,8 +18,10 @@ struct Column {
 std::vector<sim::Duration> lengths_in(const Csv& table, const Column& column,
                                       const std::string& file);
 
-/// When each row happened, since the first, in ascending order. Throws BadInput.
+/// When each row happened, since the first, in ascending order. If `column` names a column of
+/// counts, each row stands for that many instants, spread evenly over its interval. Throws
+/// BadInput, also where the counts add up to more than `most`.
 std::vector<sim::Duration> instants_in(const Csv& table, const Column& column,
-                                       const std::string& file);
+                                       const std::string& file, std::size_t most);
 
 }  // namespace redeliver::scenarios::tables

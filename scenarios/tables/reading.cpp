@@ -13,8 +13,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::int64_t billion = 1'000'000'000;
-
 struct NamedUnit {
     std::string_view name;
     sim::Duration length;
@@ -104,9 +102,16 @@ std::optional<sim::Duration> clock_time(Scanner& scanner) {
     return time + (is_afternoon ? 12h : 0h) - (*hours == 12 ? 12h : 0h);
 }
 
-/// `Z`, `+01:00`, `+0100`, or nothing.
-std::optional<sim::Duration> zone(Scanner& scanner) {
+/// Skips `UTC` or `GMT`. Other names of zones are not unique: `IST` is used in three countries.
+void skip_utc(Scanner& scanner) {
     scanner.take_blanks();
+    if (begins_with(scanner.rest(), "utc") || begins_with(scanner.rest(), "gmt"))
+        scanner = Scanner(scanner.rest().substr(3));
+}
+
+/// `Z`, `UTC`, `+01:00`, `+0100`, `GMT+0100`, or nothing.
+std::optional<sim::Duration> zone(Scanner& scanner) {
+    skip_utc(scanner);
     if (scanner.take('Z') || scanner.is_at_end()) return 0s;
     const bool is_east = scanner.take('+');
     if (!is_east && !scanner.take('-')) return {};
@@ -202,6 +207,7 @@ std::optional<Reading> moment(std::string_view cell, DateOrder order) {
     if (!scanner.is_at_end()) {
         const auto clock = clock_time(scanner);
         const auto east = clock ? zone(scanner) : std::nullopt;
+        if (east == 0s) skip_utc(scanner);  // Go writes `+0000 UTC`.
         if (!east || !scanner.is_at_end()) return {};
         time = *clock - *east;
     }

@@ -8,6 +8,8 @@
 
 namespace redeliver::scenarios::tables {
 
+inline constexpr std::int64_t billion = 1'000'000'000;
+
 /// What stands in a cell about time.
 struct Reading {
     enum class Is : std::uint8_t {

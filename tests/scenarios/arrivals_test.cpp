@@ -150,6 +150,15 @@ std::vector<Duration> instants(const std::string& table, const std::string& more
     return story_of_table(table, more).workload.arrivals.instants;
 }
 
+std::string table_refusal(const std::string& table, const std::string& more = "") {
+    try {
+        story_of_table(table, more);
+    } catch (const BadInput& error) {
+        return error.what();
+    }
+    return "nothing";
+}
+
 TEST(ArrivalsTable, IsReadAsSpreadsheetsSaveIt) {
     const auto expected = ElementsAre(0s, 1500ms, 60s);
     EXPECT_THAT(instants("08:15:00\n08:15:01.5\n08:16:00\n"), expected);
@@ -200,12 +209,7 @@ TEST(ArrivalsTable, GoesOnAfterMidnightAndNeedsNoOrder) {
 
 TEST(ArrivalsTable, SaysWhatIsNotClear) {
     const auto said = [](const std::string& table, const std::string& more = "") {
-        try {
-            story_of_table(table, more);
-        } catch (const BadInput& error) {
-            return std::string(error.what());
-        }
-        return std::string("nothing");
+        return table_refusal(table, more);
     };
     EXPECT_THAT(said("0,25\n1,50\n"), HasSubstr("t.csv:1: found two numbers with a comma"));
     EXPECT_THAT(said("at\n1\n2\n"), HasSubstr("t.csv:2: found '1', a number without a unit"));
@@ -228,6 +232,66 @@ TEST(ArrivalsTable, SaysWhatIsNotClear) {
     EXPECT_THAT(instants("start;end\n08:15;08:16\n08:16;09:16\n", R"(, "column": "end")"),
                 ElementsAre(0s, 1h));
     EXPECT_THAT(instants("at\n1\n2\n", R"(, "unit": "min")"), ElementsAre(0s, 60s));
+}
+
+TEST(ArrivalsTable, ReadsUtcAndShowsTheCellWithAnotherZone) {
+    EXPECT_THAT(instants("at\n2026-01-13 08:15:30 UTC\n2026-01-13 08:15:31 +0000 UTC\n"
+                         "2026-01-13 09:15:32 GMT+0100\n"),
+                ElementsAre(0s, 1s, 2s));
+    EXPECT_THAT(table_refusal("at\n2026-01-13 08:15:30 IST\n"),
+                HasSubstr("t.csv:2: found '2026-01-13 08:15:30 IST'"));
+}
+
+TEST(ArrivalsTable, ReadsTheDaysOfASpreadsheet) {
+    const std::string table = "at\n46035.3440972222\n46035.3466435185\n";
+    EXPECT_THAT(table_refusal(table), HasSubstr(R"(counts days, add "unit": "d")"));
+    EXPECT_THAT(instants(table, R"(, "unit": "d")"), ElementsAre(0s, 220s));
+    EXPECT_THAT(table_refusal("at\n999999999\n", R"(, "unit": "d")"), HasSubstr("too large"));
+}
+
+TEST(ArrivalsTable, DoesNotTakeARowWithACountForOneMessage) {
+    const std::string table = "Time,requests\n08:15,2400\n08:16,2600\n08:17,2500\n";
+    EXPECT_THAT(table_refusal(table), HasSubstr(R"(set "column": "requests")"));
+    EXPECT_THAT(table_refusal(table, R"(, "column": "Time")"), HasSubstr("remove that column"));
+    EXPECT_THAT(table_refusal("Time,rps\n08:15,40\n08:16,45\n"), HasSubstr("hold rates"));
+    EXPECT_THAT(
+        table_refusal("Time,requests/s\n08:15,40\n08:16,45\n", R"(, "column": "requests/s")"),
+        HasSubstr("hold rates"));
+
+    const std::string regular = "Time,Value\n08:15,7\n08:16,3\n08:17,5\n";
+    EXPECT_THAT(table_refusal(regular), HasSubstr(R"(one message, set "column": "Time")"));
+    EXPECT_THAT(instants(regular, R"(, "column": "Time")"), ElementsAre(0s, 60s, 120s));
+    EXPECT_THAT(instants("n,at\n1,08:15\n2,08:16\n3,08:17\n"), ElementsAre(0s, 60s, 120s));
+}
+
+TEST(ArrivalsTable, SpreadsEachCountOverItsInterval) {
+    const std::string counts = R"(, "column": "count")";
+    EXPECT_THAT(instants("at,count\n08:15,3\n08:16,0\n08:18,1\n08:19,2\n", counts),
+                ElementsAre(0s, 20s, 40s, 180s, 240s, 270s));
+    EXPECT_THAT(table_refusal("at,count\n08:15,3\n", counts), HasSubstr("one time only"));
+    EXPECT_THAT(table_refusal("at,count\n08:15,2.5\n08:16,1\n", counts),
+                HasSubstr("t.csv:2: found '2.5' in a column of counts"));
+    EXPECT_THAT(table_refusal("at,count\n08:15,2\n08:16,999999\n", counts),
+                HasSubstr("t.csv:3: the counts up to this row add up to more than 1000000"));
+    EXPECT_THAT(table_refusal("at,offset\n08:15,2\n08:16,9\n", R"(, "column": "offset")"),
+                HasSubstr("has no unit"));
+}
+
+TEST(WorkTimeTable, NeedsToBeToldWhatAColonSeparates) {
+    const auto seconds = [](const std::string& table, const std::string& more = "") {
+        const Scenario story = read_scenario(
+            R"({"name": "a", "story": "b", "system": {"worker": {"work_time": {"csv": "t.csv")" +
+                more + "}}}}",
+            "a.json", [&](const std::string&) { return table; });
+        return story.system.worker.work_time.sample(0) / 1s;
+    };
+    EXPECT_THAT([&] { seconds("took\n1:30\n"); },
+                testing::ThrowsMessage<BadInput>(HasSubstr("minutes:seconds or hours:minutes")));
+    EXPECT_THROW(seconds("took\n1:30:00 PM\n"), BadInput);
+    EXPECT_EQ(seconds("took\n1:30\n", R"(, "unit": "m")"), 90);
+    EXPECT_EQ(seconds("took\n1:30\n", R"(, "unit": "h")"), 5'400);
+    EXPECT_EQ(seconds("took (mm:ss)\n1:30\n"), 90);
+    EXPECT_EQ(seconds("took\n0:01:30\n"), 90);
 }
 
 TEST(ArrivalsTable, IsRefusedByItsLengthBeforeItIsRead) {
