@@ -22,6 +22,7 @@
 #include "reports/campaign/story_lines.h"
 #include "reports/campaign/suite.h"
 #include "reports/text/words.h"
+#include "scenarios/catalog/settings.h"
 #include "scenarios/story/load.h"
 #include "sim/fault_table.h"
 
@@ -36,6 +37,12 @@ bool takes_many_trials(const scenarios::SurpriseReport& surprise) {
     using scenarios::Surprise;
     return surprise.what == Surprise::promise_vacuous ||
            surprise.what == Surprise::path_unreached || surprise.what == Surprise::not_repaired;
+}
+
+/// Whether the setting says that the system lacks something: `database.unique_reply=absent`.
+bool removes_a_safeguard(const Scenario& story, const std::string& setting) {
+    const auto* const known = scenarios::find_setting(story, setting.substr(0, setting.find('=')));
+    return known != nullptr && known->without && setting == known->path + "=" + *known->without;
 }
 
 /// One call of `redeliver run`.
@@ -196,9 +203,13 @@ private:
         const bool has_trials = result.seeds > 0;
         if (!is_file(story.argument) || story.seed || !has_trials || Interruption::has_come())
             return notes;
+        // If all promises hold, the note shows that the story never tests the missing safeguard.
+        // If one breaks, it only distracts from the cause.
+        const bool breaks = result.is_wrong() || !story.scenario.expect.breaks.empty();
         for (const std::string& setting :
              without_effect(story.scenario, result.first_seed, result.seeds))
-            notes.push_back(fmt::format("{} has no effect here", setting));
+            if (!breaks || !removes_a_safeguard(story.scenario, setting))
+                notes.push_back(fmt::format("{} has no effect here", setting));
         return notes;
     }
 

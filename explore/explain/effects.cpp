@@ -41,9 +41,15 @@ bool is_about_the_trial(std::string_view path) {
     return !path.ends_with(".name") &&
            std::ranges::none_of(
                std::vector<std::string_view>{"expect.", "schedule.", "seeds", "faults.absent",
-                                             "stream_bound", "workload.messages",
-                                             "workload.arrivals."},
+                                             "faults.until", "quiet", "stream_bound",
+                                             "workload.messages", "workload.arrivals."},
                [&](std::string_view other) { return path.starts_with(other); });
+}
+
+/// A story that lists all its messages turns the generated ones off with `"runs": 0`.
+bool is_about_unused_generator(const Scenario& story, std::string_view path) {
+    if (story.workload.runs > 0 || story.workload.arrivals.are_given()) return false;
+    return path == "workload.runs" || path == "workload.span" || path == "workload.sessions";
 }
 
 /// Compares trials of a story with those of the story with one value as usual.
@@ -106,6 +112,7 @@ std::vector<std::string> settings_without_effect(const Scenario& story, const Sc
         const json::Value* const before = value_at(usual, setting.path);
         if (now == nullptr || before == nullptr || !is_about_the_trial(setting.path)) continue;
         if (json::print(*now) == json::print(*before)) continue;
+        if (is_about_unused_generator(story, setting.path)) continue;
         const auto setting_to = [&](const json::Value& value) {
             std::string text =
                 value.kind == json::Value::Kind::text ? value.text : json::print(value);

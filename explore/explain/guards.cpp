@@ -38,15 +38,15 @@ public:
             nearly.push_back(1u << guard);
         }
         std::vector<std::uint64_t> breaking;
-        bool is_redelivered = false;
+        bool is_disturbed = false;
         for (std::uint64_t seed = first_seed; seed < first_seed + std::min(seeds, most_seeds) &&
                                               breaking.size() < most_breaking_seeds;
              ++seed) {
-            is_redelivered = is_redelivered || redelivers(seed);
+            is_disturbed = is_disturbed || may_need_a_guard(seed);
             const auto breaks = [&](std::uint32_t subset) {
                 return broken_without(subset, seed).has_value();
             };
-            if (is_redelivered && std::ranges::any_of(nearly, breaks)) breaking.push_back(seed);
+            if (is_disturbed && std::ranges::any_of(nearly, breaks)) breaking.push_back(seed);
         }
         if (breaking.empty()) return {};
         std::vector<std::uint32_t> subsets;
@@ -68,11 +68,15 @@ private:
         return settings;
     }
 
-    bool redelivers(std::uint64_t seed) {
+    /// Whether a fault fired, or a message was submitted, delivered or worked on more than once.
+    bool may_need_a_guard(std::uint64_t seed) {
         const Plan plan = plan_of(runner_, scenario_, seed);
         const TrialResult result = runner_.run(scenario_, plan, seed, Level::ledger);
         events_ = std::max(events_, result.events);
-        return result.outcomes.redelivered > 0;
+        return result.inert_faults.size() < plan.faults.size() || result.outcomes.redelivered > 0 ||
+               result.outcomes.worked_twice > 0 ||
+               std::ranges::any_of(plan.messages,
+                                   [](const Message& each) { return each.submissions > 1; });
     }
 
     /// The first promise that was to hold and breaks.

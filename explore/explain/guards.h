@@ -20,8 +20,9 @@ struct Guards {
 };
 
 /// The fewest values of the system that a story leaves to their defaults and without which a
-/// promise breaks that is to hold. Nothing when there are none, or when no message was delivered
-/// again, so that nothing had to guard it. `is_written` tells of a path whether the story has it.
+/// promise breaks that is to hold. Nothing when there are none, or when no fault fired and no
+/// message came twice, so that nothing had to guard it. `is_written` tells of a path whether the
+/// story has it.
 std::optional<Guards> find_guards(const Scenario& scenario, std::uint64_t first_seed,
                                   std::uint64_t seeds,
                                   const std::function<bool(std::string_view path)>& is_written);

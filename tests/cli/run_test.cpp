@@ -194,6 +194,45 @@ TEST(Run, RunsAFileLikeAStoryOfTheCatalogue) {
     EXPECT_THAT(finished.out, HasSubstr("mine "));
 }
 
+TEST(Run, SaysThatAStoryHoldsOnlyByTheDefaultRepublisher) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("lost.json", R"({
+        "name": "lost", "story": "The only XADD is lost, and nobody submits again.",
+        "system": {"users": {"attempts": 1}}, "workload": {"runs": 1},
+        "faults": {"pinned": [{"operation": "XADD", "subject": "run-1", "drop": {}}]},
+        "expect": {"holds": ["no_run_lost"]}, "seeds": 2})");
+    const Finished finished = run_program({.arguments = {"run", story, "--json"}});
+    EXPECT_EQ(Json::parse(finished.out)["stories"][0]["unwritten"]["without"],
+              Json::array({"republisher.republish=never"}));
+}
+
+TEST(Run, HasNoNoteOnSettingsThatOnlyTurnOffOrBoundSomething) {
+    const TemporaryFolder folder;
+    Json story = Json::parse(R"({"name": "listed", "story": "All messages are listed.",
+        "workload": {"runs": 0, "span": "1m"}, "quiet": "15m", "seeds": 2})");
+    for (int number = 1; number <= 12; ++number)
+        story["workload"]["messages"].push_back({{"number", number}});
+    const Finished finished =
+        run_program({.arguments = {"run", folder.write("listed.json", story.dump())}});
+    EXPECT_EQ(finished.exit_code, 0) << finished.err;
+    EXPECT_THAT(finished.out, Not(HasSubstr("has no effect")));
+}
+
+TEST(Run, NotesAUselessFixOfAFailureButNoMissingSafeguard) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("slow.json", R"({
+        "name": "slow", "story": "A call takes longer than the idle threshold.",
+        "system": {"worker": {"work_time": "40s", "short_circuit": "always_work",
+                              "status_changes": "unconditional", "deduplicate": "none",
+                              "lease_time": "2m"},
+                   "republisher": {"republish": "never"}, "database": {"unique_reply": "absent"}},
+        "workload": {"runs": 1}, "seeds": 2})");
+    const Finished finished = run_program({.arguments = {"run", story, "--explain-seconds", "0"}});
+    EXPECT_EQ(finished.exit_code, 1) << finished.err;
+    EXPECT_THAT(finished.out, HasSubstr("worker.lease_time=2m has no effect here"));
+    EXPECT_THAT(finished.out, Not(HasSubstr("always_work has no effect")));
+}
+
 /// A story of one message and no fault.
 std::string small_story(const std::string& name, const std::string& more = "") {
     return "{\"name\": \"" + name + "\", \"story\": \"One message.\", \"workload\": {\"runs\": 1}" +
