@@ -50,6 +50,16 @@ auto distance(const Variation& variation) {
     return std::tuple(variation.origin, is_count, variation.faults);
 }
 
+/// How long a read waits for entries decides who is the first to see an abandoned one, and an
+/// interval only when somebody looks.
+bool helps_only_by_luck(const Knob& knob) {
+    return knob.path == "worker.block" || knob.path.ends_with(".interval");
+}
+
+std::string path_in(const Variation& variation) {
+    return variation.setting.substr(0, variation.setting.find('='));
+}
+
 bool is_mistake(const Scenario& scenario, std::string_view path, std::string_view value) {
     const Setting* const setting = find_setting(scenario, path);
     return setting != nullptr && std::ranges::count(setting->mistakes, value) > 0;
@@ -67,7 +77,9 @@ public:
           story_budget_(options.patience),
           hints_(options.hints),
           whole_story_(options.story == nullptr ? broken.scenario : *options.story),
-          story_(runner, whole_story_, breakage.promise, story_budget_) {}
+          knobs_(knobs_of(broken.scenario)),
+          defaults_(knobs_of(as_usual(broken.scenario))),
+          story_(runner, whole_story_, breakage.promise, story_budget_, options.patience) {}
 
     Explanation run() {
         before_ = tried(broken_);
@@ -99,30 +111,56 @@ private:
 
     std::uint64_t most_events() const { return 100'000 + 20 * before_->events; }
 
+    const std::string& default_of(const Knob& knob) const {
+        const auto found = std::ranges::find(defaults_, knob.path, &Knob::path);
+        return found == defaults_.end() ? knob.value : found->value;
+    }
+
+    /// The budget may not last for all settings, so the likely causes come first: the policies and
+    /// durations in which the story differs from the defaults.
     void look_for_ways_out() {
         try_repair();
-        for (const Knob& knob : knobs_of(broken_.scenario))
-            // How long a read waits for entries decides who is the first to see an abandoned one,
-            // and an interval only when somebody looks: they help by luck.
-            if (knob.path != "worker.block" && !knob.path.ends_with(".interval")) try_knob(knob);
+        std::vector<Knob> knobs = knobs_;
+        std::erase_if(knobs, helps_only_by_luck);
+        for (const Knob& knob : knobs)
+            if (knob.kind == Knob::Kind::word)
+                try_setting(knob, default_of(knob), Variation::Origin::usual);
+        std::ranges::stable_sort(knobs, {}, [&](const Knob& knob) {
+            if (knob.kind == Knob::Kind::duration) return knob.value == default_of(knob) ? 2 : 0;
+            return knob.kind == Knob::Kind::word ? 1 : 3;
+        });
+        for (const Knob& knob : knobs) try_knob(knob);
     }
 
     void keep_what_helps_the_story() {
+        paying_ = &story_budget_;  // A margin is tried in the case too, whose budget may be gone.
         std::vector<Variation> found = std::exchange(explanation_.passing, {});
-        std::ranges::stable_sort(found, {}, &distance);
-        for (Variation& variation : found) {
-            if (explanation_.passing.size() == most_ways_out || story_budget_.has_ended()) return;
-            if (helps_the_story(variation)) explanation_.passing.push_back(std::move(variation));
+        std::ranges::stable_sort(found, {}, [&](const Variation& each) {
+            return std::pair(distance(each), std::ranges::find(knobs_, path_in(each), &Knob::path));
+        });
+        std::vector<std::optional<bool>> helps(found.size());
+        const auto check = [&](std::size_t each) {
+            if (!helps[each])
+                helps[each] = !story_budget_.has_ended() && helps_the_story(found[each]);
+            return *helps[each];
+        };
+        // An amount is listed before a default, but takes several times as many trials to check.
+        for (std::size_t each = 0; each < found.size(); ++each) {
+            const Variation::Origin origin = found[each].origin;
+            const bool is_likely =
+                origin == Variation::Origin::repair || origin == Variation::Origin::usual;
+            if (is_likely && check(each)) break;
         }
+        for (std::size_t each = 0; each < found.size(); ++each)
+            if (explanation_.passing.size() < most_ways_out && check(each))
+                explanation_.passing.push_back(std::move(found[each]));
     }
 
     /// An amount may have to go further than the case needs.
     bool helps_the_story(Variation& variation) {
         if (variation.origin != Variation::Origin::amount) return is_worth_it(variation);
         const std::size_t equals = variation.setting.find('=');
-        const std::string path = variation.setting.substr(0, equals);
-        const std::vector<Knob> knobs = knobs_of(broken_.scenario);
-        Knob knob = *std::ranges::find(knobs, path, &Knob::path);
+        Knob knob = *std::ranges::find(knobs_, path_in(variation), &Knob::path);
         const std::int64_t was = knob.amount();
         knob.value = variation.setting.substr(equals + 1);
         const std::int64_t helps = knob.amount();
@@ -149,17 +187,16 @@ private:
         if (!price) return false;
         variation.price = *std::move(price);
         // Of the story: the case may have been made smaller in this as well.
-        const std::string path = variation.setting.substr(0, variation.setting.find('='));
-        variation.was = value_in(whole_story_, path).value_or(variation.was);
+        variation.was = value_in(whole_story_, path_in(variation)).value_or(variation.was);
         return true;
     }
 
     /// Nothing when the budget has ended.
     std::optional<TrialResult> tried(const Case& changed) {
-        if (!budget_.take()) return {};
+        if (!paying_->take()) return {};
         TrialResult result =
             runner_.run(changed.scenario, changed.plan, changed.seed, Level::ledger);
-        budget_.spend(result.events);
+        paying_->spend(result.events);
         return result;
     }
 
@@ -191,7 +228,7 @@ private:
         const auto known = settings_.find(setting);
         if (known != settings_.end()) return known->second;
         const auto how = tried(setting);
-        if (!budget_.has_ended()) settings_.emplace(setting, how);
+        if (!paying_->has_ended()) settings_.emplace(setting, how);
         return how;
     }
 
@@ -250,15 +287,14 @@ private:
         const auto setting = repairing_setting(broken_.scenario);
         if (!setting) return;
         const std::size_t equals = setting->find('=');
-        const std::vector<Knob> knobs = knobs_of(broken_.scenario);
-        const auto knob = std::ranges::find(knobs, setting->substr(0, equals), &Knob::path);
-        if (knob != knobs.end())
+        const auto knob = std::ranges::find(knobs_, setting->substr(0, equals), &Knob::path);
+        if (knob != knobs_.end())
             try_setting(*knob, setting->substr(equals + 1), Variation::Origin::repair);
     }
 
     void try_knob(const Knob& knob) {
         if (knob.kind == Knob::Kind::word) {
-            const auto usual = value_in(as_usual(broken_.scenario), knob.path);
+            const std::string& usual = default_of(knob);
             for (const std::string_view word : knob.words)
                 try_setting(knob, word,
                             word == usual ? Variation::Origin::usual : Variation::Origin::other);
@@ -304,9 +340,12 @@ private:
     TrialBudget budget_;
     /// Of its own, so that a large story does not leave the last chance without any.
     TrialBudget story_budget_;
+    TrialBudget* paying_ = &budget_;  ///< The budget that trials of the case are taken from.
     std::optional<TrialResult> before_;
     Hints hints_;
     const Scenario& whole_story_;
+    const std::vector<Knob> knobs_;
+    const std::vector<Knob> defaults_;
     WholeStory story_;
     std::map<std::string, std::optional<Kept>> settings_;
     Explanation explanation_;

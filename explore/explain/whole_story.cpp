@@ -16,11 +16,15 @@ namespace {
 
 using properties::Holds;
 
-constexpr std::uint64_t seeds_tried = 100;
+/// An amount has to pass on this many times as many seeds again: it may be a little short, or help
+/// by luck, since a fault at a fixed instant just misses what it would hit a little later.
+constexpr std::uint64_t confirming_factor = 2;
 
-/// That an amount has to pass as well: it may be a little short, or help by luck, since a fault
-/// that strikes at a fixed instant just misses what it would hit a little later.
-constexpr std::uint64_t seeds_confirming = 200;
+/// The budget should last for so many runs of all seeds: the baseline, two amounts and a policy.
+constexpr std::uint64_t rounds_in_budget = 8;
+
+/// Fewer seeds say something about a change only if the promise broke in so many without it.
+constexpr std::uint64_t fewest_violations = 3;
 
 /// By how much everything may come later, in relation to whoever looks at intervals, and faults in
 /// relation to the messages.
@@ -46,6 +50,12 @@ void move_instants(Plan& plan, std::uint64_t seed) {
                                                     drawn(2 + fault, 2 * fault_sooner_or_later));
 }
 
+void add_broken(const TrialResult& result, std::vector<std::string>& broken) {
+    for (const PromiseVerdict& each : result.verdicts)
+        if (each.verdict.holds == Holds::violated && std::ranges::count(broken, each.name) == 0)
+            broken.emplace_back(each.name);
+}
+
 bool is_too_dear(const Price& price) {
     if (price.after.lost > price.before.lost) return true;
     if (price.after.answered_twice > price.before.answered_twice) return true;
@@ -56,23 +66,34 @@ bool is_too_dear(const Price& price) {
 
 }  // namespace
 
+WholeStory::WholeStory(TrialRunner& runner, const Scenario& story, std::string promise,
+                       TrialBudget& budget, const Patience& patience)
+    : runner_(runner),
+      story_(story),
+      promise_(std::move(promise)),
+      budget_(budget),
+      baseline_events_(
+          static_cast<std::uint64_t>(patience.length().count() * Patience::events_in_a_second) /
+          rounds_in_budget) {}
+
 std::optional<Price> WholeStory::price_of(const std::string& setting) {
-    if (!before_) before_ = run(story_, Until::all_are_run, {first_seed, seeds_tried});
+    if (!before_) before_ = run(story_, Until::baseline_is_known, {first_seed, Price::most_seeds});
     if (!before_) return {};
+    const std::uint64_t seeds = before_->seeds;
     Scenario changed = story_;
     try {
         apply_setting(changed, setting);
         const CappedTrials capped(runner_, 100'000 + 20 * before_->events);
-        const auto after = run(changed, Until::one_is_worse, {first_seed, seeds_tried});
+        const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
         if (!after || !after->has_held) return {};
-        Price price{before_->outcomes, after->outcomes};
+        Price price{before_->outcomes, after->outcomes, seeds};
         if (is_too_dear(price)) return {};
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';
         // They are over some day, and what only waits for that repairs nothing.
         if (is_amount && after->struck * 100 < before_->struck * 95) return {};
         if (is_amount && !run(changed, Until::one_is_worse,
-                              {first_seed + seeds_tried, seeds_confirming, Instants::moved}))
+                              {first_seed + seeds, confirming_factor * seeds, Instants::moved}))
             return {};
         return price;
     } catch (const BadInput&) {
@@ -85,6 +106,8 @@ std::optional<Price> WholeStory::price_of(const std::string& setting) {
 std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until until,
                                                  const Seeds& seeds) {
     Tally tally;
+    std::uint64_t events = 0;
+    std::uint64_t violations = 0;
     const AddressBook book = survey(runner_, story);
     Scenario later = story;
     if (seeds.instants == Instants::moved)
@@ -95,15 +118,28 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
         if (seeds.instants == Instants::moved) move_instants(plan, seed);
         const TrialResult result = runner_.run(later, plan, seed, Level::ledger);
         budget_.spend(result.events);
-        if (until == Until::one_is_worse && is_worse(result)) return {};
+        if (until == Until::one_is_worse && is_worse(result)) {
+            if (before_->seeds == Price::most_seeds) return {};
+            // A short baseline can miss a promise that the unchanged story breaks in a few seeds.
+            Scenario unchanged = story_;
+            unchanged.faults.until = later.faults.until;
+            if (!budget_.take()) return {};
+            const TrialResult same_seed = runner_.run(unchanged, plan, seed, Level::ledger);
+            budget_.spend(same_seed.events);
+            add_broken(same_seed, before_->broken);
+            if (is_worse(result)) return {};
+        }
         tally.outcomes.add(result.outcomes);
         tally.struck += plan.faults.size() - result.inert_faults.size();
         tally.has_held |= verdict_of(result, promise_).holds == Holds::holds;
         tally.events = std::max(tally.events, result.events);
-        for (const PromiseVerdict& each : result.verdicts)
-            if (each.verdict.holds == Holds::violated &&
-                std::ranges::count(tally.broken, each.name) == 0)
-                tally.broken.emplace_back(each.name);
+        add_broken(result, tally.broken);
+        ++tally.seeds;
+        events += result.events;
+        if (verdict_of(result, promise_).holds == Holds::violated) ++violations;
+        if (until == Until::baseline_is_known && events >= baseline_events_ &&
+            violations >= fewest_violations)
+            break;
     }
     return tally;
 }

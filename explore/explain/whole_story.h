@@ -13,16 +13,22 @@ namespace redeliver::scenarios {
 
 /// What the same seeds of a whole story come to as it is, and with one value changed.
 struct Price {
+    /// The number of seeds, unless the trials of the story are too long for the budget.
+    static constexpr std::uint64_t most_seeds = 100;
+
     properties::Outcomes before;
     properties::Outcomes after;
+    std::uint64_t seeds = most_seeds;
 };
 
 /// A case is small, and what keeps its promise may not help the story that it came from. Here a
 /// change is tried in all of that, on seeds that had no part in choosing it.
 class WholeStory {
 public:
-    WholeStory(TrialRunner& runner, const Scenario& story, std::string promise, TrialBudget& budget)
-        : runner_(runner), story_(story), promise_(std::move(promise)), budget_(budget) {}
+    /// `patience` is the size of `budget`. A story with long trials is checked on fewer seeds, so
+    /// that the budget lasts for several changes.
+    WholeStory(TrialRunner& runner, const Scenario& story, std::string promise, TrialBudget& budget,
+               const Patience& patience);
 
     /// Nothing when the change is no repair there: the promise breaks, or another one that the
     /// story keeps as it is, or more messages are lost or answered twice, or the longest wait more
@@ -35,10 +41,11 @@ private:
         properties::Outcomes outcomes;
         std::vector<std::string> broken;  ///< Promises, in any seed.
         bool has_held = false;
+        std::uint64_t seeds = 0;
         std::uint64_t events = 0;  ///< Of the longest trial.
         std::uint64_t struck = 0;  ///< Faults, in all trials.
     };
-    enum class Until : std::uint8_t { all_are_run, one_is_worse };
+    enum class Until : std::uint8_t { baseline_is_known, one_is_worse };
     enum class Instants : std::uint8_t { as_written, moved };
     struct Seeds {
         std::uint64_t first;
@@ -54,6 +61,7 @@ private:
     const Scenario& story_;
     std::string promise_;
     TrialBudget& budget_;
+    std::uint64_t baseline_events_;  ///< The share of the budget for the unchanged story.
     std::optional<Tally> before_;
 };
 

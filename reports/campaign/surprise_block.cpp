@@ -173,8 +173,10 @@ std::string nearest_pass(const Explained& explained) {
     if (explained.explanation.hints == scenarios::Hints::hidden) return {};
     if (!explained.explanation.passing.empty()) {
         const scenarios::Variation& nearest = explained.explanation.passing.front();
-        return labelled_line("passes",
-                             fmt::format("--set {} (now {})", nearest.setting, nearest.was));
+        std::string text = fmt::format("--set {} (now {})", nearest.setting, nearest.was);
+        if (nearest.price.seeds < scenarios::Price::most_seeds)
+            text += fmt::format(", checked on {} only", counted(nearest.price.seeds, "seed"));
+        return labelled_line("passes", text);
     }
     const auto& faults = explained.explanation.faults;
     for (std::size_t fault = 0; fault < faults.size(); ++fault)

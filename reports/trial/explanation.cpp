@@ -154,7 +154,10 @@ std::string variation_text(const Variation& variation) {
     if (variation.origin == Variation::Origin::repair) text += ": the repair that the story names";
     if (variation.faults == Variation::Faults::miss)
         text += "; a fault then finds nothing to strike";
-    return text + "; the whole story: " + price_text(variation.price);
+    text += "; the whole story";
+    if (variation.price.seeds < scenarios::Price::most_seeds)
+        text += fmt::format(", on {} only", counted(variation.price.seeds, "seed"));
+    return text + ": " + price_text(variation.price);
 }
 
 std::string variation_lines(const Explained& explained, const Look& look) {

@@ -280,6 +280,31 @@ TEST(Explain, EndsInconclusivelyWhereItsBudgetEnds) {
     EXPECT_THAT(finished.out, HasSubstr("the budget ended after 5"));
 }
 
+/// Its trials are so long that the budget lasts neither for all settings nor for 100 seeds.
+constexpr const char* six_hours = R"({
+    "name": "ninety", "story": "Calls of 90 s for six hours, with an idle threshold of 60 s.",
+    "system": {"worker": {"count": 4, "batch": 1, "work_time": "90s", "idle_threshold": "60s",
+                          "short_circuit": "always_work", "status_changes": "unconditional",
+                          "deduplicate": "none"},
+               "republisher": {"republish": "never"}, "database": {"unique_reply": "absent"}},
+    "workload": {"runs": 60, "span": "6h"}, "expect": {"holds": ["exactly_one_reply"]},
+    "faults": {"until": "7h"}, "seeds": 1})";
+
+TEST(Explain, FindsTheLikelyFixesOfAStoryWithLongTrials) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("ninety.json", six_hours);
+    const std::string out = run_program({.arguments = {"explain", story}}).out;
+    EXPECT_THAT(out, HasSubstr("--set worker.idle_threshold="));
+    EXPECT_THAT(out, HasSubstr("--set database.unique_reply=present"));
+}
+
+TEST(Explain, FindsAFixWithinTheSmallBudgetOfRunAndSaysHowItWasChecked) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("ninety.json", six_hours);
+    EXPECT_THAT(run_program({.arguments = {"run", story}}).out,
+                testing::ContainsRegex("passes +--set .*, checked on [0-9]+ seeds only"));
+}
+
 TEST(Explain, WritesNothingAndGivesNoCommandsUnlessItIsTold) {
     const TemporaryFolder folder;
     const auto explain = [&](std::vector<std::string> more) {
