@@ -27,9 +27,6 @@ using scenarios::TrialResult;
 constexpr const char* case_file = "case.json";
 constexpr const char* trace_file = "trace.jsonl";
 
-/// To find out what keeps a promise; enough for all but the largest stories.
-constexpr scenarios::Patience explaining = {.trials = 3'000};
-
 bool is_trace(const std::string& what) { return what.ends_with(".jsonl"); }
 
 /// One call of `redeliver report`.
@@ -61,7 +58,8 @@ private:
         const std::string replay = system_of(of.scenario).program() + " replay " +
                                    reports::shell_word((options_.folder / case_file).string());
         const reports::TraceWindow window = options_.window.value_or(reports::TraceWindow{});
-        Trace trace = traced_case(runner_, of, why(of), replay, options_.hints, window);
+        Trace trace =
+            traced_case(runner_, of, why(of), replay, options_.hints, window, options_.window_size);
         if (is_story_) trace.commands.push_back(replay_by_seed(of));
         write(case_file, write_case(of));
         write(trace_file, write_trace(trace));
@@ -105,6 +103,7 @@ private:
     }
 
     std::optional<reports::WhyBroken> why(const Case& of) {
+        if (options_.explaining.length().count() <= 0) return {};
         const TrialResult result =
             runner_.run(of.scenario, of.plan, of.seed, scenarios::Level::ledger);
         const auto promise = first_broken(of.scenario, result);
@@ -114,9 +113,9 @@ private:
             return {};
         const auto breakage = breakage_of(result, of.plan, *promise);
         if (!breakage) return {};
-        return reports::WhyBroken{
-            *promise, scenarios::explain(runner_, of, *breakage,
-                                         {.patience = explaining, .hints = options_.hints})};
+        return reports::WhyBroken{*promise, scenarios::explain(runner_, of, *breakage,
+                                                               {.patience = options_.explaining,
+                                                                .hints = options_.hints})};
     }
 
     void write(const std::string& name, const std::string& text) {

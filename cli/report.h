@@ -8,6 +8,7 @@
 
 #include "cli/exit_code.h"
 #include "cli/run.h"
+#include "cli/traced_case.h"
 #include "explore/explain/explain.h"
 #include "reports/exports/exports.h"
 
@@ -24,6 +25,9 @@ struct ReportOptions {
     std::filesystem::path folder;
     std::vector<const reports::Export*> forms;
     scenarios::Hints hints = scenarios::Hints::given;
+    WindowSize window_size = WindowSize::fitted;
+    /// The budget of each half of an explanation: for the trial, and for the whole story.
+    scenarios::Patience explaining = brief;
 };
 
 /// `redeliver report`: a trial as files for browsers and other tools. Of a story or a case it also

@@ -37,9 +37,13 @@ ReportArguments::ReportArguments(Syntax command) {
     command.option("--seed", "SEED", seed_, "of a story (default 1)");
     command.option("--set", "PATH=VALUE", settings_,
                    "change one value first, as for run (repeatable)");
-    command.option("--steps", "N", steps_, "keep at most so many of its steps (default 20000)");
+    command.option("--steps", "N", steps_,
+                   "keep at most so many of its steps (default 20000, fewer with large tables)");
     command.option("--around", "STEP", around_,
                    "keep those round this one (default: the first breach)");
+    command.option("--explain-seconds", "N", explain_seconds_,
+                   "time to look for a fix (default: a few seconds, counted in simulated events; "
+                   "0 for none)");
     command.flag("--no-hints", no_hints_, "without what would keep the promise, for exercises");
     command.teach(help::after_report);
 }
@@ -49,6 +53,12 @@ ReportOptions ReportArguments::options() const {
     ReportOptions options{.what = what_, .settings = settings_, .folder = folder_, .forms = {}};
     if (no_hints_) options.hints = scenarios::Hints::hidden;
     if (seed_) options.seed = parse_number("--seed", *seed_, {});
+    if (explain_seconds_) {
+        const auto seconds = parse_number("--explain-seconds", *explain_seconds_, {.most = 86'400});
+        options.explaining = {.events = scenarios::Patience::any_events,
+                              .time = std::chrono::milliseconds(seconds * 1'000 / 2)};
+    }
+    if (steps_) options.window_size = WindowSize::exact;
     if (steps_ || around_) options.window.emplace();
     constexpr Bounds steps{.least = 1, .most = std::numeric_limits<sim::StepNumber>::max()};
     if (steps_)

@@ -23,6 +23,7 @@ private:
     std::vector<std::string> settings_;
     std::optional<std::string> steps_;
     std::optional<std::string> around_;
+    std::optional<std::string> explain_seconds_;
     std::string folder_;
     std::vector<std::string> forms_;
     bool no_hints_ = false;

@@ -6,22 +6,62 @@
 #include "cli/files.h"
 #include "explore/explain/neighbours.h"
 #include "reports/exports/exports.h"
+#include "reports/steps/plain_tables.h"
 #include "reports/text/words.h"
 #include "reports/trace/neighbours.h"
 
 namespace redeliver::cli {
 
+namespace {
+
+/// Rows of the tables times steps of the window. All rows are compared after every command that a
+/// server runs, and so many take about two seconds.
+constexpr std::uint64_t most_row_steps = 10'000'000;
+
+std::uint64_t rows_of(const scenarios::StateSnapshot& state, const scenarios::Recording& texts) {
+    std::uint64_t rows = 0;
+    for (const auto& table : reports::plain_tables(state, texts, reports::Idle::since))
+        rows += table.rows.size();
+    return rows;
+}
+
+/// As reports::trace_of, but starts again with a smaller window if the tables at the first step are
+/// too large for this one.
+reports::Trace fitted_trace_of(const reports::Trial& trial, const scenarios::States& states,
+                               const std::optional<reports::WhyBroken>& why,
+                               reports::TraceWindow window) {
+    std::optional<std::uint64_t> rows;
+    bool fits = true;
+    const auto checked_states = [&](sim::StepNumber first, sim::StepNumber last,
+                                    const scenarios::StateVisitor& visit) {
+        states(first, last, [&](const auto& state, const auto& texts) {
+            if (!visit(state, texts)) return false;  // The trace goes without tables.
+            if (!rows) rows = rows_of(state, texts);
+            fits = *rows * (last - first) <= most_row_steps;
+            return fits;
+        });
+    };
+    reports::Trace trace = reports::trace_of(trial, checked_states, why, window);
+    if (fits) return trace;
+    window.most = static_cast<std::uint32_t>(most_row_steps / *rows);
+    return reports::trace_of(trial, states, why, window);
+}
+
+}  // namespace
+
 reports::Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case& of,
                            const std::optional<reports::WhyBroken>& why, const std::string& replay,
-                           scenarios::Hints hints, const reports::TraceWindow& window) {
+                           scenarios::Hints hints, const reports::TraceWindow& window,
+                           WindowSize size) {
     const scenarios::TrialResult result =
         runner.run(of.scenario, of.plan, of.seed, scenarios::Level::everything);
     if (window.around > result.steps)
         throw UsageError(fmt::format("--around: found '{}', allowed is a step from 1 to {}",
                                      window.around, result.steps));
-    reports::Trace trace =
-        reports::trace_of({of.scenario, of.plan, of.seed, result},
-                          runner.states_of(of.scenario, of.plan, of.seed), why, window);
+    const reports::Trial trial{of.scenario, of.plan, of.seed, result};
+    const scenarios::States states = runner.states_of(of.scenario, of.plan, of.seed);
+    reports::Trace trace = size == WindowSize::exact ? reports::trace_of(trial, states, why, window)
+                                                     : fitted_trace_of(trial, states, why, window);
     trace.commands = {replay};
     if (why) reports::add_explanation(*why, replay, trace);
     if (hints == scenarios::Hints::hidden) return trace;

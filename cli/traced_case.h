@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -11,11 +12,18 @@
 
 namespace redeliver::cli {
 
+/// Whether a trace may hold fewer steps than its window allows.
+enum class WindowSize : std::uint8_t {
+    fitted,  ///< fewer where the tables are so large that all steps would take a long time
+    exact
+};
+
 /// The trace of a case, with the trials around it. `replay` is the command that shows it. Throws
 /// UsageError for a window round a step that there is not.
 reports::Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case& of,
                            const std::optional<reports::WhyBroken>& why, const std::string& replay,
-                           scenarios::Hints hints, const reports::TraceWindow& window = {});
+                           scenarios::Hints hints, const reports::TraceWindow& window = {},
+                           WindowSize size = WindowSize::fitted);
 
 /// Writes the trace and the page of a shrunk case that is in a file into the folder of that file,
 /// where the case before it was shrunk is `case.json`, and says where the page is.

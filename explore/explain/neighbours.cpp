@@ -16,8 +16,8 @@ using Tells = Neighbour::Tells;
 /// What a neighbour may take that does not come to rest: so much more than the trial itself.
 std::uint64_t event_cap(const TrialResult& result) { return 10'000 + 10 * result.steps; }
 
-/// Steps of all neighbours together, beyond which no more are run: half a minute or so.
-constexpr std::uint64_t most_steps_run = 20'000'000;
+/// Steps of all neighbours together, beyond which no more are run: a few seconds.
+constexpr std::uint64_t most_steps_run = 3'000'000;
 
 std::vector<std::string> other_values(const Knob& knob) {
     std::vector<std::string> values;
@@ -41,7 +41,7 @@ struct Changes {
     std::size_t telling_why = 0;
 };
 
-Changes changes_of(const Case& of, const std::vector<Variation>& passing) {
+Changes changes_of(const Case& of, std::uint64_t steps, const std::vector<Variation>& passing) {
     std::vector<OneChange> all;
     const auto add = [&](OneChange change) {
         if (std::ranges::count(all, change) == 0) all.push_back(std::move(change));
@@ -50,7 +50,16 @@ Changes changes_of(const Case& of, const std::vector<Variation>& passing) {
         all.push_back({.without_fault = fault});
     for (const Variation& each : passing) add(change_of(each));
     const std::size_t telling_why = all.size();
-    for (const Knob& knob : knobs_of(of.scenario))
+    std::vector<Knob> knobs = knobs_of(of.scenario);
+    // If only some can be run, they should be about the values that the story sets.
+    if (steps * 2 * knobs.size() > most_steps_run) {
+        const std::vector<Knob> defaults = knobs_of(as_usual(of.scenario));
+        std::ranges::stable_partition(knobs, [&](const Knob& knob) {
+            const auto usual = std::ranges::find(defaults, knob.path, &Knob::path);
+            return usual != defaults.end() && usual->value != knob.value;
+        });
+    }
+    for (const Knob& knob : knobs)
         for (std::string& value : other_values(knob))
             add({.path = knob.path, .value = std::move(value)});
     return {std::move(all), telling_why};
@@ -86,7 +95,7 @@ void visit_neighbours(TrialRunner& runner, const Case& of, const TrialResult& re
                       const std::vector<Variation>& passing,
                       const std::function<void(const Neighbour&)>& visit) {
     const CappedTrials capped(runner, event_cap(result));
-    const Changes changes = changes_of(of, passing);
+    const Changes changes = changes_of(of, result.steps, passing);
     std::uint64_t steps_run = 0;
     for (std::size_t i = 0; i < changes.all.size() && steps_run <= most_steps_run; ++i) {
         const auto other = with_change(of, changes.all[i]);

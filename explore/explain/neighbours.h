@@ -42,8 +42,8 @@ struct Neighbour {
 /// fault; with what was found to keep a promise; with each policy set to each other word, numbers
 /// and durations to a half and the double. What the system does not take is left out.
 ///
-/// Of trials of more than a few hundred thousand steps not all of that is tried: it would take
-/// minutes. `result` is that of the case itself, `passing` of its explanation, if there is one.
+/// Of a trial with tens of thousands of steps, only as many changes are tried as take a few
+/// seconds. `result` is that of the case itself, `passing` of its explanation, if there is one.
 void visit_neighbours(TrialRunner& runner, const Case& of, const TrialResult& result,
                       const std::vector<Variation>& passing,
                       const std::function<void(const Neighbour&)>& visit);

@@ -48,12 +48,15 @@ sim::StepNumber first_difference(const Recording& trial, const Recording& neighb
 
 /// What a timeline shows of it; nothing when that is too much to keep.
 std::vector<TraceStep> shown_steps(const Recording& recording) {
-    std::vector<TraceStep> shown;
+    std::vector<const sim::Step*> steps;
     for (const sim::Step& step : recording.steps) {
         if (!is_shown(recording, step)) continue;
-        if (shown.size() == most_neighbour_steps) return {};
-        shown.push_back(trace_step(recording, step));
+        if (steps.size() == most_neighbour_steps) return {};
+        steps.push_back(&step);
     }
+    std::vector<TraceStep> shown;
+    shown.reserve(steps.size());
+    for (const sim::Step* const step : steps) shown.push_back(trace_step(recording, *step));
     return shown;
 }
 

@@ -157,6 +157,22 @@ TEST_F(Report, OfALongTrialHoldsTheStepsThatWereAskedFor) {
     EXPECT_THAT(text("page/chart.txt"), HasSubstr("of 269"));
 }
 
+TEST_F(Report, OfATrialWithLargeTablesKeepsThemAndFewerSteps) {
+    const std::string story = folder().write("big.json", R"({"name": "big", "story": "Many.",
+        "system": {"worker": {"count": 4, "concurrency": 50, "acknowledge": "before_work"},
+                   "republisher": {"republish": "never"}},
+        "workload": {"arrivals": {"rate": "100/s", "lasts": "20s"}, "sessions": 1000},
+        "faults": {"pinned": [{"operation": "work", "subject": "run-1500", "crash": {}}]},
+        "expect": {"holds": ["exactly_one_reply"]}})");
+    const Finished finished = report({story, "--out", "page", "--explain-seconds", "0"});
+    ASSERT_EQ(finished.exit_code, 0) << finished.err;
+    const Json about = head("page/trace.jsonl");
+    const int steps = about["window"][1].get<int>() - about["window"][0].get<int>();
+    EXPECT_THAT(steps, AllOf(testing::Gt(1'000), testing::Lt(5'000)));
+    EXPECT_FALSE(about["tables"].empty());
+    EXPECT_FALSE(about.contains("explanation"));
+}
+
 TEST_F(Report, RefusesWhatItCannotUse) {
     report({"tiny", "--out", "page"});
     const auto refused = [&](const std::vector<std::string>& arguments) {
