@@ -168,10 +168,10 @@ private:
         if (row.message != nullptr)
             return lines(row, arrow_over(*row.message), arrow_text(*row.message));
         std::string lanes = idle_lanes();
-        if (const auto place = place_.find(place_of(trace_, *row.step)); place != place_.end())
+        if (const auto place = place_.find(place_of(*row.step)); place != place_.end())
             lanes[column(place->second)] = mark_of(row);
         std::string text = ascii_text(note_text(trace_, row));
-        if (place_of(trace_, *row.step).empty()) text = std::string(1, mark_of(row)) + " " + text;
+        if (place_of(*row.step).empty()) text = std::string(1, mark_of(row)) + " " + text;
         for (const TracePromise* const promise : row.broken)
             text += ascii_text(fmt::format("; BREAKS {}, {} {}", promise->name, promise->subject,
                                            promise->evidence));

@@ -117,7 +117,7 @@ private:
     }
 
     std::string note(const TraceStep& step, const std::string& text) const {
-        const auto place = ids_.find(std::string(place_of(trace_, step)));
+        const auto place = ids_.find(std::string(place_of(step)));
         if (place == ids_.end()) return over_all(text);
         return fmt::format("    Note over {}: {}\n", place->second, text);
     }

@@ -303,7 +303,7 @@ private:
 
     void add_instant(const TraceStep& step, const std::string& category, std::string name,
                      std::string_view scope) {
-        add_event("i", step.at_us, pid_of(place_of(trace_, step)), events_track, name,
+        add_event("i", step.at_us, pid_of(place_of(step)), events_track, name,
                   {{"s", scope}, {"cat", category}, {"args", args_of(step)}});
     }
 
@@ -312,6 +312,7 @@ private:
     struct Table {
         std::vector<std::string> columns;
         std::vector<std::vector<std::string>> rows;
+        std::string node;
     };
 
     void add_counters() {
@@ -321,24 +322,30 @@ private:
             for (const TableChange& change : step.tables) count(change, step.at_us, tables);
     }
 
-    /// How many entries of each group are pending and how many it lags behind, where that changed.
+    /// A table with a column `lag` lists consumer groups. Counts how many messages of each group
+    /// are pending and how many it lags behind, where that changed.
     void count(const TableChange& change, std::int64_t at, std::map<std::string, Table>& tables) {
-        constexpr std::string_view prefix = "groups of ";
-        if (!change.title.starts_with(prefix)) return;
-        const std::string stream = change.title.substr(prefix.size());
+        if (!tables.contains(change.title) && std::ranges::count(change.columns, "lag") == 0)
+            return;
+        // `groups of orders` is about `orders`.
+        const std::size_t of = change.title.find(" of ");
+        const std::string source = change.title.substr(of == std::string::npos ? 0 : of + 4);
         Table& table = tables[change.title];
         const Table before = table;
-        if (change.kind != TableChange::Kind::change) table = {change.columns, {}};
+        if (change.kind == TableChange::Kind::create) table = {change.columns, {}, change.node};
+        if (change.kind == TableChange::Kind::drop) table.rows.clear();
         for (const RowChange& row : change.rows) apply(row, table);
         for (const std::string_view counter : {"pending", "lag"}) {
             const auto was = values(before, counter);
             const auto is = values(table, counter);
             for (const auto& [group, value] : is)
                 if (const auto old = was.find(group); old == was.end() || old->second != value)
-                    add_counter(fmt::format("{} of {} in {}", counter, group, stream), at, value);
+                    add_counter(table, fmt::format("{} of {} in {}", counter, group, source), at,
+                                value);
             for (const auto& [group, value] : was)
                 if (!is.contains(group) && !has_group(table, group))
-                    add_counter(fmt::format("{} of {} in {}", counter, group, stream), at, 0);
+                    add_counter(table, fmt::format("{} of {} in {}", counter, group, source), at,
+                                0);
         }
     }
 
@@ -375,10 +382,10 @@ private:
         return values;
     }
 
-    void add_counter(const std::string& name, std::int64_t at, std::uint64_t value) {
-        const auto broker = std::ranges::find(trace_.nodes, "broker", &TraceNode::role);
-        add_event("C", at, broker == trace_.nodes.end() ? world_ : pid_of(broker->name),
-                  events_track, name, {{"args", {{"entries", value}}}});
+    void add_counter(const Table& table, const std::string& name, std::int64_t at,
+                     std::uint64_t value) {
+        add_event("C", at, pid_of(table.node), events_track, name,
+                  {{"args", {{"entries", value}}}});
     }
 
     const Trace& trace_;

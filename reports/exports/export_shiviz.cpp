@@ -75,7 +75,7 @@ std::string shiviz(const Trace& trace) {
         log += fmt::format("{} {} showing {}\n", host, clock_text(clocks[host]), trace.extent());
     }
     for (const TraceStep& step : trace.steps) {
-        const std::string& host = hosts.of(place_of(trace, step));
+        const std::string& host = hosts.of(place_of(step));
         Clock& clock = clocks[host];
         if (const auto arrivals = sent_to.find(step.number); arrivals != sent_to.end())
             for (const sim::StepNumber sent : arrivals->second) merge(on_the_wire[sent], clock);

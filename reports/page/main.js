@@ -299,7 +299,7 @@ function begin() {
     show_tried(trial, "");
     view.follow_address(location.hash, {
         step: promise?.step || trial.last,
-        focus: /^run-/.test(promise?.subject ?? "") ? promise.subject : "",
+        focus: trial.is_message(promise?.subject) ? promise.subject : "",
         try: nearest?.title ?? "",
     });
     page.diagram.reveal(view.state.step, true);
@@ -317,7 +317,7 @@ try {
 
 /** For tests, and for the curious at a console. */
 window.redeliver = {
-    tables: (step) => page.trial.tables(step),
+    tables: (step) => page.trial.tables(step).map(({title, columns, rows}) => ({title, columns, rows})),
     arrows: () => page.trial.arrows(),
     marks: () => page.trial.marks(),
     bars: () => page.trial.bars(),

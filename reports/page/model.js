@@ -1,31 +1,9 @@
 // What a trace says, worked out: pure functions of the data, without a document in sight.
 
-/** What a step does inside a server has its client as the actor; these say which server it was. */
-const inside = {
-    broker: new Set([
-        "Added",
-        "Delivered",
-        "Reread",
-        "Claimed",
-        "Acknowledged",
-        "EntryRemoved",
-        "PendingDropped",
-        "DeadLettered",
-        "ConsumerDeleted",
-        "BrokerForgot",
-    ]),
-    database: new Set([
-        "Accepted",
-        "SubmissionAbsorbed",
-        "StatusChanged",
-        "ReplyStored",
-        "ReplyAbsorbed",
-        "RolledBack",
-        "DatabaseForgot",
-        "StatementFailed",
-    ]),
-};
-const gives_entries = new Set(["Delivered", "Reread", "Claimed"]);
+const is_delivery = (step) => step.meaning === "delivered";
+/** A delivery that takes the message away from another consumer. */
+const is_claim = (step) => is_delivery(step) && Boolean(step.delivery?.from);
+
 const strikes = new Set([
     "Crashed",
     "Paused",
@@ -51,6 +29,8 @@ class Trial {
         this.lanes = lanes_of(about.nodes ?? []);
         this.lane_of = new Map();
         this.lanes.forEach((lane, index) => lane.names.forEach((name) => this.lane_of.set(name, index)));
+        this.roles = new Map((about.nodes ?? []).map(({name, role}) => [name, role]));
+        this.messages = messages_of(about, steps);
         this.end_us = steps.length ? steps[steps.length - 1].at_us : 0;
         this.breaches = breaches_of(about);
         this.timeline = new TableHistory(about, steps);
@@ -87,16 +67,20 @@ class Trial {
 
     /** Where a step happens: the lane of the server, not that of the client it works for. */
     place(step) {
-        for (const role of ["broker", "database"]) {
-            if (!inside[role].has(step.kind)) continue;
-            const server = this.about.nodes.find((node) => node.role === role);
-            if (server) return server.name;
-        }
-        return step.actor || "";
+        return step.node || step.actor || "";
     }
 
     run_of(step) {
-        return step.about || (/^run-/.test(step.subject ?? "") ? step.subject : "");
+        return step.about || (this.is_message(step.subject) ? step.subject : "");
+    }
+
+    is_message(name) {
+        return Boolean(name) && this.messages.get(name) === name;
+    }
+
+    /** Whether a user submits a message in this step, or gets the answer. */
+    is_by_user(step) {
+        return Boolean(step?.is_shown && step.about) && this.roles.get(step.actor) === "user";
     }
 
     sign(step) {
@@ -129,6 +113,15 @@ class Trial {
             .sort((a, b) => a - b);
         return count_until(this.polls_, to) - count_until(this.polls_, from);
     }
+}
+
+/** The name of each message, by that name and by the ids that brokers have for it. */
+function messages_of(about, steps) {
+    const names = new Map();
+    for (const step of steps) if (step.about && step.delivery?.entry) names.set(step.delivery.entry, step.about);
+    for (const step of steps) if (step.about) names.set(step.about, step.about);
+    for (const {run} of about.runs ?? []) names.set(run, run);
+    return names;
 }
 
 function count_until(sorted, number) {
@@ -225,7 +218,7 @@ function arrows_of(trial) {
     for (const step of trial.steps) {
         if (step.kind === "Sent") {
             const request = arrow("request", step, step.actor, step.peer);
-            request.is_poll = !request.run && trial.step(step.cause)?.kind !== "Submitted";
+            request.is_poll = !request.run && !trial.is_by_user(trial.step(step.cause));
             requests.set(step.number, request);
             const key = channel(step.actor, step.peer, step.what);
             if (!open.has(key)) open.set(key, []);
@@ -270,28 +263,28 @@ function arrows_of(trial) {
             if (step.is_shown) request.is_shown = true;
             if (trial.run_of(step)) request.is_poll = false;
         }
-        if (gives_entries.has(step.kind)) {
+        if (is_delivery(step)) {
             const asked = open.get(channel(step.actor, trial.place(step), step.what))?.at(-1);
             if (asked) Object.assign(asked, {is_poll: false});
         }
         if (step.kind === "Replied") {
             const answer = arrow("answer", step, step.actor, step.peer);
             const effect = trial.step(step.cause);
-            answer.is_shown = Boolean(effect && gives_entries.has(effect.kind) && effect.is_shown);
+            answer.is_shown = Boolean(effect && is_delivery(effect) && effect.is_shown);
             if (answer.is_shown) answer.run = trial.run_of(effect);
             answer.is_poll = !answer.run && !answer.is_shown;
             answers.set(step.number, answer);
             const asked = open.get(channel(step.peer, step.actor, step.what))?.shift();
             if (asked && !asked.end) asked.answered = step.number;
         }
-        if (step.kind === "Claimed" && step.delivery?.from && step.delivery.from !== step.actor)
+        if (is_claim(step) && step.delivery.from !== step.actor)
             Object.assign(arrow("claim", step, step.delivery.from, step.actor), {
                 end: step.number,
                 is_shown: true,
             });
         if (!has_plumbing && step.is_shown && step.actor && trial.place(step) !== step.actor) {
             // A neighbour keeps no plumbing: what a client had a server do is an arrow of one step.
-            const single = gives_entries.has(step.kind)
+            const single = is_delivery(step)
                 ? arrow("answer", step, trial.place(step), step.actor)
                 : arrow("request", step, step.actor, trial.place(step));
             single.end = step.number;
@@ -299,13 +292,13 @@ function arrows_of(trial) {
     }
     for (const step of trial.steps) {
         // What a user is told.
-        if (step.kind !== "Answered") continue;
+        if (!trial.is_by_user(step)) continue;
         const arrival = trial.step(step.cause);
         const answer = arrival?.kind === "Arrived" ? answers.get(arrival.cause) : undefined;
         if (answer) answer.is_shown = true;
     }
     for (const request of requests.values())
-        if (trial.step(trial.step(request.start)?.cause)?.kind === "Submitted") request.is_shown = true;
+        if (trial.is_by_user(trial.step(trial.step(request.start)?.cause))) request.is_shown = true;
     return arrows;
 }
 
@@ -391,7 +384,6 @@ function spells_of(trial) {
 
 // ------------------------------------------------------------------ tables
 
-const uncounted = new Set(["idle", "seen at"]);
 const steps_between_checkpoints = 200;
 
 /** The tables as they are after each step. */
@@ -421,29 +413,27 @@ class TableHistory {
     }
 
     /**
-     * After the step at `index`, in the form of `replay --at --json`. Marked is what the last
-     * request did that a server dealt with: several steps where it had several effects.
+     * The tables after the step at `index`, with rows as `replay --at --json` has them. The changes of
+     * the last request that a server handled are marked, even if that took several steps.
      */
     compared(index) {
         const begin = index < 0 ? 0 : this.dealt_with(index);
         const before = this.after(begin);
         const after = this.after(index + 1);
-        const now = this.broker_millis(index);
-        const earlier = this.broker_millis(begin - 1);
+        const compare = (was, is) =>
+            compared_table(was, is, this.millis(is.node, begin - 1), this.millis(is.node, index));
         const of_title = (tables, title) => tables.find((table) => table.title === title);
-        const result = after.map((table) =>
-            compared_table(of_title(before, table.title) ?? {...table, rows: []}, table, earlier, now),
-        );
+        const result = after.map((table) => compare(of_title(before, table.title) ?? {...table, rows: []}, table));
         for (const table of before)
-            if (!of_title(after, table.title))
-                result.push(compared_table(table, {...table, rows: []}, earlier, now));
+            if (!of_title(after, table.title)) result.push(compare(table, {...table, rows: []}));
         return result;
     }
 
-    /** What the broker's clock shows after the step at `index`: milliseconds since the trial began. */
-    broker_millis(index) {
+    /** What a node's clock shows after the step at `index`: milliseconds since the trial began. */
+    millis(node, index) {
         const at_us = index < 0 ? 0 : this.steps[index].at_us;
-        const {ahead_us = 0, gains_ppm = 0} = this.clocks.findLast((clock) => clock.index <= index) ?? {};
+        const {ahead_us = 0, gains_ppm = 0} =
+            this.clocks.findLast((clock) => clock.node === node && clock.index <= index) ?? {};
         return Math.floor((at_us + ahead_us + Math.floor((at_us * gains_ppm) / 1_000_000)) / 1000);
     }
 
@@ -466,7 +456,8 @@ function apply_changes(tables, changes) {
         }
         if (change.kind === "create") {
             at = change.place ?? 0;
-            result.splice(at, 0, {title: change.title, columns: change.columns, rows: []});
+            const {title, node, columns = [], shows = [], not_compared = []} = change;
+            result.splice(at, 0, {title, node, columns, shows, not_compared, rows: []});
         }
         if (!change.rows) continue;
         const rows = [...result[at].rows];
@@ -479,19 +470,16 @@ function apply_changes(tables, changes) {
     return result;
 }
 
-/** How the broker's clock goes, each with the index of the step from which on it goes so. */
+/** How the nodes' clocks go, each with the index of the step from which on it goes so. */
 const clocks_of = (about, first) =>
     (about.broker_clock ?? []).map((clock) => ({...clock, index: clock.from - first}));
 
 function compared_table(before, after, earlier, now) {
-    const {title, columns} = after;
-    const has_idle = title.startsWith("pending list of ");
+    const {title, node, columns, shows, not_compared} = after;
+    const age = (cell, millis) => (/^-?\d+$/.test(cell) ? length((millis - Number(cell)) * 1000) : cell);
     const texts = (cells, millis) =>
         Object.fromEntries(
-            columns.map((column, i) => [
-                column,
-                has_idle && column === "idle" ? length((millis - Number(cells[i])) * 1000) : cells[i],
-            ]),
+            columns.map((column, i) => [column, (shows[i] === "age" ? age(cells[i], millis) : cells[i]) ?? ""]),
         );
     const keys_before = new Map(before.rows.map((row, i) => [row[0], i]));
     const keys_after = new Set(after.rows.map((row) => row[0]));
@@ -515,19 +503,19 @@ function compared_table(before, after, earlier, now) {
                 ? []
                 : columns
                       .map((column, i) => [column, i])
-                      .filter(([column, i]) => !uncounted.has(column) && was[i] !== row[i]);
+                      .filter(([column, i]) => !not_compared.includes(column) && was[i] !== row[i]);
         rows.push(
             differ.length === 0
                 ? {change: "same", values: texts(row, now)}
                 : {
                       change: "changed",
                       values: texts(row, now),
-                      was: Object.fromEntries(differ.map(([column, i]) => [column, was[i]])),
+                      was: Object.fromEntries(differ.map(([column]) => [column, texts(was, earlier)[column]])),
                   },
         );
     }
     take_removed(before.rows.length);
-    return {title, columns, rows};
+    return {title, node, columns, shows, rows};
 }
 
 // ------------------------------------------------------------------ the ledger
@@ -541,36 +529,54 @@ const of_runs = (chosen) => (trial) => {
     const runs = new Set((trial.about.runs ?? []).filter(chosen).map((run) => run.run));
     return (step) => runs.has(trial.run_of(step)) && Boolean(step.is_shown);
 };
+const of_meaning = (meaning) => of_steps((step) => step.meaning === meaning);
+const of_users = (trial) => (step) => trial.is_by_user(step);
+const of_told = (trial) => {
+    const is_told = of_runs((run) => run.told)(trial);
+    return (step) => is_told(step) && trial.is_by_user(step) && trial.step(step.cause)?.kind === "Arrived";
+};
+/** The first thing that a database did for each message that was accepted. */
+const of_accepted = (trial) => {
+    const is_accepted = of_runs((run) => run.accepted)(trial);
+    const first = new Map();
+    for (const step of trial.steps)
+        if (is_accepted(step) && trial.roles.get(step.node) === "database" && !step.mark)
+            if (!first.has(trial.run_of(step))) first.set(trial.run_of(step), step);
+    return (step) => first.get(trial.run_of(step)) === step;
+};
+const of_absorbed = (by_worker) => (trial) => (step) =>
+    step.mark === "absorbed" &&
+    trial.roles.get(step.node) === "database" &&
+    (trial.roles.get(step.actor) === "worker") === by_worker;
+/** A table that shows the age of messages lists those that wait to be settled. */
 const of_pending = (trial) => {
-    const lists = trial.timeline
-        .after(trial.steps.length)
-        .filter((table) => table.title.startsWith("pending list of "));
-    const entries = new Set(lists.flatMap((table) => table.rows.map(([entry]) => entry)));
-    return (step) => gives_entries.has(step.kind) && entries.has(step.delivery?.entry);
+    const waiting = new Set(
+        trial.timeline
+            .after(trial.steps.length)
+            .filter(({shows}) => shows.includes("age"))
+            .flatMap(({rows, shows}) => rows.flatMap((row) => row.filter((_, i) => shows[i] === "message"))),
+    );
+    return (step) => is_delivery(step) && (waiting.has(step.delivery?.entry) || waiting.has(step.about));
 };
 
 /** The totals in order of reading: what each counts, and the steps it is about. */
 const ledger = [
-    ["attempted", "submissions, retries included", of_kind("Submitted")],
-    ["accepted", "runs whose row was committed", of_kind("Accepted")],
-    [
-        "told",
-        "runs whose id a user was told",
-        of_steps((step) => step.kind === "Answered" && /accepted/.test(step.how)),
-    ],
-    ["published", "entries added to the stream", of_kind("Added")],
-    ["delivered", "deliveries, claims included", of_kind("Delivered", "Reread", "Claimed")],
-    ["claimed", "taken over from another owner", of_kind("Claimed")],
+    ["attempted", "submissions, retries included", of_users],
+    ["accepted", "messages that the system accepted", of_accepted],
+    ["told", "messages that were confirmed to a user", of_told],
+    ["published", "messages added to the broker", of_meaning("published")],
+    ["delivered", "deliveries, claims included", of_meaning("delivered")],
+    ["claimed", "messages taken over from another consumer", of_steps(is_claim)],
     ["executions", "times that work was started", of_kind("WorkStarted")],
     [
         "failures",
         "times that it failed",
         of_steps((step) => step.kind === "WorkFinished" && !/succeeded/.test(step.how)),
     ],
-    ["effects", "replies ever stored", of_kind("ReplyStored")],
-    ["absorbed", "replies that the unique key kept out", of_kind("ReplyAbsorbed")],
-    ["refused", "submissions that the idempotency key kept out", of_kind("SubmissionAbsorbed")],
-    ["acknowledged", "entries taken off the pending list", of_kind("Acknowledged")],
+    ["effects", "replies ever stored", of_steps((step) => step.mark === "stored")],
+    ["absorbed", "replies that the unique key kept out", of_absorbed(true)],
+    ["refused", "submissions that the idempotency key kept out", of_absorbed(false)],
+    ["acknowledged", "messages that a consumer settled", of_meaning("settled")],
     [
         "recovered",
         "runs delivered again, with one reply in the end",
@@ -601,7 +607,7 @@ const ledger = [
         of_runs((run) => !run.accepted && count_of(run, "effects") > 0),
         "bad",
     ],
-    ["dead_lettered", "entries among the dead letters", of_kind("DeadLettered")],
+    ["dead_lettered", "entries among the dead letters", of_meaning("dead_lettered")],
     ["pending", "entries still pending at the end", of_pending],
     [
         "unread",
@@ -619,79 +625,35 @@ const ledger_filter = (trial, name) => ledger.find(([each]) => each === name)?.[
 function hops_of(trial, run) {
     const hops = [];
     let owner = null;
-    const entries = new Map();
     const hop = (step, text, sign = "", note = "") => hops.push({step: step.number, text, sign, note});
     for (const step of trial.steps) {
         const is_about = trial.run_of(step) === run;
         if (step.kind === "Crashed" && owner === step.actor) hop(step, `${step.actor} crashes`, "crash");
         else if (step.kind === "Paused" && owner === step.actor) hop(step, `${step.actor} pauses`, "pause");
         if (!is_about) continue;
-        const {delivery} = step;
-        switch (step.kind) {
-            case "Submitted":
-                hop(step, `submit by ${step.actor}`);
-                break;
-            case "Accepted":
-                hop(step, "row");
-                break;
-            case "SubmissionAbsorbed":
-                hop(step, "duplicate", "absorbed");
-                break;
-            case "Added":
-                hop(step, "XADD");
-                break;
-            case "Delivered":
-            case "Reread":
-                owner = delivery?.consumer ?? step.actor;
-                entries.set(delivery?.entry, owner);
-                hop(step, `${owner} (${delivery?.count ?? "?"})`);
-                break;
-            case "Claimed":
-                owner = delivery?.consumer ?? step.actor;
-                hop(
-                    step,
-                    `claim by ${owner} (${delivery?.count ?? "?"})`,
-                    "claim",
-                    delivery
-                        ? `idle ${length(delivery.idle_ms ? delivery.idle_ms * 1000 : 0)} with ${delivery.from}`
-                        : "",
-                );
-                break;
-            case "WorkStarted":
-                hop(step, `work ${step.execution ?? ""}`);
-                break;
-            case "WorkFinished":
-                if (!/succeeded/.test(step.how)) hop(step, "work fails", "lost");
-                break;
-            case "ReplyStored":
-                hop(step, "reply", "stored");
-                break;
-            case "ReplyAbsorbed":
-                hop(step, "reply absorbed", "absorbed");
-                break;
-            case "Acknowledged":
-                hop(step, "XACK");
-                owner = null;
-                break;
-            case "DeadLettered":
-                hop(step, "dead letter", "set_aside");
-                break;
-            case "PendingDropped":
-                hop(step, "pending row dropped", "forgot");
-                owner = null;
-                break;
-            case "EntryRemoved":
-                hop(step, "entry removed", "forgot");
-                break;
-            case "BrokerForgot":
-            case "DatabaseForgot":
-                hop(step, "forgotten", "forgot");
-                break;
-            case "Dropped":
-                hop(step, `${step.what} lost`, "lost");
-                break;
-            default:
-                break;
+        const {delivery, meaning} = step;
+        const what = step.what ?? step.kind;
+        if (is_delivery(step)) {
+            owner = delivery?.consumer ?? step.actor;
+            const to = (owner ?? what) + (delivery?.count ? ` (${delivery.count})` : "");
+            const idle = delivery?.idle_ms ? `idle ${length(delivery.idle_ms * 1000)} with` : "from";
+            if (is_claim(step)) hop(step, `claim by ${to}`, "claim", `${idle} ${delivery.from}`);
+            else hop(step, to);
+        } else if (meaning === "dead_lettered") {
+            hop(step, "dead letter", "set_aside");
+        } else if (meaning) {
+            hop(step, what, meaning === "dropped" ? "forgot" : "");
+            if (meaning !== "published") owner = null;
+        } else if (step.kind === "WorkStarted") {
+            hop(step, `work ${step.execution ?? ""}`);
+        } else if (step.kind === "WorkFinished" && !/succeeded/.test(step.how)) {
+            hop(step, "work fails", "lost");
+        } else if (step.kind === "Dropped") {
+            hop(step, `${what} lost`, "lost");
+        } else if (["stored", "absorbed", "forgot"].includes(step.mark)) {
+            hop(step, what, step.mark);
+        } else if (trial.is_by_user(step) && !step.mark) {
+            hop(step, what, "", step.actor);
         }
         if (trial.breaches.has(step.number) && hops.at(-1)?.step === step.number) hops.at(-1).sign = "broken";
     }

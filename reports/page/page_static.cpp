@@ -60,6 +60,7 @@ std::size_t steps_shown(const Trace& trace) {
 struct Table {
     std::string title;
     std::vector<std::string> columns;
+    std::vector<std::string> shows;
     std::vector<std::vector<std::string>> rows;
 };
 
@@ -72,7 +73,7 @@ void apply(const std::vector<TableChange>& changes, std::vector<Table>& tables) 
         if (change.kind == TableChange::Kind::create) {
             const auto place = std::min<std::size_t>(change.place, tables.size());
             tables.insert(tables.begin() + static_cast<std::ptrdiff_t>(place),
-                          Table{change.title, change.columns, {}});
+                          Table{change.title, change.columns, change.shows, {}});
         }
         const auto table = std::ranges::find(tables, change.title, &Table::title);
         if (table == tables.end()) continue;
@@ -97,8 +98,9 @@ std::string table_html(const Table& table) {
     std::string html = fmt::format("<table><caption>{}</caption><thead><tr>", escaped(table.title));
     std::vector<bool> is_kept;
     for (const std::string& column : table.columns) {
-        // It grows by itself, and a page without a script cannot follow it.
-        is_kept.push_back(column != "idle");
+        // An age grows by itself, and a page without a script cannot follow it.
+        const std::size_t place = is_kept.size();
+        is_kept.push_back(place >= table.shows.size() || table.shows[place] != "age");
         if (is_kept.back()) html += fmt::format("<th>{}</th>", escaped(column));
     }
     html += "</tr></thead><tbody>";
@@ -131,7 +133,7 @@ std::string diagram_svg(const Trace& trace) {
     for (std::size_t i = last; i > 0 && rows.size() < most_rows; --i)
         if (trace.steps[i - 1].is_shown || i == last) rows.push_back(&trace.steps[i - 1]);
     std::ranges::reverse(rows);
-    const auto lane = [&](const std::string& node) {
+    const auto lane = [&](std::string_view node) {
         const auto found = std::ranges::find(trace.nodes, node, &TraceNode::name);
         if (found == trace.nodes.end()) return left_margin;  // The world has no lane.
         return left_margin + lane_width / 2 +
@@ -158,8 +160,9 @@ std::string diagram_svg(const Trace& trace) {
             "<text x=\"4\" y=\"{}\" fill=\"#666\">{} {}</text>"
             "<circle cx=\"{}\" cy=\"{}\" r=\"{}\"/>"
             "<text x=\"{}\" y=\"{}\"{}>{}</text>\n",
-            y + 4, step->number, time_text(step->at_us), lane(step->actor), y, is_breach ? 5 : 3,
-            lane(step->actor) + 8, y + 4, is_breach ? " font-weight=\"bold\"" : "", escaped(words));
+            y + 4, step->number, time_text(step->at_us), lane(place_of(*step)), y,
+            is_breach ? 5 : 3, lane(place_of(*step)) + 8, y + 4,
+            is_breach ? " font-weight=\"bold\"" : "", escaped(words));
         y += row_height;
     }
     return svg + "</svg>\n";

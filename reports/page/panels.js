@@ -231,7 +231,9 @@ function trial_of(trial, neighbour) {
     const named = new Set(about.nodes.map((node) => node.name));
     const extra = [
         ...new Set(
-            (neighbour.shown ?? []).map((step) => step.actor).filter((name) => name && !named.has(name)),
+            (neighbour.shown ?? [])
+                .flatMap((step) => [step.actor, step.node])
+                .filter((name) => name && !named.has(name)),
         ),
     ].map((name) => ({name, role: name.replace(/-\d+$/, "")}));
     return new Trial({nodes: [...about.nodes, ...extra], promises: [], tables: []}, neighbour.shown ?? []);
@@ -343,7 +345,7 @@ const raw_height = 20;
 function show_raw(trial) {
     const input = el("input", {
         type: "search",
-        placeholder: "filter: run-2, Claimed, worker-1 …",
+        placeholder: "filter by message, node or command",
         id: "raw_filter",
         "aria-label": "Filter of raw steps",
     });

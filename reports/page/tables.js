@@ -5,18 +5,15 @@ const change_words = {added: "new", removed: "gone", changed: "changed"};
 const most_rows_of_a_table = 24;
 
 function show_tables(trial, number) {
-    const {about} = trial;
-    const step = trial.steps[trial.index_until(number)];
     if (!trial.timeline.has_tables) {
         put(by_id("tables"), el("p", {class: "empty"}, "This trace has no tables."));
         return;
     }
     const tables = trial.tables(number);
-    put(by_id("tables"), ...tables.map((table) => table_element(about, table, step)));
+    put(by_id("tables"), ...tables.map((table) => table_element(trial, table)));
 }
 
-function table_element(about, table, step) {
-    const is_pending = table.title.startsWith("pending list of ");
+function table_element(trial, table) {
     const changes = Object.entries(change_words)
         .map(([change, word]) => [table.rows.filter((row) => row.change === change).length, word])
         .filter(([count]) => count > 0);
@@ -29,13 +26,13 @@ function table_element(about, table, step) {
               (row, index) =>
                   row.change !== "same" || index >= table.rows.length - most_rows_of_a_table + changed,
           );
-    const columns = is_pending ? idle_before_instant(table.columns) : table.columns;
+    const columns = ordered_columns(table);
     const body = rows.map((row) =>
         el(
             "tr",
             {class: row.change},
             el("td", {class: "change", title: change_words[row.change]}, change_signs[row.change]),
-            ...columns.map((column) => cell_element(about, is_pending, column, row, step)),
+            ...columns.map((column) => cell_element(trial, table, column, row)),
         ),
     );
     return el(
@@ -53,6 +50,7 @@ function table_element(about, table, step) {
                     ? "empty"
                     : counted(table.rows.filter((row) => row.change !== "removed").length, "row"),
             ),
+            table.node ? el("span", {class: "node"}, ` on ${table.node}`) : null,
             el("span", {class: "changes"}, changes.map(([count, word]) => ` ${count} ${word}`).join(",")),
         ),
         table.rows.length === 0
@@ -81,28 +79,32 @@ function table_element(about, table, step) {
     );
 }
 
-/** What the eye looks for comes first. */
-const idle_before_instant = (columns) => [
-    ...columns.filter((column) => column !== "delivered at"),
-    ...columns.filter((column) => column === "delivered at"),
-];
+const shown_by = (table, column) => table.shows[table.columns.indexOf(column)];
 
-function cell_element(about, is_pending, column, row, step) {
+/** An age says more than the instant that it is counted from, so instants go last in such a table. */
+function ordered_columns(table) {
+    if (!table.shows.includes("age")) return table.columns;
+    const is_last = (column) => column !== table.columns[0] && shown_by(table, column) === "instant";
+    return [...table.columns.filter((column) => !is_last(column)), ...table.columns.filter(is_last)];
+}
+
+function cell_element({about, messages}, table, column, row) {
+    const shows = shown_by(table, column);
     const value = row.values[column];
-    const was = row.was?.[column];
+    const was = row.was && Object.hasOwn(row.was, column) ? row.was[column] : undefined;
     const content = was === undefined ? [value] : [el("del", {}, was), " ", el("ins", {}, value)];
     const classes = was === undefined ? "" : "differs";
-    if (is_pending && column === "idle" && about.idle_us)
+    if (shows === "age" && about.idle_us)
         return el("td", {class: "measure"}, threshold_bar(about, value), ...content);
-    if (is_pending && column === "deliveries" && about.deliveries)
+    if (table.shows.includes("age") && column === "deliveries" && about.deliveries)
         return el(
             "td",
             {class: classes, title: `${value} of ${about.deliveries} deliveries, then it is poison`},
             ...content,
             el("span", {class: "limit"}, ` of ${about.deliveries}`),
         );
-    if (/^run-\d+$/.test(value))
-        return el("td", {class: classes}, was === undefined ? run_link(value) : content);
+    if (shows === "message" && was === undefined && messages.has(value))
+        return el("td", {}, run_link(messages.get(value), value));
     return el("td", {class: classes}, ...content);
 }
 

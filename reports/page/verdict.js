@@ -16,7 +16,7 @@ function show_verdict(trial) {
     const is_expected = about.outcome === "as_expected";
     const headline = promise
         ? [
-              /^run-/.test(promise.subject) ? run_link(promise.subject) : (promise.subject ?? ""),
+              trial.is_message(promise.subject) ? run_link(promise.subject) : (promise.subject ?? ""),
               promise.subject ? " " : "",
               sentence(promise.evidence),
           ]
@@ -138,11 +138,17 @@ function show_ledger(trial) {
             el("span", {}, tone === "bad" && value > 0 ? "⚑ " : "", spaced(name)),
         );
     };
-    put(by_id("ledger"), ...ledger.filter(([name]) => name in totals).map(cell));
+    // The page does not know which steps a system's own totals count, so they filter nothing.
+    const own = Object.entries(totals)
+        .filter(([name]) => !ledger.some(([known]) => known === name))
+        .map(([name, value]) =>
+            el("span", {class: "total"}, el("b", {}, grouped(value)), el("span", {}, spaced(name))),
+        );
+    put(by_id("ledger"), ...ledger.filter(([name]) => name in totals).map(cell), ...own);
 }
 
 function mark_ledger(filter) {
-    for (const cell of by_id("ledger").children) {
+    for (const cell of by_id("ledger").querySelectorAll("button")) {
         cell.classList.toggle("chosen", cell.dataset.total === filter);
         cell.setAttribute("aria-pressed", String(cell.dataset.total === filter));
     }

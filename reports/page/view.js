@@ -62,7 +62,7 @@ const command_line = (command, label = "") =>
 // Links are addresses like any other: `view.follow_address` brings the reader there.
 const step_link = (number, label = `step ${number}`) =>
     el("a", {class: "step", href: `#step=${number}`}, label);
-const run_link = (run) => el("a", {class: "run", href: `#focus=${encodeURIComponent(run)}`}, run);
+const run_link = (run, label = run) => el("a", {class: "run", href: `#focus=${encodeURIComponent(run)}`}, label);
 
 /**
  * What the reader has chosen. Every choice is in the address, so that it can be sent to somebody:

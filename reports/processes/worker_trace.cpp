@@ -248,6 +248,7 @@ Trace worker_trace(const processes::Finding& finding, const std::string& broker,
     for (const Event& event : record.events) trace.steps.push_back(trace_step(record, event));
     trace.step_count = static_cast<std::uint32_t>(trace.steps.size());
     trace.end_us = record.events.empty() ? 0 : record.events.back().at.count();
+    derive_version_4(trace);
     return trace;
 }
 

@@ -1,6 +1,7 @@
 #include "reports/trace/table_changes.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace redeliver::reports {
@@ -42,6 +43,16 @@ std::vector<RowChange> changes_of_rows(const model::Table& before, const model::
     return changes;
 }
 
+void describe_new_table(const model::Table& table, TableChange& change) {
+    constexpr std::array<std::string_view, 4> shows = {"text", "message", "instant", "age"};
+    change.node = table.node;
+    for (const model::Column& column : table.columns) {
+        change.columns.push_back(column.name);
+        change.shows.emplace_back(shows.at(static_cast<std::size_t>(column.shows)));
+        if (!column.is_compared) change.not_compared.push_back(column.name);
+    }
+}
+
 }  // namespace
 
 std::vector<TableChange> table_changes(const std::vector<model::Table>& before,
@@ -62,8 +73,7 @@ std::vector<TableChange> table_changes(const std::vector<model::Table>& before,
             .columns = {},
             .rows = changes_of_rows(
                 was == nullptr ? model::Table{table.title, table.columns} : *was, table)};
-        if (was == nullptr)
-            for (const auto& column : table.columns) change.columns.push_back(column.name);
+        if (was == nullptr) describe_new_table(table, change);
         if (was == nullptr || !change.rows.empty()) changes.push_back(std::move(change));
     }
     return changes;

@@ -485,6 +485,7 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
         trace.test = test_of(trial, *broken);
     add_runs(recording, trace);
     add_tables(states, trace);
+    derive_version_4(trace);
     return trace;
 }
 

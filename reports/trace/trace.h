@@ -17,9 +17,10 @@
 /// every machine. Times are microseconds since the trial began.
 namespace redeliver::reports {
 
-inline constexpr std::uint32_t trace_version = 3;
+inline constexpr std::uint32_t trace_version = 4;
 /// Version 3 adds how far back a last chance was looked for, the checks and the harm that a story
-/// is there to show, and tells what is only a cost from what is broken.
+/// is there to show, and tells what is only a cost from what is broken. Version 4 adds the node and
+/// the meaning of steps, the node of tables and clocks, and what each column shows.
 inline constexpr std::uint32_t oldest_trace_version = 2;
 
 /// Who has a lane.
@@ -42,6 +43,12 @@ struct TableChange {
     std::uint32_t place = 0;           ///< Of `create`: among the tables, from 0.
     std::vector<std::string> columns;  ///< Of `create` only.
     std::vector<RowChange> rows;
+    /// Of `create`, for each column: `text`, `message`, `instant` or `age`. See model::Column.
+    std::vector<std::string> shows = {};
+    /// Of `create`: the node that holds the data. Ages are measured by its clock.
+    std::string node = {};
+    /// Of `create`: the columns that change all the time and do not mark a row as changed.
+    std::vector<std::string> not_compared = {};
 };
 
 /// An entry that was given to a consumer, or taken off its list.
@@ -77,14 +84,21 @@ struct TraceStep {
     bool served = false;
     std::optional<TraceDelivery> delivery;
     std::vector<TableChange> tables;
+    /// The node where the step happens, if that is not its actor. A step of a broker or a database
+    /// has the client as its actor.
+    std::string node = {};
+    /// What the step does to its message: `published`, `delivered`, `settled`, `dead_lettered`,
+    /// `dropped`, or empty.
+    std::string meaning = {};
 };
 
-/// How the broker's wall clock goes from a step on: it shows `at_us + ahead_us + at_us
+/// How a node's wall clock goes from a step on: it shows `at_us + ahead_us + at_us
 /// * gains_ppm / 1,000,000` microseconds, rounded down, since the beginning.
 struct TraceClock {
     sim::StepNumber from = sim::no_step;
     std::int64_t ahead_us = 0;
     std::int64_t gains_ppm = 0;
+    std::string node = {};
 };
 
 struct TraceSentence {
@@ -107,6 +121,8 @@ struct TracePromise {
     std::string evidence;
     std::vector<TraceSentence> why;
     bool is_cost = false;  ///< And no fault: what at-least-once delivery costs.
+    /// The usual remedy for this kind of violation. No trial has tested it.
+    std::string advice = {};
 
     bool is_broken() const { return verdict == "violated" && !is_cost; }
 };
@@ -222,6 +238,8 @@ struct Trace {
     std::uint64_t rows_left_out = 0;
     std::uint32_t step_count = 0;  ///< Of the whole trial.
     std::vector<TraceStep> steps;  ///< All of them, or a stretch without gaps: see TraceWindow.
+    /// Real processes ran the trial. It has no seed and no fingerprint, and both are to be ignored.
+    bool is_real = false;
 
     /// `269 steps`, or `steps 4,100–24,099 of 1,200,000` where it does not hold all.
     std::string extent() const;
@@ -243,5 +261,9 @@ std::string write_trace(const Trace& trace);
 
 /// Throws scenarios::BadInput, which names the line, what was found and what is allowed.
 Trace read_trace(std::string_view text, const std::string& file);
+
+/// Fills in what version 4 added, from the kinds of step and the titles of tables that versions 2
+/// and 3 had. Keeps what is filled in already.
+void derive_version_4(Trace& trace);
 
 }  // namespace redeliver::reports

@@ -30,7 +30,10 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TableCha
     in("kind", it.kind);
     in("title", it.title);
     in("place", it.place);
+    in("node", it.node);
     in("columns", it.columns);
+    in("shows", it.shows);
+    in("not_compared", it.not_compared);
     in("rows", it.rows);
 }
 
@@ -49,6 +52,8 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceSte
     in.always("at_us", it.at_us);
     in.always("kind", it.kind);
     in("actor", it.actor);
+    in("node", it.node);
+    in("meaning", it.meaning);
     in("incarnation", it.incarnation);
     in("subject", it.subject);
     in("cause", it.cause);
@@ -71,6 +76,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceClo
     in.always("from", it.from);
     in.always("ahead_us", it.ahead_us);
     in.always("gains_ppm", it.gains_ppm);
+    in("node", it.node);
 }
 
 template <class A, class T>
@@ -94,6 +100,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TracePro
     in("subject", it.subject);
     in("evidence", it.evidence);
     in("why", it.why);
+    in("advice", it.advice);
 }
 
 template <class A, class T>
@@ -180,6 +187,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
     in.always("seed", it.seed);
     in.always("build", it.build);
     in.fingerprint("fingerprint", it.fingerprint);
+    in("is_real", it.is_real);
     in.always("outcome", it.outcome);
     in("complaints", it.complaints);
     in("harm", it.harm);

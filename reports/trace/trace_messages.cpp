@@ -1,10 +1,8 @@
 #include "reports/trace/trace_messages.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
-#include <span>
 #include <tuple>
 
 namespace redeliver::reports {
@@ -14,22 +12,6 @@ namespace {
 using sim::StepNumber;
 using Fate = TraceMessage::Fate;
 using Way = TraceMessage::Way;
-
-constexpr auto kinds_of_the_broker = std::to_array<std::string_view>(
-    {"Added", "Delivered", "Reread", "Claimed", "Acknowledged", "EntryRemoved", "PendingDropped",
-     "DeadLettered", "ConsumerDeleted", "BrokerForgot"});
-constexpr auto kinds_of_the_database = std::to_array<std::string_view>(
-    {"Accepted", "SubmissionAbsorbed", "StatusChanged", "ReplyStored", "ReplyAbsorbed",
-     "RolledBack", "DatabaseForgot", "LeaseTaken", "StatementFailed"});
-
-bool is_one_of(std::span<const std::string_view> kinds, std::string_view kind) {
-    return std::ranges::find(kinds, kind) != kinds.end();
-}
-
-std::string_view node_with_role(const Trace& trace, std::string_view role) {
-    const auto found = std::ranges::find(trace.nodes, role, &TraceNode::role);
-    return found == trace.nodes.end() ? std::string_view() : std::string_view(found->name);
-}
 
 bool is_answer(const TraceStep& step) {
     return step.kind == "Replied" || step.kind == "AnsweredNobody";
@@ -91,7 +73,7 @@ private:
     void note_received_request(const TraceStep& step) {
         TraceMessage* const request = sent_at(step.cause);
         if (request != nullptr && request->way == Way::request &&
-            request->received == sim::no_step && place_of(trace_, step) == request->to)
+            request->received == sim::no_step && place_of(step) == request->to)
             request->received = step.number;
     }
 
@@ -200,13 +182,8 @@ std::string_view text(TraceMessage::Fate fate) {
     return "";
 }
 
-std::string_view place_of(const Trace& trace, const TraceStep& step) {
-    const bool is_broker = is_one_of(kinds_of_the_broker, step.kind);
-    if (!is_broker && !is_one_of(kinds_of_the_database, step.kind)) return step.actor;
-    const TraceStep* const cause = find_step(trace, step.cause);
-    if (cause != nullptr && cause->kind == "Sent" && cause->actor == step.actor) return cause->peer;
-    const std::string_view server = node_with_role(trace, is_broker ? "broker" : "database");
-    return server.empty() ? std::string_view(step.actor) : server;
+std::string_view place_of(const TraceStep& step) {
+    return step.node.empty() ? step.actor : step.node;
 }
 
 const TraceStep* find_step(const Trace& trace, StepNumber number) {
@@ -221,6 +198,7 @@ std::vector<std::string> lanes_of(const Trace& trace) {
     for (const TraceStep& step : trace.steps) {
         named.insert(step.actor);
         named.insert(step.peer);
+        named.insert(step.node);
     }
     std::vector<TraceNode> nodes;
     for (const TraceNode& node : trace.nodes)

@@ -41,7 +41,7 @@ std::string_view text(TraceMessage::Fate fate);
 
 /// The node on which a step happened. What a server does on behalf of a client has the client as
 /// its actor, and happens at the server. Empty for the world.
-std::string_view place_of(const Trace& trace, const TraceStep& step);
+std::string_view place_of(const TraceStep& step);
 
 /// The step of that number; none when the trace does not hold it.
 const TraceStep* find_step(const Trace& trace, sim::StepNumber number);

@@ -288,11 +288,10 @@ void bring_up_to_date(Trace& trace) {
 }
 
 /// Reads the first line, and says which steps are to follow.
-Window read_head(Spot& spot, const Value& json, Trace& trace) {
+Window read_head(Spot& spot, const Value& json, Trace& trace, std::uint32_t& version) {
     if (json.kind != Kind::object || json.find("trace") == nullptr)
         spot.refuse("found no trace, allowed is a file that redeliver report wrote");
     Reader reader(spot, json);
-    std::uint32_t version = 0;
     reader.always("trace", version);
     if (version < oldest_trace_version || version > trace_version) {
         spot.enter("trace");
@@ -312,6 +311,7 @@ Window read_head(Spot& spot, const Value& json, Trace& trace) {
 Trace read_trace(std::string_view text, const std::string& file) {
     Trace trace;
     std::uint32_t number = 0;
+    std::uint32_t version = 0;
     Window window = {1, 0};
     while (!text.empty()) {
         const std::size_t end = std::min(text.find('\n'), text.size());
@@ -320,7 +320,7 @@ Trace read_trace(std::string_view text, const std::string& file) {
         Spot spot(file, ++number);
         const Value json = parse_line(spot, line);
         if (number == 1) {
-            window = read_head(spot, json, trace);
+            window = read_head(spot, json, trace, version);
             continue;
         }
         TraceStep& step = trace.steps.emplace_back();
@@ -339,6 +339,7 @@ Trace read_trace(std::string_view text, const std::string& file) {
         Spot(file, number)
             .refuse(fmt::format("found {}, allowed are {}: the file is cut off",
                                 counted(trace.steps.size(), "step"), expected));
+    if (version < 4) derive_version_4(trace);
     return trace;
 }
 

@@ -16,7 +16,7 @@ BEGINNINGS = ("=cmd|' /C calc'!A1", "@", "-1", "\t", "\r\n::error::")
 KEPT = {
     "trace", "step_count", "fingerprint", "outcome", "ending", "role", "kind", "mark", "expected",
     "verdict", "verdicts", "need", "content", "status", "counts", "totals", "columns", "title",
-    "path", "value", "words", "tables",
+    "path", "value", "words", "tables", "meaning", "shows",
 }
 
 

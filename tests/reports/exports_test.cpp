@@ -383,11 +383,11 @@ TEST(Ascii, DrawsArrowsWorkAndCrashes) {
     WrittenTrace written;
     written.exchange("worker-1", "redis", "XACK", "run-1");
     written.add(WrittenTrace::event("WorkStarted", "worker-1", "work"));
-    written.add(WrittenTrace::event("Added", "worker-1", "XADD"));
+    written.add(WrittenTrace::served("redis", "worker-1", "XADD"));
     TraceStep crash = WrittenTrace::event("Crashed", "worker-1", "crash");
     crash.mark = "crash";
     written.add(crash);
-    written.add(WrittenTrace::event("Added", "worker-2", "XADD"));
+    written.add(WrittenTrace::served("redis", "worker-2", "XADD"));
     EXPECT_THAT(ascii(written.trace),
                 HasSubstr("     time    redis    worker-1   worker-2\n"
                           "   0.001s      |<---------|          |     XACK run-1\n"

@@ -22,7 +22,7 @@ struct TraceMessages : testing::Test, WrittenTrace {
 
 TEST_F(TraceMessages, AreARequestAndItsAnswer) {
     const auto sent = send("gateway-1", "redis", "XADD", "run-1");
-    const auto added = add(event("Added", "gateway-1", "XADD", sent));
+    const auto added = add(served("redis", "gateway-1", "XADD", sent));
     const auto replied = reply("redis", "gateway-1", "XADD", added, "run-1");
     const auto arrived = arrive("gateway-1", "redis", "XADD", replied, "run-1");
 
@@ -112,13 +112,13 @@ TEST_F(TraceMessages, AreNoneForWhatWasRefused) {
 
 TEST_F(TraceMessages, WhatAServerDoesForAClientHappensAtTheServer) {
     const auto sent = send("worker-1", "postgres", "COMMIT", "run-1");
-    add(event("StatusChanged", "worker-1", "UPDATE run", sent));
-    add(event("Delivered", "worker-1", "XREADGROUP"));
+    add(served("postgres", "worker-1", "UPDATE run", sent));
+    add(served("redis", "worker-1", "XREADGROUP"));
     add(event("WorkStarted", "worker-1"));
 
-    EXPECT_EQ(place_of(trace, trace.steps[1]), "postgres");
-    EXPECT_EQ(place_of(trace, trace.steps[2]), "redis");
-    EXPECT_EQ(place_of(trace, trace.steps[3]), "worker-1");
+    EXPECT_EQ(place_of(trace.steps[1]), "postgres");
+    EXPECT_EQ(place_of(trace.steps[2]), "redis");
+    EXPECT_EQ(place_of(trace.steps[3]), "worker-1");
 }
 
 TEST_F(TraceMessages, HaveLanesFromTheUsersToTheDatabase) {

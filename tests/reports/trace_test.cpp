@@ -9,6 +9,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
+#include <sstream>
 
 #include "explore/search/campaign.h"
 #include "reports/steps/plain_tables.h"
@@ -16,6 +18,7 @@
 #include "reports/trace/trace_messages.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/json/bad_input.h"
+#include "tests/source_root.h"
 
 namespace redeliver::reports {
 namespace trace_test {
@@ -244,8 +247,8 @@ TEST(TraceFile, IsRefusedWithThePlaceWhatWasFoundAndWhatIsAllowed) {
                 AllOf(HasSubstr("found 268 steps"), HasSubstr("269")));
     EXPECT_THAT(refusal(good.substr(0, good.size() - 9)), HasSubstr("t.jsonl:270"));
     EXPECT_THAT(refusal("{}\n"), AllOf(HasSubstr("t.jsonl:1"), HasSubstr("found no trace")));
-    EXPECT_THAT(refusal(with(good, "\"trace\":3", "\"trace\":1")),
-                AllOf(HasSubstr("found version 1"), HasSubstr("allowed are 2 to 3")));
+    EXPECT_THAT(refusal(with(good, "\"trace\":4", "\"trace\":1")),
+                AllOf(HasSubstr("found version 1"), HasSubstr("allowed are 2 to 4")));
     EXPECT_THAT(refusal(with(good, "\"step_count\":269", "\"step_count\":269,\"window\":[9,3]")),
                 AllOf(HasSubstr("/window"), HasSubstr("[9,3]"), HasSubstr("from 1 to 269")));
     EXPECT_THAT(refusal(with(good, "\"number\":3,", "\"number\":4,")),
@@ -267,7 +270,7 @@ TEST(TraceFile, IsRefusedWhereAKeyOccursTwice) {
     const std::string good = write_trace(traced("crash-before-xack").trace);
     EXPECT_THAT(refusal(with(good, "\"seed\":1,", "\"seed\":1,\"seed\":2,")),
                 AllOf(HasSubstr("t.jsonl:1"), HasSubstr("key 'seed' occurs twice")));
-    EXPECT_THAT(refusal(with(good, "\"trace\":3,", "\"trace\":3,\"trace\":2,")),
+    EXPECT_THAT(refusal(with(good, "\"trace\":4,", "\"trace\":4,\"trace\":2,")),
                 HasSubstr("key 'trace' occurs twice"));
     EXPECT_THAT(refusal(with(good, "\"totals\":{", "\"totals\":{\"lost\":7,")),
                 AllOf(HasSubstr("/totals"), HasSubstr("key 'lost' occurs twice")));
@@ -281,12 +284,64 @@ TEST(TraceFile, OfVersion2SaysWhatOneOfTodaySays) {
     trace.complaints = {trace.promises.front().name + " was expected to hold and broke"};
     trace.promises.front().is_accused = true;
     const std::string today = write_trace(trace);
-    std::string old = with(today, "\"trace\":3", "\"trace\":2");
+    std::string old = with(today, "\"trace\":4", "\"trace\":2");
     for (const std::string_view added :
          {"\"harm\":\"ANSWERED TWICE\",", "\"is_accused\":true,", "\"is_cost\":true,"})
         old = with(old, added, "");
 
     EXPECT_EQ(write_trace(read_trace(old, "old.jsonl")), today);
+}
+
+std::string released_trace(const std::string& name) {
+    std::ostringstream text;
+    text << std::ifstream(house::source_root() / "tests/released/traces" / name).rdbuf();
+    return text.str();
+}
+
+TEST(TraceFile, OfAnOlderVersionGetsNodesAndMeanings) {
+    for (const char* const name : {"no-reply-key.jsonl", "version-3-tiny.jsonl"}) {
+        SCOPED_TRACE(name);
+        const Trace trace = read_trace(released_trace(name), name);
+        std::map<std::string, std::string> steps;
+        std::map<std::string, TableChange> tables;
+        std::uint64_t deliveries = 0;
+        for (const TableChange& table : trace.tables) tables.emplace(table.title, table);
+        for (const TraceStep& step : trace.steps) {
+            steps[step.kind] = step.node + "/" + step.meaning;
+            if (step.meaning == "delivered") ++deliveries;
+            for (const TableChange& table : step.tables) tables.emplace(table.title, table);
+        }
+        EXPECT_EQ(steps["Added"], "redis/published");
+        EXPECT_EQ(steps["Acknowledged"], "redis/settled");
+        EXPECT_EQ(steps["ReplyStored"], "postgres/");
+        EXPECT_EQ(steps["Sent"], "/");
+        EXPECT_EQ(deliveries, trace.totals.at("delivered"));
+        EXPECT_EQ(trace.broker_clock.at(0).node, "redis");
+        const TableChange& pending = tables.at("pending list of workers in koda:runs");
+        EXPECT_EQ(pending.node, "redis");
+        EXPECT_THAT(pending.shows,
+                    testing::ElementsAre("message", "text", "text", "instant", "age"));
+        EXPECT_THAT(pending.not_compared, testing::ElementsAre("idle"));
+        EXPECT_EQ(tables.at("table runs").node, "postgres");
+        const TraceNeighbour& neighbour = trace.neighbours.at(0);
+        EXPECT_GT(std::ranges::count(neighbour.shown, "published", &TraceStep::meaning), 0);
+    }
+}
+
+TEST(TraceFile, OfVersion3HasItsLeasesInTheDatabase) {
+    std::string old = released_trace("version-3-tiny.jsonl");
+    constexpr std::string_view stored = "ReplyStored";
+    old.replace(old.rfind(stored), stored.size(), "LeaseTaken");
+    const Trace trace = read_trace(old, "old.jsonl");
+    const auto lease = std::ranges::find(trace.steps, "LeaseTaken", &TraceStep::kind);
+    ASSERT_NE(lease, trace.steps.end());
+    EXPECT_EQ(lease->node, "postgres");
+}
+
+TEST(TraceFile, OfVersion4IsTakenAtItsWord) {
+    const Trace trace = read_trace(
+        with(released_trace("version-3-tiny.jsonl"), "\"trace\":3", "\"trace\":4"), "new.jsonl");
+    for (const TraceStep& step : trace.steps) EXPECT_EQ(step.node + step.meaning, "");
 }
 
 TEST(Traces, SayWhichPromiseBrokeFirstOfThoseThatMatterMost) {

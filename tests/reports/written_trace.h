@@ -81,6 +81,14 @@ public:
         return step;
     }
 
+    /// What the server `node` does for `client`.
+    static TraceStep served(std::string node, std::string client, std::string what,
+                            sim::StepNumber cause = sim::no_step) {
+        TraceStep step = event("Served", std::move(client), std::move(what), cause);
+        step.node = std::move(node);
+        return step;
+    }
+
     Trace trace;
 };
 
