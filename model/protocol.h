@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/table.h"
 #include "sim/time.h"
 
 /// What the trial loop of `redeliver test` needs from a server that real workers talk to. The loop
@@ -69,6 +70,8 @@ struct Request {
     /// It may touch data that it does not name.
     bool is_script = false;
     std::set<ServerFault> faults = {};
+    /// The request with its arguments, for people. Reports show `texts` if this is empty.
+    std::string line = {};
 };
 
 struct Response {
@@ -80,6 +83,8 @@ struct Response {
     bool changed_data = false;
     /// The server closes the connection after these bytes.
     bool closes = false;
+    /// The reply, for people. Reports show `texts` if this is empty.
+    std::string line = {};
 };
 
 /// One entry of a place.
@@ -113,6 +118,13 @@ struct Place {
     std::optional<std::chrono::milliseconds> expires_in = {};
     std::vector<Item> items = {};
 };
+
+/// A table for each place, and one table for all places that hold a single value.
+std::vector<Table> tables_of_places(const std::vector<Place>& places);
+
+/// Words as one line of limited length, for `Request::line` and `Response::line`. A word that is
+/// empty or has a blank is put in quotes.
+std::string line_of_words(const std::vector<std::string>& words);
 
 class Protocol {
 public:
@@ -161,6 +173,8 @@ public:
 
     /// Valid until the next call of any member.
     virtual const std::vector<Place>& places() = 0;
+    /// The same data as reports show it. Times count from the last `next_trial`.
+    virtual std::vector<Table> tables() { return tables_of_places(places()); }
     /// Prepares the next trial. Connections stay open.
     virtual void next_trial() {}
     /// Announces the key of a message of this trial.

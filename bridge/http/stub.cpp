@@ -42,6 +42,15 @@ std::vector<std::string> texts_of(const HttpRequest& request) {
     return texts;
 }
 
+/// Other headers stay out of reports, because they may hold credentials.
+std::string line_of_request(const HttpRequest& request) {
+    std::vector<std::string> words = {request.method, request.target};
+    for (const auto& [name, value] : request.fields)
+        if (name.ends_with("idempotency-key")) words.push_back(fmt::format("{}: {}", name, value));
+    if (!request.body.empty()) words.push_back(request.body);
+    return model::line_of_words(words);
+}
+
 /// Equal for two requests that ask for the same thing, in whatever order they list it.
 std::string fingerprint_of(const HttpRequest& request) {
     const std::string type = field_of(request, "content-type");
@@ -88,7 +97,8 @@ Response response(const HttpRequest& request, std::string_view status, std::stri
                 status, http_date(), is_json ? "application/json" : "text/plain", body.size(),
                 closes ? "close" : "keep-alive", request.method == "HEAD" ? "" : body),
             .content = std::string(status),
-            .closes = closes};
+            .closes = closes,
+            .line = std::string(status)};
 }
 
 class HttpStub final : public model::Protocol {
@@ -126,7 +136,8 @@ public:
                           .former_names = {http.method + " " + path},
                           .shape = {name},
                           .texts = texts_of(http),
-                          .faults = {ServerFault::failed, ServerFault::slow}};
+                          .faults = {ServerFault::failed, ServerFault::slow},
+                          .line = line_of_request(http)};
         return &client.request;
     }
 

@@ -168,6 +168,9 @@ void PostgresReader::execute(const Bound& bound) {
     }
     last_statement_ = bound.sql;
     texts.insert(texts.end(), bound.values.begin(), bound.values.end());
+    constexpr std::size_t most_shown = 200;
+    if (values_.size() < most_shown)
+        values_.insert(values_.end(), bound.values.begin(), bound.values.end());
 }
 
 PostgresReader::Batch PostgresReader::finish() {
@@ -179,6 +182,9 @@ PostgresReader::Batch PostgresReader::finish() {
     const std::string sql = fmt::format("{}", fmt::join(executed_, "\n;"));
     request.name = processes::statement_name(sql);
     request.former_names = {processes::statement_name(sql, processes::Naming::released)};
+    request.line = model::line_of_words(executed_);
+    if (!values_.empty()) request.line += " with " + model::line_of_words(values_);
+    values_.clear();
     request.shape = std::exchange(executed_, {});
     request.shape.insert(request.shape.begin(), request.name);
     is_whole_ = false;

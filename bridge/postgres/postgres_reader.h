@@ -61,6 +61,8 @@ private:
     /// The request that is being read, and its distinct statements.
     Batch batch_;
     std::vector<std::string> executed_;
+    /// The first parameters of those statements, for reports.
+    std::vector<std::string> values_;
     /// The last statement, to which the rows of a COPY belong.
     std::string last_statement_;
     std::string copied_rows_;

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "model/redis/part/tables.h"
 #include "model/redis/wire/step_names.h"
 
 namespace redeliver::model::redis::wire {
@@ -12,6 +13,30 @@ namespace {
 
 constexpr std::string_view tls_handshake = "\x16\x03";
 constexpr const char* ok = "+OK\r\n";
+
+/// `(integer) 1`, `(nil)`, or the strings of the reply.
+std::string reply_line(const Response& reply) {
+    const std::string_view bytes = reply.bytes;
+    if (bytes.empty()) return {};
+    const std::string_view head = bytes.substr(1, bytes.find('\r') - 1);
+    if (bytes.starts_with(':')) return fmt::format("(integer) {}", head);
+    if (bytes.starts_with('-')) return fmt::format("(error) {}", head);
+    if (bytes.starts_with('_') || head == "-1") return "(nil)";
+    return line_of_words(reply.texts);
+}
+
+/// The parts of the data that `tables_of` shows, with all times moved by `shift`.
+Snapshot shifted_streams_and_strings(const Snapshot& data, Milliseconds shift) {
+    Snapshot shifted = {.streams = data.streams, .strings = data.strings};
+    for (auto& [name, stream] : shifted.streams)
+        for (GroupSnapshot& group : stream.groups) {
+            for (PendingSnapshot& row : group.pending) row.delivered_at += shift;
+            for (ConsumerSnapshot& consumer : group.consumers) consumer.seen_at += shift;
+        }
+    for (auto& [name, string] : shifted.strings)
+        if (string.expires_at) *string.expires_at += shift;
+    return shifted;
+}
 
 }  // namespace
 
@@ -89,6 +114,7 @@ void RedisProtocol::execute(ConnectionId connection) {
     if (may_write) {
         reply.texts = strings_in(reply.bytes);
         reply.content = reply.bytes;
+        reply.line = reply_line(reply);
         // Reading pending entries again counts as a delivery, but is not logged as a write.
         const bool delivers = client.read && !client.request.item_ids.empty();
         reply.changed_data = delivers || backend_->changes() != changes;
@@ -203,6 +229,23 @@ const std::vector<Place>& RedisProtocol::places() {
     for (const std::uint32_t database : databases_)
         add_places(database, data(database), read_groups_, to_millis(now_), places);
     return places_.emplace(std::move(places));
+}
+
+std::vector<Table> RedisProtocol::tables() {
+    // `tables_of` counts time from the start of a simulated trial.
+    const Milliseconds shift = to_millis(sim::wall_start) - to_millis(trial_began_);
+    std::vector<Table> all;
+    for (const std::uint32_t database : databases_)
+        for (Table& table : tables_of(shifted_streams_and_strings(data(database), shift))) {
+            if (database != 0) table.title += fmt::format(" (database {})", database);
+            all.push_back(std::move(table));
+        }
+    std::vector<Place> collections;
+    for (const Place& place : places())
+        if (place.kind != Place::Kind::stream && place.kind != Place::Kind::value)
+            collections.push_back(place);
+    for (Table& table : tables_of_places(collections)) all.push_back(std::move(table));
+    return all;
 }
 
 std::vector<std::string> RedisProtocol::notes() const {

@@ -50,6 +50,8 @@ public:
     void inject(ServerFault fault, ConnectionId connection) override;
     void heal(ServerFault fault) override;
     const std::vector<Place>& places() override;
+    std::vector<Table> tables() override;
+    void next_trial() override { trial_began_ = now_; }
     std::vector<std::string> notes() const override;
     std::vector<std::string> refusals() const override;
 
@@ -113,6 +115,7 @@ private:
     Options options_;
     std::map<ConnectionId, Client> clients_;
     sim::WallTime now_{};
+    sim::WallTime trial_began_ = sim::wall_start;
 
     std::set<std::uint32_t> databases_ = {0};
     /// The backend's database for each large number that a client has selected.

@@ -48,7 +48,8 @@ void RedisProtocol::describe(Client& client) {
                .former_names = {command},
                .shape = words,
                .texts = Words(words.begin() + 1, words.end()),
-               .faults = {ServerFault::forgotten}};
+               .faults = {ServerFault::forgotten},
+               .line = line_of_words(words)};
     if (request.name == command && words.size() > 1) request.target = words[1];
     if (needs_memory(command)) request.faults.insert(ServerFault::memory_full);
     client.read = parse_stream_read(words);
@@ -65,6 +66,7 @@ void RedisProtocol::describe(Client& client) {
         request.texts = std::move(parts.texts);
         request.item_ids = std::move(parts.item_ids);
         request.is_script = parts.is_script;
+        request.line = fmt::format("MULTI; {}EXEC", parts.line);
         return;
     }
     if (request.role != Role::setup) {
@@ -72,6 +74,11 @@ void RedisProtocol::describe(Client& client) {
         append(parts.shape, request.shape);
         append(parts.texts, request.texts);
         append(parts.item_ids, request.item_ids);
+        constexpr std::size_t longest_line = 3000;
+        if (parts.line.size() < longest_line)
+            parts.line += request.line + "; ";
+        else if (!parts.line.ends_with("...; "))
+            parts.line += "...; ";
         parts.is_script = parts.is_script || request.is_script;
     }
     request.role = Role::setup;
@@ -107,6 +114,7 @@ void RedisProtocol::describe_script(const Words& words, Request& request) {
     request.is_script = true;
     request.target.clear();
     request.texts.assign(words.begin() + 3, words.end());
+    request.line = fmt::format("{} {}", request.name, line_of_words(request.texts));
     request.shape = {request.name};
     append(request.shape, request.texts);
 }
