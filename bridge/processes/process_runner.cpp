@@ -204,6 +204,8 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
     record.logs = std::move(before.logs);
     for (processes::Event& event : record.events) event.at += before.took;
     record.events.insert(record.events.begin(), before.events.begin(), before.events.end());
+    for (processes::OutputLine& line : record.output) line.at += before.took;
+    record.output.insert(record.output.begin(), before.output.begin(), before.output.end());
     record.took += before.took;
     return record;
 }

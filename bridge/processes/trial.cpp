@@ -28,6 +28,7 @@ processes::Record Trial::run() {
     began_ = moved_ = last_step_ = ticked_ = now();
     broker_time_ = sim::WallTime(std::chrono::duration_cast<sim::Duration>(
         std::chrono::system_clock::now().time_since_epoch() + pool.ahead()));
+    broker_began_ = broker_time_;
     broker.rewind(broker_time_);
     gate.next_trial();
     effects.next_trial();
@@ -42,6 +43,8 @@ processes::Record Trial::run() {
         // A read may date from before time was skipped, when its worker still held a lock.
         if (message_count_ == 0 && is_tracked()) wake_readers(worker, false);
     }
+    record_.broker = broker.name();
+    page_.skip_output(record_);
     name_messages();
 
     // Every wait has its own limit. This one ends workers that make progress for ever.
@@ -54,6 +57,7 @@ processes::Record Trial::run() {
         if (now() - began_ > limit && !is_over_)
             give_up(fmt::format("the workers were still busy after {} s", limit.count()));
     }
+    page_.flush_output(record_, trial_time());
     if (paused_) resume();
     if (resumed_ && resumed_->first->child) resumed_->first->child->signal(SIGCONT);
     gate.end_outage();
@@ -92,6 +96,7 @@ void Trial::poll() {
     are_asleep_ = false;
     tick();
     pool.read_output();
+    page_.read_output(record_, trial_time());
     check_for_exits();
     turns_.clear();
     if (publisher_) serve_publisher();
@@ -228,12 +233,45 @@ void Trial::repeat(std::string why) {
 
 Event& Trial::log_event(Event::Kind kind, const std::string& who, std::uint32_t number,
                         std::string what) {
-    const auto at = std::chrono::duration_cast<std::chrono::microseconds>(now() - began_);
-    return record_.events.emplace_back(Event{.kind = kind,
-                                             .at = at + record_.skipped,
-                                             .who = who,
-                                             .message = number,
-                                             .what = std::move(what)});
+    const auto at = trial_time();
+    // Time is skipped in many small steps, which become one event.
+    if (kind != Event::Kind::time_passed) page_.flush_output(record_, at);
+    record_.events.push_back({.kind = kind,
+                              .at = at,
+                              .who = who,
+                              .message = number,
+                              .what = std::move(what),
+                              .broker_time = broker_time_ - broker_began_});
+    log_tables();
+    return record_.events.back();
+}
+
+void Trial::log_tables() {
+    if (!std::exchange(are_tables_stale_, false)) return;
+    if (item_count_ > PageRecorder::most_items || !page_.has_room_for_tables())
+        record_.items_left_out = std::max<std::size_t>(item_count_, 1);
+    else if (record_.items_left_out == 0)
+        record_.events.back().tables = page_.keep(broker.tables(), record_.keys);
+    if (record_.items_left_out > 0)
+        record_.events.back().tables = std::make_shared<const std::vector<model::Table>>();
+}
+
+void Trial::log_request(Event& event, ConnectionId id) {
+    using State = Gate::Connection::State;
+    const Gate::Connection& connection = *gate.find(id);
+    const auto line_of = [](const auto& part) {
+        return part.line.empty() ? model::line_of_words(part.texts) : part.line;
+    };
+    event.server = connection.protocol->name();
+    const model::Request* const request =
+        connection.state == State::reading ? connection.protocol->request(id) : &connection.request;
+    if (request) event.request = line_of(*request);
+    if (connection.state == State::answered && !event.fault)
+        event.reply = line_of(connection.reply);
+}
+
+std::chrono::microseconds Trial::trial_time() const {
+    return std::chrono::duration_cast<std::chrono::microseconds>(now() - began_) + record_.skipped;
 }
 
 bool Trial::has_marked_workers() const {

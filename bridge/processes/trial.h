@@ -10,6 +10,7 @@
 #include <tuple>
 #include <vector>
 
+#include "bridge/processes/page_recorder.h"
 #include "bridge/processes/trial_context.h"
 #include "explore/processes/message_tracker.h"
 #include "explore/processes/record.h"
@@ -122,6 +123,10 @@ private:
     void repeat(std::string why);
     processes::Event& log_event(processes::Event::Kind kind, const std::string& who,
                                 std::uint32_t number, std::string what);
+    /// Attaches the broker's tables to the last event, if they may have changed.
+    void log_tables();
+    void log_request(processes::Event& event, ConnectionId id);
+    std::chrono::microseconds trial_time() const;
     bool is_baseline() const { return !plan_.fault && plan_.clock == processes::Clock::stands; }
     /// Whether the broker knows the state of each message.
     bool is_tracked() const { return !setup.publish; }
@@ -257,6 +262,9 @@ private:
     processes::Locations locations_;
     /// Whether the broker holds too much to look at after every write.
     bool has_much_data_ = false;
+    std::size_t item_count_ = 0;
+    bool are_tables_stale_ = false;
+    PageRecorder page_;
     /// The number of each message in its template, and whether it is the poison.
     std::vector<std::pair<std::uint64_t, bool>> numbers_;
     Messages to_publish_;
@@ -314,6 +322,7 @@ private:
     Moment next_lock_check_{};
     Moment next_wake_{};
 
+    sim::WallTime broker_began_{};
     sim::WallTime broker_time_{};
     Moment ticked_{};
     bool clock_runs_ = false;

@@ -233,11 +233,13 @@ void Trial::log_skipped_time(Milliseconds time, bool is_on_broker_alone) {
     if (time == 0ms) return;
     std::vector<Event>& events = record_.events;
     const bool continues = !is_on_broker_alone && skip_event_ > 0 && skip_event_ == events.size();
+    const auto tables = continues ? events.back().tables : nullptr;
     if (continues) events.pop_back();
     logged_time_ = time + (continues ? logged_time_ : 0ms);
     log_event(Event::Kind::time_passed, "", 0,
               fmt::format("{} pass{}", processes::time_text(logged_time_),
                           is_on_broker_alone ? " in the broker" : ""));
+    if (!events.back().tables) events.back().tables = tables;
     skip_event_ = is_on_broker_alone ? 0 : events.size();
 }
 

@@ -97,6 +97,7 @@ void Trial::inject_after(Fault fault, ConnectionId id, Worker& worker) {
     }
     broker.roll_back();
     relocate();
+    log_tables();
 }
 
 void Trial::log_fault(Fault fault, ConnectionId id, const Worker& worker) {
@@ -108,8 +109,10 @@ void Trial::log_fault(Fault fault, ConnectionId id, const Worker& worker) {
                              : cuts                   ? Event::Kind::cut
                              : fault == Fault::paused ? Event::Kind::paused
                                                       : Event::Kind::other_fault;
-    log_event(kind, worker.name, step.message,
-              fmt::format("{}: {}", info_of(fault).name, step.command));
+    Event& event = log_event(kind, worker.name, step.message,
+                             fmt::format("{}: {}", info_of(fault).name, step.command));
+    event.fault = fault;
+    log_request(event, id);
 }
 
 /// The worker has seen an error. It may back off, and the trial is not over before it is back.

@@ -20,6 +20,8 @@ void Trial::begin_idle_outage() {
 }
 
 void Trial::begin_outage(Fault fault, model::Protocol& server) {
+    // The last event is that of the fault.
+    record_.events.back().server = server.name();
     if (outage_) end_outage();
     outage_ = Outage{.server = &server,
                      .length = fault == Fault::long_outage ? processes::long_outage_time
@@ -38,6 +40,8 @@ void Trial::begin_outage(Fault fault, model::Protocol& server) {
     if (fault != Fault::empty_restart) return;
     broker.clear_all();
     has_lost_data_ = true;
+    are_tables_stale_ = true;
+    log_tables();
 }
 
 Trial::Milliseconds Trial::outage_left() const {
@@ -77,7 +81,8 @@ void Trial::end_outage() {
         broker.set_time(broker_time_ += std::chrono::floor<Milliseconds>(now() - outage.began));
     gate.end_outage();
     log_event(processes::Event::Kind::server_back, "", 0,
-              fmt::format("{} is back", outage.server->name()));
+              fmt::format("{} is back", outage.server->name()))
+        .server = outage.server->name();
     for (Worker& worker : pool.workers())
         if (worker.child && outage.server == &broker) disturb(worker);
     for (Worker* const worker : outage.absent) restart(*worker);

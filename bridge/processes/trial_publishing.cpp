@@ -50,7 +50,8 @@ bool Trial::take_fault(Fault fault, std::string_view step, std::uint32_t number)
     ahead_.erase(due);
     record_.was_struck = ahead_.empty();
     log_event(processes::Event::Kind::other_fault, "", number,
-              fmt::format("{}: {}", info_of(fault).name, step));
+              fmt::format("{}: {}", info_of(fault).name, step))
+        .fault = fault;
     return true;
 }
 
@@ -90,6 +91,7 @@ void Trial::publish_next() {
     moved_ = last_step_ = now();
     log_event(processes::Event::Kind::published, "producer", index, "published");
     relocate();
+    log_tables();
     for (const processes::Location& location : locations_[index])
         if (location.state == model::Item::State::unread) effects.add_queue(location.pattern);
 }

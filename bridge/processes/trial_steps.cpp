@@ -155,6 +155,7 @@ void Trial::finish_step(ConnectionId id, Worker& worker, const Locations& before
                           : request.meaning == Meaning::claims ? Kind::claimed
                                                                : Kind::delivered;
         processes::Event& event = log_event(kind, worker.name, number, step.command);
+        log_request(event, id);
         const std::vector<Location> now_in = lasting(locations_, number);
         const std::vector<Location> was_in = lasting(before, number);
         if (const Location* const delivery = delivery_in(now_in); delivery && is_fetch) {
@@ -248,6 +249,8 @@ processes::Messages Trial::relocate() {
     std::size_t items = 0;
     for (const model::Place& place : places) items += place.items.size();
     has_much_data_ = items > much_data;
+    item_count_ = items;
+    are_tables_stale_ = true;
     const Locations before = std::exchange(locations_, tracker_.locate(places));
     for (const std::uint32_t number : record_.unpublished) locations_.erase(number);
     Messages moved;

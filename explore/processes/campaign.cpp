@@ -44,6 +44,7 @@ private:
     bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
     void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
                      const Record& record);
+    void add_example(const TrialPlan& trial, const Breach& breach, const Record& record);
     bool has_enough() const;
     bool has_time();
 
@@ -215,8 +216,11 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
         guilty_.emplace(trial.fault->fault, trial.fault->at.command);
     std::set<Promise> broken;
     for (const Breach& breach : tried.back().breaches)
-        if (!plan_.known.has(breach.promise, trial) && broken.insert(breach.promise).second)
+        if (!plan_.known.has(breach.promise, trial) && broken.insert(breach.promise).second) {
             add_finding(group, trial, breach, record);
+            // Random trials are in no table.
+            if (&tried != &result_.random.tried) add_example(trial, breach, record);
+        }
     // Confirming now means that a campaign that is cut short still has a result.
     for (const Promise promise : broken) {
         Slot& slot = slots_.at({group, promise});
@@ -237,6 +241,15 @@ void Campaign::add_finding(Group group, const TrialPlan& trial, const Breach& br
     ++finding.extent;
     if (finding.is_confirmed()) return;
     finding = {.breach = breach, .plan = trial, .extent = finding.extent, .record = record};
+}
+
+void Campaign::add_example(const TrialPlan& trial, const Breach& breach, const Record& record) {
+    const auto is_same = [&](const Finding& each) {
+        return each.breach.promise == breach.promise && cell_of(each.plan) == cell_of(trial);
+    };
+    if (result_.examples.size() == most_examples || std::ranges::any_of(result_.examples, is_same))
+        return;
+    result_.examples.push_back({.breach = breach, .plan = trial, .record = record});
 }
 
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
@@ -276,6 +289,14 @@ void Campaign::narrow(Sequel& sequel) const {
 }
 
 }  // namespace
+
+TableCell cell_of(const TrialPlan& trial) {
+    using Table = TableCell::Table;
+    if (!trial.then.empty())
+        return {Table::pairs, trial.fault->fault, trial.then.front().at.command};
+    return {strikes_at_start(trial) ? Table::starts : Table::singles, trial.fault->fault,
+            trial.fault->at.command};
+}
 
 std::vector<Tried> every_trial(const CampaignResult& result) {
     std::vector<Tried> all = result.tried;

@@ -109,7 +109,23 @@ struct CampaignResult {
     Further pairs;
     Further random;
     std::vector<Finding> findings;
+    /// For each cell of the tables of faults, the first trial that broke each promise there. They
+    /// are not repeated. There are at most `most_examples`.
+    std::vector<Finding> examples;
 };
+
+inline constexpr std::size_t most_examples = 100;
+
+/// Where a trial with faults is counted in the tables of faults.
+struct TableCell {
+    enum class Table : std::uint8_t { singles, starts, pairs };
+    Table table = Table::singles;
+    Fault fault = Fault::killed_before;
+    /// The name of the step. For a pair, that of the second fault.
+    std::string step = {};
+    friend auto operator<=>(const TableCell&, const TableCell&) = default;
+};
+TableCell cell_of(const TrialPlan& trial);
 
 std::vector<Tried> every_trial(const CampaignResult& result);
 

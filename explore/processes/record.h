@@ -4,12 +4,14 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "explore/processes/fault.h"
 #include "explore/processes/worker_log.h"
+#include "model/table.h"
 
 namespace redeliver::processes {
 
@@ -49,6 +51,26 @@ struct Event {
     /// For a delivery: the broker's delivery count, if it has one, and the previous owner.
     std::uint32_t deliveries = 0;
     std::string from = {};
+
+    // The rest is only for the page of the trial.
+    std::optional<Fault> fault = {};
+    /// The server that got the request, or that an outage is about: `Redis`.
+    std::string server = {};
+    /// The request with its arguments, and the server's reply.
+    std::string request = {};
+    std::string reply = {};
+    /// The broker's data after the event. Null if it has not changed, or was not recorded.
+    std::shared_ptr<const std::vector<model::Table>> tables = {};
+    /// How far the broker's clock has gone since the start of the trial.
+    std::chrono::microseconds broker_time{0};
+};
+
+/// A line that a worker printed during a trial.
+struct OutputLine {
+    /// When redeliver read it, on the same scale as `Event::at`.
+    std::chrono::microseconds at{0};
+    std::string who = {};
+    std::string text = {};
 };
 
 /// A worker that exited although no fault told it to.
@@ -131,6 +153,11 @@ struct Record {
     EffectOrder order = {};
 
     std::vector<Event> events = {};
+    std::vector<OutputLine> output = {};
+    /// The name of the broker's node: `Redis`.
+    std::string broker = {};
+    /// If the broker's data became too large to record, how many items it held.
+    std::size_t items_left_out = 0;
     std::vector<std::string> keys = {};
     /// The number of the poison message, or 0.
     std::uint32_t poison = 0;

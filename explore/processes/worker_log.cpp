@@ -45,6 +45,12 @@ std::string WorkerLog::text() const {
                        dropped_, tail_);
 }
 
+std::string WorkerLog::since(std::size_t offset) const {
+    if (offset < head_.size()) return head_.substr(offset) + tail_;
+    const std::size_t before_tail = head_.size() + dropped_;
+    return tail_.substr(std::min(std::max(offset, before_tail) - before_tail, tail_.size()));
+}
+
 std::string without_colours(std::string_view text) {
     std::string plain;
     for (std::size_t at = 0; at < text.size(); ++at) {

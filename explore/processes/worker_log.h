@@ -16,6 +16,10 @@ public:
     const std::string& worker() const { return worker_; }
     void append(std::string_view bytes);
     std::string text() const;
+    /// The number of bytes that were ever appended.
+    std::size_t size() const { return head_.size() + dropped_ + tail_.size(); }
+    /// What was appended after the first `offset` bytes, without any part that was dropped.
+    std::string since(std::size_t offset) const;
 
 private:
     std::string worker_;
