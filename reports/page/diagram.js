@@ -157,7 +157,7 @@ class Diagram {
             el(
                 "span",
                 {class: "head", style: `left:${this.text_left}px`},
-                this.is_narrow ? "what" : "who does what to whom",
+                "event",
             ),
         );
     }
@@ -265,11 +265,15 @@ class Diagram {
         const classes = ["row", `is-${sign}`];
         if (step.number === this.at) classes.push("now");
         if (!step.is_shown && sign === "none") classes.push("plumbing");
+        if (step.kind === "Printed") classes.push("output");
         if (is_apart && sign !== "broken") classes.push("apart");
         if (step.number === this.difference) classes.push("differs");
         const breach = this.trial.breaches.get(step.number);
-        const how = breach ? [step.how, `breaks ${breach.join(", ")}`].filter(Boolean).join("; ") : (step.how ?? "");
-        const what = el("span", {class: "what"}, step.what ?? step.kind);
+        // A real request starts with its name, which the row already shows.
+        const detail = this.trial.detail(step);
+        const has_name = step.node && detail.toUpperCase().startsWith(`${step.what} `.toUpperCase());
+        const how = [has_name ? detail.slice(step.what.length + 1) : detail, breach && `breaks ${breach.join(", ")}`].filter(Boolean).join("; ");
+        const what = el("span", {class: "what", title: step.what}, step.what ?? step.kind);
         const text = this.is_narrow
             ? [el("span", {class: "sign"}, signs[sign]), what, step.about ? run_link(step.about) : ""]
             : [
@@ -277,7 +281,7 @@ class Diagram {
                   el("span", {class: "sign"}, sign === "none" ? "" : signs[sign]),
                   what,
                   el("span", {class: "about"}, step.about ? run_link(step.about) : ""),
-                  el("span", {class: "how", title: with_arrows(how)}, with_arrows(how)),
+                  el("span", {class: "how", title: how}, how),
               ];
         return el(
             "div",
@@ -304,6 +308,7 @@ class Diagram {
             this.focus &&
             run !== this.focus &&
             step.number !== this.at &&
+            step.kind !== "Printed" &&
             (run || !step.is_shown || !step.mark)
         );
     }
@@ -661,7 +666,7 @@ class Diagram {
         }
         const note =
             printed.length < rows.length
-                ? `Printed are ${grouped(printed.length)} of ${grouped(rows.length)} rows, those around step ${this.at}.`
+                ? `This printout has the ${grouped(printed.length)} rows around step ${this.at}, of ${grouped(rows.length)}.`
                 : "";
         const paper = el("div", {class: "paper"}, ...pieces, el("p", {class: "cut"}, note));
         this.canvas.replaceWith(paper);

@@ -67,7 +67,7 @@ function show_rows() {
         steps.length < total
             ? el(
                   "span",
-                  {class: "window", title: "The trace was cut to what surrounds the violation"},
+                  {class: "window", title: "The trace holds only the steps around the violation"},
                   `steps ${grouped(first)}–${grouped(last)} of ${grouped(total)}`,
               )
             : null,
@@ -79,11 +79,11 @@ function show_rows() {
               )
             : null,
         el("span", {class: "space"}),
-        toggle("every step", "detail", "all", "Show requests, answers and polls as well"),
+        about.is_real ? null : toggle("every step", "detail", "all", "Also show requests, replies and polls"),
         state.focus
-            ? toggle(`only ${state.focus}`, "only", "focus", "Leave out what is about other messages")
+            ? toggle(`only ${state.focus}`, "only", "focus", "Hide the steps of other messages")
             : null,
-        toggle("virtual time", "scale", "virtual", "Distances as time passes, long waits cut short"),
+        toggle(about.is_real ? "to scale" : "virtual time", "scale", "virtual", "Space the rows by time"),
     );
 }
 
@@ -134,31 +134,31 @@ const is_about_focus = (step) => step.is_shown && page.trial.run_of(step) === vi
 
 const keys = [
     ["→", "ArrowRight", "next row of the timeline", () => go_by_row(1)],
-    ["←", "ArrowLeft", "row before", () => go_by_row(-1)],
-    ["Space", " ", "next row, too", () => go_by_row(1)],
-    ["Shift Space", "Shift+ ", "row before", () => go_by_row(-1)],
-    ["Page ↓", "PageDown", "next row, too", () => go_by_row(1)],
-    ["Page ↑", "PageUp", "row before", () => go_by_row(-1)],
+    ["←", "ArrowLeft", "previous row", () => go_by_row(-1)],
+    ["Space", " ", "next row", () => go_by_row(1)],
+    ["Shift Space", "Shift+ ", "previous row", () => go_by_row(-1)],
+    ["Page ↓", "PageDown", "next row", () => go_by_row(1)],
+    ["Page ↑", "PageUp", "previous row", () => go_by_row(-1)],
     ["Shift →", "Shift+ArrowRight", "next step, shown or not", () => go(view.state.step + 1)],
-    ["Shift ←", "Shift+ArrowLeft", "step before, shown or not", () => go(view.state.step - 1)],
-    ["n", "n", "next step of the message that is followed", () => go_to(1, is_about_focus)],
-    ["p", "p", "step before of that message", () => go_to(-1, is_about_focus)],
+    ["Shift ←", "Shift+ArrowLeft", "previous step, shown or not", () => go(view.state.step - 1)],
+    ["n", "n", "next step of the selected message", () => go_to(1, is_about_focus)],
+    ["p", "p", "previous step of the selected message", () => go_to(-1, is_about_focus)],
     ["f", "f", "next fault", go_to_next_fault],
     ["v", "v", "the violation", go_to_violation],
     [
         "a",
         "a",
-        "every step, or those that matter",
+        "show or hide minor steps",
         () => view.change({detail: view.state.detail === "all" ? "" : "all"}),
     ],
     [
         "t",
         "t",
-        "logical or virtual time",
+        "space the rows evenly or by time",
         () => view.change({scale: view.state.scale === "virtual" ? "" : "virtual"}),
     ],
     ["d", "d", "light or dark", () => next_theme()],
-    ["Esc", "Escape", "nothing chosen", () => view.change({filter: "", lane: "", only: ""})],
+    ["Esc", "Escape", "clear the selection", () => view.change({filter: "", lane: "", only: ""})],
     ["?", "?", "this help", () => toggle_help()],
 ];
 
@@ -215,13 +215,13 @@ function show_help() {
                 el("dd", {}, meaning),
             ]),
             el("dt", {}, "→ ⇢"),
-            el("dd", {}, "a request; an answer (dashed)"),
+            el("dd", {}, "a request; a reply (dashed)"),
             el("dt", {}, "▮"),
-            el("dd", {}, "work in progress; hatched where two work on one message at once"),
+            el("dd", {}, "work in progress; hatched if two workers have the same message"),
             el("dt", {}, "▨"),
-            el("dd", {}, "a node that is down; with wide lines: the faults are over"),
+            el("dd", {}, "a node is down; across all lanes, no more faults are injected"),
             el("dt", {}, "◆"),
-            el("dd", {}, "point of no return: after it no future that was tried keeps the promise"),
+            el("dd", {}, "point of no return: the promise broke in every future that was tried after it"),
         ),
     );
 }
@@ -241,7 +241,7 @@ function on_change(state, changed) {
     if (changed.has("filter")) mark_ledger(state.filter);
     if (changed.has("focus")) show_hops(trial, state.focus, state.step);
     if (changed.has("step") || changed.has("detail") || changed.has("scale"))
-        // Whoever opens the page reads the verdict first.
+        // The page opens at the verdict, not at the step.
         diagram.set_at(state.step, page.is_open ? by_id("scrubber").offsetHeight : undefined);
     if (changed.has("step")) {
         move_scrubber(trial, state.step);
@@ -249,9 +249,10 @@ function on_change(state, changed) {
         for (const line of document.querySelectorAll("ol.why > li"))
             line.classList.toggle("now", Number(line.dataset.step) === state.step);
         show_tables(trial, state.step);
+        show_step_text(trial, state.step);
         put(
             by_id("tables_bar"),
-            el("b", {}, "What the servers hold"),
+            el("b", {}, "Server state"),
             el("span", {class: "count"}, `after step ${state.step}`),
         );
         page.mark_raw();
@@ -277,6 +278,12 @@ function begin() {
     show_plan(trial);
     show_try(trial);
     show_paths(trial);
+    // A real trial has no neighbours and no rare paths.
+    for (const part of about.is_real ? ["try", "paths"] : []) {
+        by_id(part).hidden = true;
+        document.querySelector(`#contents [href="#part=${part}"]`).remove();
+    }
+    by_id("page").classList.toggle("real", Boolean(about.is_real));
     show_help();
     page.diagram = new Diagram(by_id("diagram"), trial, {on_pick: go});
     show_raw(trial);
@@ -288,7 +295,7 @@ function begin() {
     addEventListener("beforeprint", () => page.diagram.begin_to_print());
     addEventListener("afterprint", () => page.diagram.end_printing());
     by_id("foot").textContent =
-        `${about.story}, seed ${about.seed} · redeliver ${about.build ?? ""} · trace version ${about.trace ?? ""}`;
+        `${trial_name(about)} · redeliver ${about.build ?? ""} · trace version ${about.trace ?? ""}`;
 
     const promise = main_promise(about);
     const nearest = passing_neighbours(about)[0];

@@ -74,6 +74,11 @@ class Trial {
         return step.about || (this.is_message(step.subject) ? step.subject : "");
     }
 
+    /** What a real worker sent or printed is shown as it is. */
+    detail(step) {
+        return this.about.is_real ? (step.how ?? "") : with_arrows(step.how ?? "");
+    }
+
     is_message(name) {
         return Boolean(name) && this.messages.get(name) === name;
     }
@@ -570,26 +575,26 @@ const ledger = [
     ["executions", "times that work was started", of_kind("WorkStarted")],
     [
         "failures",
-        "times that it failed",
+        "times that work failed",
         of_steps((step) => step.kind === "WorkFinished" && !/succeeded/.test(step.how)),
     ],
-    ["effects", "replies ever stored", of_steps((step) => step.mark === "stored")],
-    ["absorbed", "replies that the unique key kept out", of_absorbed(true)],
-    ["refused", "submissions that the idempotency key kept out", of_absorbed(false)],
+    ["effects", "replies that were stored", of_steps((step) => step.mark === "stored")],
+    ["absorbed", "replies that the unique key rejected", of_absorbed(true)],
+    ["refused", "submissions that the idempotency key rejected", of_absorbed(false)],
     ["acknowledged", "messages that a consumer settled", of_meaning("settled")],
     [
         "recovered",
-        "runs delivered again, with one reply in the end",
+        "messages that were redelivered and got one reply",
         of_runs(
             (run) =>
                 (count_of(run, "deliveries") > 1 || count_of(run, "claims") > 0) &&
                 count_of(run, "replies") === 1,
         ),
     ],
-    ["forgotten", "runs of which a loss undid something", of_runs((run) => run.forgotten)],
+    ["forgotten", "messages that a server lost data of", of_runs((run) => run.forgotten)],
     [
         "lost",
-        "runs with neither a reply nor a reason",
+        "messages with neither a reply nor a recorded failure",
         of_runs(
             (run) => (run.accepted || run.told) && count_of(run, "replies") === 0 && run.status !== "failed",
         ),
@@ -597,21 +602,21 @@ const ledger = [
     ],
     [
         "duplicated",
-        "replies beyond the first of each run",
+        "extra replies to a message",
         of_runs((run) => count_of(run, "replies") > 1),
         "bad",
     ],
     [
         "unexpected",
-        "effects of what was never accepted",
+        "effects of messages that were never accepted",
         of_runs((run) => !run.accepted && count_of(run, "effects") > 0),
         "bad",
     ],
-    ["dead_lettered", "entries among the dead letters", of_meaning("dead_lettered")],
-    ["pending", "entries still pending at the end", of_pending],
+    ["dead_lettered", "dead-lettered messages", of_meaning("dead_lettered")],
+    ["pending", "messages still pending at the end", of_pending],
     [
         "unread",
-        "entries that no worker was given",
+        "messages that were never delivered",
         of_runs((run) => count_of(run, "publications") > 0 && count_of(run, "deliveries") === 0),
     ],
 ];
@@ -649,7 +654,7 @@ function hops_of(trial, run) {
         } else if (step.kind === "WorkFinished" && !/succeeded/.test(step.how)) {
             hop(step, "work fails", "lost");
         } else if (step.kind === "Dropped") {
-            hop(step, `${what} lost`, "lost");
+            hop(step, step.fault ? what : `${what} lost`, "lost");
         } else if (["stored", "absorbed", "forgot"].includes(step.mark)) {
             hop(step, what, step.mark);
         } else if (trial.is_by_user(step) && !step.mark) {

@@ -118,7 +118,7 @@ std::string tables_html(const Trace& trace) {
     apply(trace.tables, tables);
     const std::size_t shown = steps_shown(trace);
     for (std::size_t i = 0; i < shown; ++i) apply(trace.steps[i].tables, tables);
-    std::string html = fmt::format("<h2>What the servers hold after step {}</h2>\n",
+    std::string html = fmt::format("<h2>Server state after step {}</h2>\n",
                                    shown == 0 ? 0 : trace.steps[shown - 1].number);
     for (const Table& table : tables)
         if (!table.rows.empty()) html += table_html(table);
@@ -172,16 +172,19 @@ std::string diagram_svg(const Trace& trace) {
 
 std::string page_static(const Trace& trace) {
     const TracePromise* const broken = trace.first_broken();
+    const std::string facts =
+        trace.is_real ? trace.extent()
+                      : fmt::format("seed {}, {}, fingerprint {}", trace.seed, trace.extent(),
+                                    fingerprint_text(trace.fingerprint));
     std::string html =
-        fmt::format("<h1>{}: {}</h1>\n<p>{}, seed {}, {}, fingerprint {}. {}</p>\n",
+        fmt::format("<h1>{}: {}</h1>\n<p>{}, {}. {}</p>\n",
                     trace.outcome == "wrong"          ? "FAIL"
                     : trace.outcome == "inconclusive" ? "UNPROVEN"
                     : trace.harm.empty()              ? "As expected"
                                          : escaped(trace.harm) + ", as this story shows",
-                    broken == nullptr ? "no promise broke of which the story speaks"
+                    broken == nullptr ? "no promise broke that the story lists"
                                       : escaped(broken->subject + " " + broken->evidence),
-                    escaped(trace.story), trace.seed, trace.extent(),
-                    fingerprint_text(trace.fingerprint), escaped(trace.sentence));
+                    escaped(trace.story), facts, escaped(trace.sentence));
     if (broken != nullptr) {
         html += fmt::format("<p>This breaks {}: {}</p>\n<ol>\n", escaped(broken->name),
                             escaped(broken->sentence));
@@ -189,6 +192,8 @@ std::string page_static(const Trace& trace) {
             html += fmt::format("<li>step {}, {}: {}</li>\n", each.step, time_text(each.at_us),
                                 escaped(each.text));
         html += "</ol>\n";
+        if (!broken->advice.empty())
+            html += fmt::format("<p>Advice (not tested): {}</p>\n", escaped(broken->advice));
     }
     for (const std::string& command : trace.commands)
         html += fmt::format("<p><code>{}</code></p>\n", escaped(command));

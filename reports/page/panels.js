@@ -18,7 +18,7 @@ function show_plan(trial) {
             {class: fault.need || "untried"},
             el("td", {class: "right"}, String(fault.number)),
             el("td", {}, fault.text),
-            el("td", {}, fault.fired ? "✂ struck" : "never struck"),
+            el("td", {}, fault.fired ? "✂ fired" : "never fired"),
             el("td", {}, step ? step_link(step.number) : ""),
             el("td", {class: "right"}, step ? moment(step.at_us) : ""),
             el("td", {}, step?.actor ?? ""),
@@ -30,7 +30,7 @@ function show_plan(trial) {
         by_id("plan"),
         el("h2", {}, "Fault plan"),
         faults.length === 0
-            ? el("p", {class: "empty"}, "Nothing was broken on purpose.")
+            ? el("p", {class: "empty"}, "No fault was injected.")
             : el(
                   "div",
                   {class: "wide_table", tabindex: 0},
@@ -43,7 +43,7 @@ function show_plan(trial) {
                           el(
                               "tr",
                               {},
-                              ...["#", "what and when", "struck", "step", "time", "whom", "needed"].map(
+                              ...["#", "fault", "fired", "step", "time", "node", "needed"].map(
                                   (head) => el("th", {}, head),
                               ),
                               el("td", {}),
@@ -60,7 +60,7 @@ function show_plan(trial) {
 function show_try(trial) {
     const neighbours = trial.about.neighbours ?? [];
     if (neighbours.length === 0) {
-        put(by_id("try"), el("h2", {}, "Try it"), el("p", {class: "empty"}, "No neighbours were run."));
+        put(by_id("try"), el("h2", {}, "Try it"), el("p", {class: "empty"}, "No variants of this trial were run."));
         return;
     }
     const knobs = new Map();
@@ -78,7 +78,7 @@ function show_try(trial) {
         const select = el(
             "select",
             {"data-path": path, "aria-label": path || "faults"},
-            el("option", {value: ""}, path ? (values.get(path) ?? "as it was") : "all faults"),
+            el("option", {value: ""}, path ? (values.get(path) ?? "unchanged") : "all faults"),
             ...each.map((one) => option(one, path ? one.value : one.title)),
         );
         select.addEventListener("change", () => view.change({try: select.value}));
@@ -102,7 +102,7 @@ function show_try(trial) {
         el(
             "p",
             {class: "lead"},
-            `Each of these ${neighbours.length} trials was really run: the same story, seed and faults with one value set otherwise, or one fault left out. What helps here may harm elsewhere: only what stands beside the verdict was tried in the whole story.`,
+            `redeliver ran each of these ${neighbours.length} trials with the same story, seed and faults, but with one setting changed or one fault removed. A change that helps here may cause harm in other trials. Only the fixes at the top of the page were tested against the whole story.`,
         ),
         el(
             "div",
@@ -137,7 +137,7 @@ function show_tried_verdict(trial, neighbour) {
             el(
                 "p",
                 {class: "empty"},
-                "Turn a knob: the verdict, the ledger and the timeline of that trial appear here, next to this one.",
+                "Change a setting to compare the verdict, the totals and the timeline of that trial with this one.",
             ),
         );
         return;
@@ -165,7 +165,7 @@ function show_tried_verdict(trial, neighbour) {
                 "span",
                 {class: `badge verdict-${verdict ?? "none"}`},
                 promise
-                    ? `${verdict_signs[verdict] ?? "?"} ${spaced(promise.name)} ${promise_words[verdict] ?? "was not judged"}`
+                    ? `${verdict_signs[verdict] ?? "?"} ${spaced(promise.name)} ${promise_words[verdict] ?? "was not checked"}`
                     : `${verdict_signs[neighbour.outcome] ?? "?"} ${outcome_words[neighbour.outcome] ?? neighbour.outcome}`,
             ),
             el("h3", {}, neighbour.title),
@@ -173,16 +173,16 @@ function show_tried_verdict(trial, neighbour) {
         el(
             "p",
             {class: "changes"},
-            "As a whole it would be judged ",
+            "The result of that trial is ",
             el("b", {}, outcome_words[neighbour.outcome] ?? neighbour.outcome),
             neighbour.outcome === about.outcome
-                ? ", as this one is."
+                ? ", the same as for this one."
                 : verdict === "holds" && promise?.expected === "breaks"
-                  ? ", for the story expects the promise to break."
+                  ? ", because the story expects the promise to break."
                   : ".",
         ),
         changed.length === 0
-            ? el("p", {class: "changes"}, "Every promise fares as before.")
+            ? el("p", {class: "changes"}, "No promise has a different verdict.")
             : el(
                   "ul",
                   {class: "promises"},
@@ -248,7 +248,7 @@ function show_compare(trial, neighbour) {
                 ? el(
                       "p",
                       {class: "empty"},
-                      "Of this neighbour only the verdict and the totals were kept; the command shows its steps.",
+                      "The page has only the verdict and the totals of this trial. Run its command to see the steps.",
                   )
                 : "",
         );
@@ -285,7 +285,7 @@ function show_compare(trial, neighbour) {
                     "span",
                     {},
                     counted(neighbour.steps ?? 0, "step"),
-                    number ? `, differs from step ${number} on` : ", nothing differs",
+                    number ? `, first difference at step ${number}` : ", nothing differs",
                 ),
             ),
             there,

@@ -6,11 +6,25 @@ const most_rows_of_a_table = 24;
 
 function show_tables(trial, number) {
     if (!trial.timeline.has_tables) {
-        put(by_id("tables"), el("p", {class: "empty"}, "This trace has no tables."));
+        put(by_id("tables"), el("p", {class: "empty"}, why_no_tables(trial, "This trace has no tables.")));
         return;
     }
-    const tables = trial.tables(number);
-    put(by_id("tables"), ...tables.map((table) => table_element(trial, table)));
+    const tables = trial.tables(number).map((table) => table_element(trial, table));
+    const is_cut = trial.about.rows_left_out && trial.timeline.after(trial.index_until(number) + 1).length === 0;
+    if (is_cut || tables.length === 0)
+        put(by_id("tables"), el("p", {class: "empty"}, why_no_tables(trial, "There is no data at this step.")));
+    else put(by_id("tables"), ...tables);
+}
+
+const why_no_tables = ({about}, usual) =>
+    about.rows_left_out ? "The servers held too much data to record it for this step." : usual;
+
+/** A real request or a line of output is often too long for its row, so it is shown in full here. */
+function show_step_text(trial, number) {
+    const step = trial.step(number);
+    const panel = by_id("step_text");
+    panel.hidden = !trial.about.is_real || !step?.how;
+    if (!panel.hidden) put(panel, el("b", {}, `${step.actor ?? ""} ${step.what ?? ""}`), el("code", {}, step.how));
 }
 
 function table_element(trial, table) {
@@ -73,7 +87,7 @@ function table_element(trial, table) {
             ? el(
                   "p",
                   {class: "cut"},
-                  `Showing ${rows.length} of ${grouped(table.rows.length)} rows: the last ones, and what changed.`,
+                  `Showing ${rows.length} of ${grouped(table.rows.length)} rows: the last ones and those that changed.`,
               )
             : null,
     );
@@ -99,7 +113,7 @@ function cell_element({about, messages}, table, column, row) {
     if (table.shows.includes("age") && column === "deliveries" && about.deliveries)
         return el(
             "td",
-            {class: classes, title: `${value} of ${about.deliveries} deliveries, then it is poison`},
+            {class: classes, title: `${value} of ${about.deliveries} deliveries before it counts as poison`},
             ...content,
             el("span", {class: "limit"}, ` of ${about.deliveries}`),
         );
@@ -188,7 +202,7 @@ function strip_rows(trial) {
     ]);
     const rest = [
         held.length ? `${held.length} more hold: ${held.map((each) => spaced(each.name)).join(", ")}` : "",
-        unjudged ? `${unjudged} had nothing to judge` : "",
+        unjudged ? `${unjudged} had nothing to check` : "",
     ]
         .filter(Boolean)
         .join("; ");
@@ -212,13 +226,13 @@ function strip_cells(trial, promise) {
         promise.name === trial.about.explanation?.promise ? trial.about.explanation.chance : undefined;
     if (promise.verdict === "violated" && promise.step) {
         const turn = chance?.after && chance.after < promise.step ? chance.after : promise.step;
-        stretch("open", trial.first, turn, `${promise.name}: not yet broken, and still to be kept`);
+        stretch("open", trial.first, turn, `${promise.name}: not broken yet`);
         if (turn < promise.step)
             stretch(
                 "doomed",
                 turn,
                 promise.step,
-                `${promise.name}: not yet broken, but no future that was tried keeps it`,
+                `${promise.name}: not broken yet, but it broke in every future that was tried`,
             );
         stretch("violated", promise.step, trial.last, `${promise.subject ?? ""} ${promise.evidence ?? ""}`);
         if (chance?.after)
@@ -233,7 +247,7 @@ function strip_cells(trial, promise) {
             ),
         );
     } else if (promise.verdict === "inconclusive") {
-        stretch("unknown", trial.first, trial.last, `${promise.name}: not shown`);
+        stretch("unknown", trial.first, trial.last, `${promise.name}: inconclusive`);
     } else {
         stretch("holds", trial.first, trial.last, `${promise.name}: ${promise.sentence}`);
     }
@@ -254,7 +268,7 @@ function move_scrubber(trial, number) {
     by_id("slider").value = number;
     by_id("at_step").textContent = `step ${number}`;
     by_id("at_time").textContent = moment(step.at_us);
-    by_id("at_text").textContent = [step.actor, step.what, step.about, with_arrows(step.how ?? "")]
+    by_id("at_text").textContent = [step.actor, step.what, step.about, trial.detail(step)]
         .filter(Boolean)
         .join(" · ");
     const share = ((number - trial.first) / Math.max(1, trial.last - trial.first)) * 100;
@@ -279,7 +293,7 @@ function choices_of(trial, run) {
         .map((each) => el("option", {value: each.run, selected: each.run === run}, each.run));
     if (runs.length > most_choices)
         options.push(
-            el("option", {disabled: true}, `${grouped(runs.length - most_choices)} more: click on one below`),
+            el("option", {disabled: true}, `${grouped(runs.length - most_choices)} more: click one in the timeline`),
         );
     return options;
 }
@@ -300,7 +314,14 @@ function show_hops(trial, run, number) {
     const end = biography
         ? [
               `ends ${biography.status}${biography.reason ? ` (${biography.reason})` : ""}:`,
-              `${counted(count_of(biography, "replies"), "reply", "replies")}, ${counted(count_of(biography, "deliveries"), "delivery", "deliveries")}, ${counted(count_of(biography, "executions"), "execution")}`,
+              [
+                  ["replies", "reply", "replies"],
+                  ["deliveries", "delivery", "deliveries"],
+                  trial.about.is_real ? ["effects", "effect", "effects"] : ["executions", "execution", "executions"],
+              ]
+                  .filter(([name]) => name in (biography.counts ?? {}))
+                  .map(([name, one, many]) => counted(count_of(biography, name), one, many))
+                  .join(", "),
           ].join(" ")
         : "";
     put(

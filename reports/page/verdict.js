@@ -4,9 +4,9 @@ const outcome_words = {as_expected: "as expected", wrong: "FAIL", inconclusive: 
 const promise_words = {
     holds: "holds",
     violated: "broken",
-    cost: "worked on again, which at-least-once delivery costs",
-    vacuous: "nothing to judge",
-    inconclusive: "not shown",
+    cost: "processed again, which at-least-once delivery allows",
+    vacuous: "nothing to check",
+    inconclusive: "inconclusive",
 };
 
 function show_verdict(trial) {
@@ -23,8 +23,8 @@ function show_verdict(trial) {
         : [
               is_expected
                   ? broken.length === 0
-                      ? "Every promise that was judged holds"
-                      : "All went as the story says"
+                      ? "Every promise that was checked holds"
+                      : "The trial went as the story expects"
                   : (about.complaints?.[0] ?? "Something is not as expected"),
           ];
     const others = broken.length - 1;
@@ -38,21 +38,21 @@ function show_verdict(trial) {
             : `${verdict_signs[about.outcome] ?? "?"} ${outcome_words[about.outcome] ?? about.outcome}`,
     );
     const facts = [
-        ["story", about.story],
-        ["seed", String(about.seed)],
+        [about.is_real ? "worker" : "story", about.story],
+        ["seed", !about.is_real && String(about.seed)],
         ["build", about.build],
-        ["fingerprint", about.fingerprint],
+        ["fingerprint", !about.is_real && about.fingerprint],
     ].filter(([, value]) => value);
     const counts = [
         counted(about.step_count ?? trial.steps.length, "step"),
-        `${moment(about.end_us ?? trial.end_us)} of virtual time`,
-        `${counted((about.faults ?? []).filter((fault) => fault.fired).length, "fault")} struck`,
-        about.ending ? `ended ${spaced(about.ending)}` : "",
+        `${moment(about.end_us ?? trial.end_us)}${about.is_real ? ", including skipped time" : " of virtual time"}`,
+        `${counted((about.faults ?? []).filter((fault) => fault.fired).length, "fault")} fired`,
+        about.ending ? `result: ${spaced(about.ending)}` : "",
         about.explanation?.shrunk ? `shrunk: ${with_arrows(about.explanation.shrunk.split(";")[0])}` : "",
     ]
         .filter(Boolean)
         .join(" · ");
-    // The sentence above says of the promise that it was to hold.
+    // The paragraph about the promise already says that it should have held.
     const complaints = (about.complaints ?? []).filter((each) => !promise || !each.startsWith(promise.name));
     put(
         by_id("verdict"),
@@ -66,16 +66,18 @@ function show_verdict(trial) {
                   ": ",
                   el("span", {}, promise.sentence),
                   " ",
-                  promise.expected === "breaks" ? "The story expects it to. " : "It was to hold. ",
+                  expectation(about, promise),
+                  promise.step ? "See " : "",
                   promise.step ? step_link(promise.step) : "",
                   promise.step ? ` at ${moment(promise.at_us)}` : "",
-                  others > 0 ? `, and ${counted(others, "more promise")} below.` : ".",
+                  promise.step ? "." : "",
+                  others > 0 ? ` The trial also breaks ${counted(others, "other promise")}.` : "",
               )
             : broken.length > 0
               ? el(
                     "p",
                     {class: "promise"},
-                    "Beside it broke what the story leaves open: ",
+                    "These promises broke, but the story does not require them: ",
                     ...broken.flatMap((each, place) => [
                         place > 0 ? ", " : "",
                         el("b", {}, spaced(each.name)),
@@ -108,11 +110,18 @@ function show_verdict(trial) {
             ...(about.commands ?? []).map((command) => command_line(command)),
             about.explanation?.original ? command_line(about.explanation.original, "not shrunk") : null,
             about.test
-                ? copy_button(about.test, "copy as a test", "A story file that fails until the promise is kept")
+                ? copy_button(about.test, "copy as a test", "A story file that fails until the promise holds")
                 : null,
         ),
     );
-    document.title = `${promise ? "⚑" : verdict_signs[about.outcome]} ${about.story} ${about.seed} – redeliver`;
+    document.title = `${promise ? "⚑" : verdict_signs[about.outcome]} ${trial_name(about)} – redeliver`;
+}
+
+const trial_name = (about) => (about.is_real ? about.story : `${about.story}, seed ${about.seed}`);
+
+function expectation(about, promise) {
+    if (about.is_real) return "";
+    return `The story expects this promise to ${promise.expected === "breaks" ? "break" : "hold"}. `;
 }
 
 /** Evidence begins in the middle of a sentence. */
@@ -157,7 +166,7 @@ function mark_ledger(filter) {
 function show_why(trial) {
     const promise = main_promise(trial.about);
     if (!promise?.why?.length) {
-        put(by_id("why"), el("h2", {}, "What was promised"), promise_list(trial));
+        put(by_id("why"), el("h2", {}, "Promises"), promise_list(trial));
         return;
     }
     const lines = promise.why.map((line, index) => {
@@ -170,7 +179,7 @@ function show_why(trial) {
             step_link(line.step, String(line.step)),
             el("span", {class: "time"}, moment(line.at_us ?? step?.at_us ?? 0)),
             el("span", {class: "sign"}, signs[sign]),
-            el("span", {}, capital(with_arrows(said(line.text, promise)))),
+            el("span", {}, capital(trial, with_arrows(said(line.text, promise)))),
         );
     });
     put(by_id("why"), el("h2", {}, "Why"), el("ol", {class: "why"}, ...lines));
@@ -179,7 +188,11 @@ function show_why(trial) {
 /** The last sentence repeats the promise, which stands above. */
 const said = (text, promise) => text.replace(`, which breaks ${promise.name}: ${promise.sentence}`, ".");
 
-const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+/** Starts a sentence with a capital, unless it starts with the name of a node or a message. */
+function capital(trial, text) {
+    const [word] = text.split(/[ ':,]/, 1);
+    return trial.roles.has(word) || trial.is_message(word) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
 
 function promise_list(trial) {
     return el(
@@ -218,12 +231,12 @@ function show_prevented(trial) {
         const reached = (about.reached ?? []).filter((path) => path.count > 0);
         put(
             panel,
-            el("h2", {}, "Was it tested at all?"),
+            el("h2", {}, "What this trial covered"),
             el(
                 "p",
                 {},
-                `${counted(reached.length, "rare path")} of ${(about.reached ?? []).length} were reached; `,
-                el("a", {href: "#part=paths"}, "all of them"),
+                `It reached ${reached.length} of ${counted((about.reached ?? []).length, "rare path")}. `,
+                el("a", {href: "#part=paths"}, "See all of them"),
                 ".",
             ),
             el(
@@ -236,12 +249,26 @@ function show_prevented(trial) {
         );
         return;
     }
+    if (promise.advice) {
+        put(
+            panel,
+            el("h2", {}, "Advice (not tested)"),
+            el("p", {class: "advice"}, promise.advice),
+            el(
+                "p",
+                {class: "empty"},
+                "This is the usual remedy for this kind of violation. redeliver has not tried it on your " +
+                    "worker. After you change the worker, run the command above again.",
+            ),
+        );
+        return;
+    }
     const lines = [];
     for (const fault of (about.faults ?? []).filter((each) => each.need === "needed"))
         lines.push(
             remedy(
                 "✓",
-                [el("b", {}, `Without fault ${fault.number}`), ` it holds: ${fault.text}`],
+                [el("b", {}, `Without fault ${fault.number}`), ` the promise holds: ${fault.text}`],
                 `without fault ${fault.number}`,
             ),
         );
@@ -250,12 +277,12 @@ function show_prevented(trial) {
         lines.push(
             remedy("–", [
                 unneeded === about.faults.length
-                    ? `No single fault is to blame: it breaks without any one of the ${unneeded}.`
+                    ? `Removing any one of the ${unneeded} faults does not help.`
                     : `${counted(unneeded, "fault")} of the plan ${unneeded === 1 ? "is" : "are"} not needed.`,
             ]),
         );
     if ((about.faults ?? []).length === 0)
-        lines.push(remedy("–", ["No fault is needed: it breaks by itself."]));
+        lines.push(remedy("–", ["The promise breaks without any fault."]));
     const passing = passing_neighbours(about).filter((each) => each.path);
     for (const each of passing)
         lines.push(
@@ -266,7 +293,7 @@ function show_prevented(trial) {
             ),
         );
     if (passing.length === 0 && about.neighbours?.length)
-        lines.push(remedy("–", ["No single change of a value that was tried keeps it in the whole story."]));
+        lines.push(remedy("–", ["None of the settings that were tried fixes the whole story on its own."]));
     const {chance} = about.explanation ?? {};
     if (chance?.after)
         lines.push(
@@ -276,7 +303,7 @@ function show_prevented(trial) {
                     el("b", {}, "Last chance "),
                     "after ",
                     step_link(chance.after),
-                    `: ${chance.keeping ?? 0} of ${counted(chance.futures ?? 0, "other future")} from there keep it, none from later.`,
+                    `: ${chance.keeping ?? 0} of ${counted(chance.futures ?? 0, "other future")} from that step keep the promise, and none from a later step.`,
                 ],
                 "",
                 chance.command,
@@ -288,14 +315,14 @@ function show_prevented(trial) {
 
 /** How far back a last chance was looked for in vain. Traces of older builds do not tell. */
 function no_chance({futures, back_to, is_halved}) {
-    if (!futures) return "A last chance was not looked for: the trials of this report were used up.";
+    if (!futures) return "A last chance was not looked for, because the report ran out of trials.";
     const breaks = `it breaks in each of ${counted(futures, "future")}`;
     if (!back_to) return `No last chance was found: ${breaks} that were tried.`;
     const steps = is_halved ? "each step that was tried" : "every step";
     if (back_to === 1) return `No last chance: ${breaks} after ${steps}, from the first on.`;
     return (
         `No last chance was found: ${breaks} after ${steps} back to step ${grouped(back_to)}. ` +
-        "Earlier ones were not looked at, for the trials of this report were used up."
+        "Earlier ones were not checked, because the report ran out of trials."
     );
 }
 

@@ -20,17 +20,17 @@ const signs = {
 
 const sign_words = {
     crash: "a node crashes",
-    restart: "it starts again",
-    pause: "it pauses",
-    resume: "it resumes",
-    lost: "lost on the wire, or in vain",
-    partition: "cut off, or disturbed",
-    heal: "repaired",
-    claim: "claimed: a new owner",
-    stored: "a reply is stored",
-    absorbed: "a duplicate is absorbed",
-    forgot: "a server forgets",
-    set_aside: "dead-lettered",
+    restart: "a node restarts",
+    pause: "a node pauses",
+    resume: "a node resumes",
+    lost: "a request is lost or fails",
+    partition: "a partition or another fault begins",
+    heal: "a fault ends",
+    claim: "a message is claimed or redelivered",
+    stored: "an effect is stored",
+    absorbed: "a duplicate is ignored",
+    forgot: "a server loses data",
+    set_aside: "a message is dead-lettered",
     broken: "a promise breaks here",
 };
 
@@ -47,6 +47,8 @@ const verdict_signs = {
 /** `31.002s` since the beginning; rounded down, so that nothing seems later than it was. */
 function moment(microseconds) {
     const milliseconds = Math.floor(microseconds / 1000);
+    // Trials of real workers skip hours, and the time must still fit its column.
+    if (milliseconds >= 1_000_000) return `${(Math.floor(milliseconds / 100) / 10).toFixed(1)}s`;
     return `${Math.floor(milliseconds / 1000)}.${String(milliseconds % 1000).padStart(3, "0")}s`;
 }
 

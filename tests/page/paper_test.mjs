@@ -27,7 +27,7 @@ for (const report of reports) {
     const printed = await tab.value(`document.querySelectorAll("#diagram .row").length`);
     const note = await tab.value(`document.querySelector("#diagram .cut").textContent`);
     assert.ok(
-        printed === rows || note.startsWith(`Printed are ${printed} of`),
+        printed === rows || note.startsWith(`This printout has the ${printed} rows`),
         `${printed} of ${rows}: ${note}`,
     );
     await tab.value(`dispatchEvent(new Event("afterprint"))`);
