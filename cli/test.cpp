@@ -74,8 +74,10 @@ public:
         return options_.replayed ? replay(*options_.replayed) : try_everything();
     } catch (const bridge::NotTestable& error) {
         report_failure(error);
+        keep_reports_without_trials(error.what());
         return ExitCode::usage;
     } catch (const OutOfTime&) {
+        keep_reports_without_trials("--seconds ran out before the first trial");
         print("result", "inconclusive: --seconds ran out before the first trial");
         return ExitCode::inconclusive;
     }
@@ -275,6 +277,10 @@ private:
                     fmt::format("the workers' output in the first undecided trial is in {}",
                                 fmt::join(files_.keep_logs(undecided_logs_, "undecided"), ", ")));
             });
+        std::vector<reports::ToldFinding> examples;
+        writing.attempt(
+            [&] { examples = files_.keep_examples(result.examples, runner_->alone()); });
+        keep_reports(result, findings, examples);
         print(options_.format == Format::json
                   ? reports::worker_document(result, words_, options_.command, findings)
                   : reports::summary(result, words_, findings, streams_.look));
@@ -282,6 +288,39 @@ private:
         if (std::ranges::any_of(result.findings, &processes::Finding::is_confirmed))
             return ExitCode::not_as_expected;
         return words_.passes ? ExitCode::as_expected : ExitCode::inconclusive;
+    }
+
+    /// A run without findings needs no output folder, so a failure to write is only a note.
+    void keep_reports(const CampaignResult& result,
+                      const std::vector<reports::ToldFinding>& findings,
+                      const std::vector<reports::ToldFinding>& examples) try {
+        words_.index_page = files_.keep_reports({.result = result,
+                                                 .words = words_,
+                                                 .worker = files_.worker_line(),
+                                                 .command = typed_without_password(),
+                                                 .folder = options_.folder,
+                                                 .findings = findings,
+                                                 .examples = examples});
+    } catch (const OutputError& error) {
+        words_.notes.push_back(
+            fmt::format("the index page and the files for CI are missing: {}", error.what()));
+    }
+
+    std::string typed_without_password() const {
+        const std::optional<std::string>& url = options_.setup.postgres;
+        if (!url) return streams_.typed;
+        const std::string safe = processes::without_password(*url);
+        return bridge::replaced(
+            bridge::replaced(streams_.typed, reports::shell_word(*url), reports::shell_word(safe)),
+            *url, safe);
+    }
+
+    /// CI must not take the files of an earlier run for the result of this one.
+    void keep_reports_without_trials(const std::string& why) {
+        if (options_.replayed) return;
+        words_.stopped = why;
+        words_.passes = false;
+        keep_reports({}, {}, {});
     }
 
     /// A missing --accept file is written with everything that breaks now.

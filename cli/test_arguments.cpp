@@ -170,8 +170,9 @@ TestArguments::TestArguments(Syntax command) {
                                         "stop at the first finding, or at N different ones");
     const Option accept = command.option("--accept", "FILE", accept_,
                                          "violations to accept; a missing file is written");
-    const Option out =
-        command.option("--out", "DIR", out_, "folder for cases, pages and logs (default out)");
+    const Option out = command.option(
+        "--out", "DIR", out_,
+        "folder for cases, pages, logs, junit.xml and the files for GitHub Actions (default out)");
     const Option json = command.flag("--json", json_, "print one JSON document");
     const Option one = command.option("--case", "FILE", case_,
                                       "replay the trial of this case; other options override it");

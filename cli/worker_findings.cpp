@@ -17,6 +17,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* examples_folder = "trials";
+
 /// A word that stays on one line, and that a shell reads back unchanged.
 std::string one_line_word(const std::string& word) {
     if (scenarios::printable(word) == word) return reports::shell_word(word);
@@ -59,7 +61,9 @@ fs::path WorkerFiles::claim_folder(const std::string& name) const {
         if (fs::create_directories(folder, error) || error) return folder;
         if (fs::last_write_time(folder, error) >= began_) continue;
         for (const auto& entry : fs::directory_iterator(folder, error))
-            if (entry.path().extension() == ".log") fs::remove(entry.path(), error);
+            if (entry.path().extension() == ".log" ||
+                (name == examples_folder && entry.path().stem().string().starts_with("trial-")))
+                fs::remove(entry.path(), error);
         fs::last_write_time(folder, fs::file_time_type::clock::now(), error);
         return folder;
     }
@@ -69,20 +73,54 @@ std::vector<std::string> WorkerFiles::keep_logs(const Logs& logs, const std::str
     return write_logs(logs, claim_folder(name));
 }
 
+std::string WorkerFiles::worker_line() const {
+    std::string command;
+    for (const std::string& word : options_.command)
+        command.append(command.empty() ? "" : " ").append(one_line_word(word));
+    return command;
+}
+
 reports::ToldFinding WorkerFiles::keep(const processes::Finding& finding,
                                        const bridge::ProcessRunner& runner) const {
-    reports::ToldFinding told;
-    told.finding = &finding;
+    const std::uint32_t message = finding.breach.message;
+    const fs::path folder =
+        claim_folder(reports::file_name(finding, message > 0 ? runner.shown_key(message) : ""));
+    reports::ToldFinding told =
+        keep_trial(finding, runner, folder.string() + ".json", (folder / "report.html").string());
+    told.logs = write_logs(finding.record.logs, folder);
+    return told;
+}
+
+std::vector<reports::ToldFinding> WorkerFiles::keep_examples(
+    const std::vector<processes::Finding>& examples, const bridge::ProcessRunner& runner) const {
+    if (examples.empty()) return {};
+    const fs::path folder = claim_folder(examples_folder);
+    std::vector<reports::ToldFinding> told;
+    for (const processes::Finding& example : examples) {
+        const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();
+        told.push_back(keep_trial(example, runner, stem + ".json", stem + ".html"));
+    }
+    return told;
+}
+
+std::string WorkerFiles::keep_reports(const reports::WorkerRun& run) const {
+    const fs::path folder = fs::absolute(options_.folder);
+    write_file(folder / "report.html", worker_index(run));
+    write_file(folder / "junit.xml", worker_junit(run));
+    write_file(folder / "summary.md", worker_summary(run));
+    write_file(folder / "annotations.txt", worker_annotations(run));
+    return (fs::path(options_.folder) / "report.html").lexically_normal().string();
+}
+
+reports::ToldFinding WorkerFiles::keep_trial(const processes::Finding& finding,
+                                             const bridge::ProcessRunner& runner,
+                                             std::string case_file, std::string page) const {
+    reports::ToldFinding told = {
+        .finding = &finding, .case_file = std::move(case_file), .page = std::move(page)};
     if (finding.breach.message > 0) told.key = runner.shown_key(finding.breach.message);
     for (const std::uint32_t message : finding.others)
         told.other_keys.push_back(runner.shown_key(message));
-    const fs::path folder = claim_folder(reports::file_name(finding, told.key));
-    told.case_file = folder.string() + ".json";
-    told.page = (folder / "report.html").string();
-    std::string command;
-    for (const std::string& word : options_.command)
-        command += (command.empty() ? "" : " ") + one_line_word(word);
-    told.replay = "redeliver test --case " + one_line_word(told.case_file) + " -- " + command;
+    told.replay = "redeliver test --case " + one_line_word(told.case_file) + " -- " + worker_line();
 
     processes::Setup setup = options_.setup;
     if (!setup.effects_in)
@@ -95,13 +133,10 @@ reports::ToldFinding WorkerFiles::keep(const processes::Finding& finding,
                                                                     .then = finding.plan.then,
                                                                     .clock = finding.plan.clock,
                                                                     .breach = finding.breach}));
-    processes::Finding shown = finding;
-    for (std::uint32_t i = 0; i < shown.record.keys.size(); ++i)
-        shown.record.keys[i] = runner.shown_key(i + 1);
-    write_file(fs::absolute(told.page),
-               reports::html(reports::worker_trace(shown, runner.broker().description(), command,
-                                                   told.replay)));
-    told.logs = write_logs(finding.record.logs, folder);
+    reports::WorkerTrial trial = {runner.broker().description(), worker_line(), told.replay, {}};
+    for (std::uint32_t message = 1; message <= finding.record.keys.size(); ++message)
+        trial.shown_keys.push_back(runner.shown_key(message));
+    write_file(fs::absolute(told.page), reports::html(reports::worker_trace(finding, trial)));
     return told;
 }
 

@@ -8,6 +8,7 @@
 #include "bridge/processes/process_runner.h"
 #include "cli/test.h"
 #include "reports/processes/worker_document.h"
+#include "reports/processes/worker_reports.h"
 
 namespace redeliver::cli {
 
@@ -21,10 +22,20 @@ public:
     /// Writes the case, the page and the workers' logs, and says where they are.
     reports::ToldFinding keep(const processes::Finding& finding,
                               const bridge::ProcessRunner& runner) const;
+    /// Writes a case and a page for each example, all in one folder.
+    std::vector<reports::ToldFinding> keep_examples(const std::vector<processes::Finding>& examples,
+                                                    const bridge::ProcessRunner& runner) const;
+    /// Writes the index page and the files for CI. Returns the path of the page.
+    std::string keep_reports(const reports::WorkerRun& run) const;
+    /// The worker's command as a shell reads it.
+    std::string worker_line() const;
     /// Writes one file for each worker into a folder with this name, and returns their paths.
     std::vector<std::string> keep_logs(const Logs& logs, const std::string& name) const;
 
 private:
+    reports::ToldFinding keep_trial(const processes::Finding& finding,
+                                    const bridge::ProcessRunner& runner, std::string case_file,
+                                    std::string page) const;
     std::filesystem::path claim_folder(const std::string& name) const;
 
     const TestOptions& options_;

@@ -91,7 +91,7 @@ std::string workflow_command(std::string_view kind, std::string_view title,
                              const std::vector<std::string>& lines) {
     std::string text;
     for (const std::string& line : lines)
-        text += (text.empty() ? "" : "\n") + scenarios::printable(line);
+        text.append(text.empty() ? "" : "\n").append(scenarios::printable(line));
     return fmt::format("::{} title={}::{}\n", kind, escaped_property(scenarios::printable(title)),
                        escaped_data(within_limit(std::move(text))));
 }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "reports/processes/advice.h"
 #include "reports/processes/fault_table.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
@@ -16,7 +17,6 @@ namespace {
 
 using processes::CampaignResult;
 using processes::Event;
-using processes::Finding;
 using processes::Promise;
 using processes::Record;
 using processes::Tried;
@@ -96,19 +96,8 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
 }
 
 std::string finding_lines(const ToldFinding& told, const Look& look) {
-    const Finding& finding = *told.finding;
-    std::string text = told.key;
-    if (finding.extent > 0)
-        text += (text.empty() ? "in " : " in ") + counted(finding.extent, "trial");
-    text += (text.empty() ? "" : ": ") + sentence(finding);
-    if (!told.other_keys.empty())
-        text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
-    text += finding.is_confirmed()
-                ? fmt::format("; {} of {} times with fresh processes", finding.hits, finding.tries)
-            : finding.tries == 0 ? "; not confirmed, because the run stopped first"
-                                 : fmt::format("; not confirmed in {} with fresh processes",
-                                               counted(finding.tries, "trial"));
-    std::string lines = labelled(info_of(finding.breach.promise).breach, text, look);
+    const processes::Finding& finding = *told.finding;
+    std::string lines = labelled(info_of(finding.breach.promise).breach, finding_text(told), look);
     const auto log =
         finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
         : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
@@ -117,32 +106,11 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
     if (!place_of(finding.breach, finding.record).empty())
         lines += labelled(
             "", "If that place does not show an effect, choose one with --effects-in.", look);
-    if (told.replay.empty()) return lines;
-    lines += whole_line("replay", told.replay) + whole_line("page", told.page);
-    if (log) lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
-    return lines;
-}
-
-std::string result_text(const CampaignResult& result, const CampaignWords& words) {
-    const std::vector<Tried> all = every_trial(result);
-    if (words.passes && all.empty())
-        return "no fault was injected: the kinds that --only names have no injection point";
-    if (words.passes)
-        return fmt::format("passed: no {}violation in {} with faults",
-                           count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
-                           counted(all.size(), "trial"));
-    std::vector<std::string> reasons;
-    if (!words.stopped.empty()) reasons.push_back(words.stopped);
-    if (std::ranges::any_of(result.findings, &Finding::is_confirmed))
-        return reasons.empty() ? "" : "failed, and incomplete: " + reasons.front();
-    if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
-    if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
-        reasons.push_back(counted(missed, "planned fault") + " never fired");
-    if (const auto open = count_of(all, Tried::Outcome::undecided); open > 0)
-        reasons.push_back(counted(open, "trial") + " undecided");
-    for (const processes::Gap& gap : words.gaps)
-        if (gap.prevents_pass) reasons.push_back(gap.text);
-    return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
+    if (!told.replay.empty())
+        lines += whole_line("replay", told.replay) + whole_line("page", told.page);
+    if (log && !told.logs.empty())
+        lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
+    return lines + labelled("advice", fmt::format("(not tested) {}", advice_for(finding)), look);
 }
 
 /// ` after 2 hours`: how long redeliver waited before it said that nothing more will happen.
@@ -181,7 +149,7 @@ std::string server_of(const processes::Step& step, const Record& record) {
 }
 
 /// What happens to the message or the worker.
-std::string consequence_of(const Finding& finding) {
+std::string consequence_of(const processes::Finding& finding) {
     const auto& [promise, message] = finding.breach;
     const Record& record = finding.record;
     std::string text(info_of(promise).consequence);
@@ -246,9 +214,49 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     for (const processes::Gap& gap : words.gaps)
         if (gap.kind == processes::Gap::Kind::option) text += labelled("note", gap.text, look);
     for (const std::string& note : words.notes) text += labelled("note", note, look);
+    if (!findings.empty() && !words.index_page.empty())
+        text += whole_line("index", words.index_page);
     for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);
+    return text;
+}
+
+std::string result_text(const CampaignResult& result, const CampaignWords& words) {
+    const std::vector<Tried> all = every_trial(result);
+    if (words.passes && all.empty())
+        return "no fault was injected: the kinds that --only names have no injection point";
+    if (words.passes)
+        return fmt::format("passed: no {}violation in {} with faults",
+                           count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
+                           counted(all.size(), "trial"));
+    std::vector<std::string> reasons;
+    if (!words.stopped.empty()) reasons.push_back(words.stopped);
+    if (std::ranges::any_of(result.findings, &processes::Finding::is_confirmed))
+        return reasons.empty() ? "" : "failed, and incomplete: " + reasons.front();
+    if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
+    if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
+        reasons.push_back(counted(missed, "planned fault") + " never fired");
+    if (const auto open = count_of(all, Tried::Outcome::undecided); open > 0)
+        reasons.push_back(counted(open, "trial") + " undecided");
+    for (const processes::Gap& gap : words.gaps)
+        if (gap.prevents_pass) reasons.push_back(gap.text);
+    return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
+}
+
+std::string finding_text(const ToldFinding& told) {
+    const processes::Finding& finding = *told.finding;
+    std::string text = told.key;
+    if (finding.extent > 0)
+        text += (text.empty() ? "in " : " in ") + counted(finding.extent, "trial");
+    text += (text.empty() ? "" : ": ") + sentence(finding);
+    if (!told.other_keys.empty())
+        text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
+    text += finding.is_confirmed()
+                ? fmt::format("; {} of {} times with fresh processes", finding.hits, finding.tries)
+            : finding.tries == 0 ? "; not confirmed, because the run stopped first"
+                                 : fmt::format("; not confirmed in {} with fresh processes",
+                                               counted(finding.tries, "trial"));
     return text;
 }
 
@@ -259,7 +267,7 @@ std::string output_lines(const processes::WorkerLog& log) {
     return text;
 }
 
-std::string sentence(const Finding& finding) {
+std::string sentence(const processes::Finding& finding) {
     std::string text;
     for (const processes::PlannedFault& planned : faults_of(finding.plan)) {
         std::string happens(info_of(planned.fault).sentence);
@@ -280,7 +288,7 @@ std::string sentence(const Finding& finding) {
     return fmt::format("{}; {}", text, consequence_of(finding));
 }
 
-std::string file_name(const Finding& finding, const std::string& key) {
+std::string file_name(const processes::Finding& finding, const std::string& key) {
     std::string name;
     std::string whole(info_of(finding.breach.promise).breach);
     if (!key.empty()) whole += "-" + key;

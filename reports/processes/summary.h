@@ -25,6 +25,8 @@ struct CampaignWords {
     bool passes = false;
     /// Why it ended early, if it did.
     std::string stopped;
+    /// The path of the index page, if it was written.
+    std::string index_page;
 };
 
 /// A finding with its files.
@@ -49,6 +51,12 @@ std::string inferred_line(const processes::Baseline& baseline, const Look& look)
 /// The tables of faults, what was not tested, the notes, the findings and the result.
 std::string summary(const processes::CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look);
+
+/// Why the run passed, or why it is incomplete. Empty if the findings say it all.
+std::string result_text(const processes::CampaignResult& result, const CampaignWords& words);
+
+/// `o-1 in 3 trials: its worker is killed before XACK; it is processed again; 5 of 5 times …`
+std::string finding_text(const ToldFinding& told);
 
 /// The lines of a failed worker's output that name the cause.
 std::string output_lines(const processes::WorkerLog& log);

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "reports/processes/advice.h"
 #include "reports/text/json_text.h"
 
 namespace redeliver::reports {
@@ -62,7 +63,8 @@ Json json_of(const ToldFinding& told) {
                  {"extent", finding.extent},
                  {"tries", finding.tries},
                  {"hits", finding.hits},
-                 {"confirmed", finding.is_confirmed()}};
+                 {"confirmed", finding.is_confirmed()},
+                 {"untested_advice", advice_for(finding)}};
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));

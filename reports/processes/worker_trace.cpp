@@ -1,11 +1,15 @@
 #include "reports/processes/worker_trace.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include <fmt/format.h>
 
+#include "reports/processes/advice.h"
 #include "reports/processes/summary.h"
+#include "reports/trace/table_changes.h"
 #include "scenarios/build_info.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::reports {
 namespace {
@@ -15,66 +19,82 @@ using processes::Event;
 using processes::Promise;
 using processes::Record;
 
-/// How a kind of event is called in traces, and its sign there.
 struct TraceWords {
     std::string_view kind;
-    std::string_view mark;
+    std::string_view mark = {};
+    std::string_view meaning = {};
 };
 
-TraceWords words_of(Event::Kind kind) {
+bool is_outage(const Event& event) {
+    using processes::Fault;
+    return event.fault == Fault::short_outage || event.fault == Fault::long_outage ||
+           event.fault == Fault::empty_restart;
+}
+
+TraceWords words_of(const Event& event) {
     using Kind = Event::Kind;
-    switch (kind) {
-    case Kind::published: return {"Added", ""};
-    case Kind::delivered: return {"Delivered", ""};
-    case Kind::claimed: return {"Claimed", "claim"};
-    case Kind::acknowledged: return {"Acknowledged", ""};
-    case Kind::asked: return {"Sent", ""};
-    case Kind::took_effect: return {"WorkFinished", "stored"};
+    if (is_outage(event)) return {"Crashed", "crash"};
+    switch (event.kind) {
+    case Kind::published: return {"Added", "", "published"};
+    case Kind::delivered: return {"Delivered", "", "delivered"};
+    case Kind::claimed: return {"Claimed", "claim", "delivered"};
+    case Kind::acknowledged: return {"Acknowledged", "", "settled"};
+    case Kind::asked: return {"Requested"};
+    case Kind::took_effect: return {"TookEffect", "stored"};
     case Kind::crashed:
     case Kind::ended: return {"Crashed", "crash"};
     case Kind::paused: return {"Paused", "pause"};
     case Kind::resumed: return {"Resumed", "resume"};
-    case Kind::cut: return {"ConnectionReset", "lost"};
-    case Kind::started: return {"Restarted", "restart"};
-    case Kind::time_passed: return {"ClockStepped", ""};
+    case Kind::cut: return {"Dropped", "lost"};
+    case Kind::started:
+    case Kind::server_back: return {"Restarted", "restart"};
+    case Kind::time_passed: return {"TimeSkipped"};
     case Kind::other_fault: return {"Disturbed", "partition"};
-    case Kind::server_back: return {"Healed", "resume"};
-    case Kind::stopped: return {"Stopped", ""};
+    case Kind::stopped: return {"Stopped"};
     case Kind::deaf: return {"Deaf", "pause"};
     }
     return {};
 }
 
-/// One thing after the other, as a sentence.
+/// The event of a fault reads `killed before: XACK`.
+std::string step_of_fault(const Event& event) {
+    return event.what.substr(info_of(*event.fault).name.size() + 2);
+}
+
+std::string fault_sentence(const Event& event, const std::string& key) {
+    const std::string step = step_of_fault(event);
+    const bool is_request = processes::is_request({.command = step});
+    std::string moment = is_request ? step : "";
+    if (is_request && !key.empty()) moment += fmt::format(" for {}", key);
+    if (is_request && is_new_kind(*event.fault)) moment = fmt::format("at {}", moment);
+    std::string text = fmt::format(fmt::runtime(info_of(*event.fault).sentence), moment);
+    for (const auto& [pronoun, name] :
+         {std::pair<std::string_view, std::string_view>("its worker", event.who),
+          {"it ", key},
+          {"the server", event.server}})
+        if (text.starts_with(pronoun))
+            text = fmt::format("{}{}", name, text.substr(pronoun == "it " ? 2 : pronoun.size()));
+    if (text.ends_with(' ')) text.pop_back();
+    return text += '.';
+}
+
 std::string told(const Event& event, const std::string& key) {
     using Kind = Event::Kind;
+    if (event.fault) return fault_sentence(event, key);
     switch (event.kind) {
     case Kind::published: return fmt::format("{} is published.", key);
     case Kind::delivered:
         if (event.deliveries == 0)
-            return fmt::format("{} gets {} by {}.", event.who, key, event.what);
-        return fmt::format("{} gets {}: delivery {}.", event.who, key, event.deliveries);
+            return fmt::format("{} gets {} with {}.", event.who, key, event.what);
+        return fmt::format("{} gets {} (delivery {}).", event.who, key, event.deliveries);
     case Kind::claimed:
-        return fmt::format("{} claims {}{}: delivery {}.", event.who, key,
+        return fmt::format("{} claims {}{} (delivery {}).", event.who, key,
                            event.from.empty() ? "" : " from " + event.from, event.deliveries);
     case Kind::acknowledged: return fmt::format("{} acknowledges {}.", event.who, key);
     case Kind::asked: return fmt::format("{} sends {} for {}.", event.who, event.what, key);
     case Kind::took_effect: return fmt::format("{} {}.", key, event.what);
-    case Kind::crashed:
-    case Kind::paused:
-    case Kind::cut:
-    case Kind::other_fault:
-        return fmt::format("A fault fires{} ({}).", event.who.empty() ? "" : " for " + event.who,
-                           event.what);
-    case Kind::stopped:
-    case Kind::deaf:
-    case Kind::resumed:
-    case Kind::ended:
-    case Kind::started: return fmt::format("{} {}.", event.who, event.what);
-    case Kind::server_back:
-    case Kind::time_passed: return event.what + ".";
+    default: return fmt::format("{}{}{}.", event.who, event.who.empty() ? "" : " ", event.what);
     }
-    return event.what;
 }
 
 std::string_view sentence_of(Promise promise) {
@@ -133,11 +153,129 @@ const Event* last_about(const Record& record, const Breach& breach) {
     return last;
 }
 
-sim::StepNumber number_of(const Record& record, const Event& event) {
-    return static_cast<sim::StepNumber>(&event - record.events.data()) + 1;
-}
+/// Builds the steps of a trace from the events and the output of a record, in order of time.
+class WorkerSteps {
+public:
+    WorkerSteps(const Record& record, const std::vector<std::string>& shown_keys, Trace& trace)
+        : record_(record), shown_keys_(shown_keys), trace_(trace) {
+        auto line = record.output.begin();
+        for (const Event& event : record.events) {
+            for (; line != record.output.end() && line->at <= event.at; ++line) add_output(*line);
+            add_event(event);
+        }
+        for (; line != record.output.end(); ++line) add_output(*line);
+    }
 
-TracePromise broken_promise(const processes::Finding& finding) {
+    sim::StepNumber number_of(const Event& event) const {
+        return numbers_.at(static_cast<std::size_t>(&event - record_.events.data()));
+    }
+    std::string key_of(std::uint32_t message) const {
+        return message == 0 ? "" : shown_keys_.at(message - 1);
+    }
+
+private:
+    TraceStep& add(std::chrono::microseconds at, std::string_view kind, const std::string& actor) {
+        TraceStep& step = trace_.steps.emplace_back();
+        step.number = static_cast<sim::StepNumber>(trace_.steps.size());
+        step.at_us = at.count();
+        step.kind = kind;
+        step.actor = actor;
+        step.is_shown = true;
+        // The broker's clock stands still or jumps, so it is set at every step.
+        trace_.broker_clock.push_back(
+            {.from = step.number, .ahead_us = (broker_time_ - at).count(), .node = record_.broker});
+        return step;
+    }
+
+    void add_output(const processes::OutputLine& line) {
+        TraceStep& step = add(line.at, "Printed", line.who);
+        step.what = "prints";
+        step.how = shown(line.text);
+    }
+
+    void add_event(const Event& event) {
+        const TraceWords words = words_of(event);
+        const bool is_of_server = is_outage(event) || event.kind == Event::Kind::server_back;
+        broker_time_ = event.broker_time;
+        TraceStep& step = add(event.at, words.kind, is_of_server ? event.server : event.who);
+        numbers_.push_back(step.number);
+        step.mark = words.mark;
+        step.meaning = words.meaning;
+        step.what = event.what;
+        step.about = key_of(event.message);
+        step.subject = step.about.empty() ? step.actor : step.about;
+        step.how = shown(event.request);
+        if (!event.reply.empty()) step.how += fmt::format(" => {}", shown(event.reply));
+        if (event.deliveries > 0)
+            step.delivery = {.entry = {},
+                             .consumer = event.who,
+                             .from = event.kind == Event::Kind::claimed ? event.from : "",
+                             .count = event.deliveries,
+                             .idle_ms = 0};
+        if (event.kind == Event::Kind::published)
+            step.node = record_.broker;
+        else if (event.fault)
+            add_fault(event, step);
+        else if (!is_of_server)
+            step.node = event.server;
+        step.served = true;
+        if (event.tables) add_tables(*event.tables, step);
+    }
+
+    void add_fault(const Event& event, TraceStep& step) {
+        step.what = info_of(*event.fault).name;
+        for (const TraceFault& fault : trace_.faults)
+            if (step.fault == 0 && fault.text.starts_with(event.what + " ") &&
+                std::ranges::count(trace_.steps, fault.number, &TraceStep::fault) == 0)
+                step.fault = fault.number;
+        if (event.kind != Event::Kind::cut) return;
+        step.peer = event.server;
+        if (event.fault == processes::Fault::answer_lost) std::swap(step.actor, step.peer);
+    }
+
+    void add_tables(std::vector<model::Table> tables, TraceStep& step) {
+        for (model::Table& table : tables) {
+            table.title = shown(table.title);
+            table.node = record_.broker;
+            for (auto& row : table.rows)
+                for (std::string& cell : row) cell = shown(cell);
+        }
+        step.tables = table_changes(tables_, tables);
+        tables_ = std::move(tables);
+    }
+
+    /// The text with the keys that reports show, and with escapes for binary data.
+    std::string shown(std::string_view text) const {
+        const auto is_digit = [&](std::size_t at) {
+            return at < text.size() && std::isdigit(static_cast<unsigned char>(text[at])) != 0;
+        };
+        std::string result;
+        for (std::size_t at = 0; at < text.size();) {
+            const auto starts_here = [&](const std::string& key) {
+                return !key.empty() && text.substr(at).starts_with(key) &&
+                       !is_digit(at + key.size()) && !(at > 0 && is_digit(at) && is_digit(at - 1));
+            };
+            const auto key = std::ranges::find_if(record_.keys, starts_here);
+            if (key == record_.keys.end()) {
+                result += text[at++];
+            } else {
+                result += shown_keys_.at(static_cast<std::size_t>(key - record_.keys.begin()));
+                at += key->size();
+            }
+        }
+        return scenarios::printable(result);
+    }
+
+    const Record& record_;
+    const std::vector<std::string>& shown_keys_;
+    Trace& trace_;
+    /// The step of each event.
+    std::vector<sim::StepNumber> numbers_;
+    std::vector<model::Table> tables_;
+    std::chrono::microseconds broker_time_{0};
+};
+
+TracePromise broken_promise(const processes::Finding& finding, const WorkerSteps& steps) {
     const Record& record = finding.record;
     const Breach& breach = finding.breach;
     TracePromise promise;
@@ -146,69 +284,52 @@ TracePromise broken_promise(const processes::Finding& finding) {
     promise.expected = "holds";
     promise.verdict = "violated";
     promise.is_accused = true;
-    promise.subject = breach.message == 0 ? "" : record.keys.at(breach.message - 1);
+    promise.subject = steps.key_of(breach.message);
     promise.evidence = evidence_of(breach.promise);
+    promise.advice = advice_for(finding);
     const Event* const last = last_about(record, breach);
     if (!last) return promise;
-    promise.step = number_of(record, *last);
+    promise.step = steps.number_of(*last);
     promise.at_us = last->at.count();
     for (const Event& event : record.events) {
         const bool overtakes =
             breach.promise == Promise::none_overtaken && event.kind == Event::Kind::took_effect;
-        const bool matters = event.message == breach.message || event.message == 0 || overtakes ||
-                             breach.promise == Promise::none_deaf;
+        const bool matters = event.message == breach.message || event.message == 0 || event.fault ||
+                             overtakes || breach.promise == Promise::none_deaf;
         if (!matters || &event > last) continue;
-        const std::string key = event.message == 0 ? "" : record.keys.at(event.message - 1);
-        promise.why.push_back({.step = number_of(record, event),
+        promise.why.push_back({.step = steps.number_of(event),
                                .at_us = event.at.count(),
-                               .text = told(event, key)});
+                               .text = told(event, steps.key_of(event.message))});
     }
     return promise;
 }
 
-TraceStep trace_step(const Record& record, const Event& event) {
-    const TraceWords words = words_of(event.kind);
-    TraceStep step;
-    step.number = number_of(record, event);
-    step.at_us = event.at.count();
-    step.kind = words.kind;
-    step.actor = event.who;
-    step.mark = words.mark;
-    step.what = event.what;
-    if (event.message > 0) step.about = record.keys.at(event.message - 1);
-    step.subject = event.message > 0 ? step.about : event.who;
-    if (event.deliveries > 0) step.how = fmt::format("delivery {}", event.deliveries);
-    if (event.kind == Event::Kind::took_effect) step.how = "succeeded";
-    if (event.deliveries > 0)
-        step.delivery = {.entry = {},
-                         .consumer = event.who,
-                         .from = event.from,
-                         .count = event.deliveries,
-                         .idle_ms = 0};
-    step.is_shown = true;
-    return step;
-}
-
 /// `of o-1`
-std::string whose(const processes::Step& step, const Record& record) {
-    if (step.message > 0) return "of " + record.keys.at(step.message - 1);
-    return is_request(step) ? "at the start" : "workers";
+std::string whose(const processes::Step& step, const std::vector<std::string>& keys) {
+    if (step.message > 0) return "of " + keys.at(step.message - 1);
+    return is_request(step) ? "at start-up" : "workers";
 }
 
 std::vector<TraceNode> nodes_of(const Record& record) {
-    std::vector<TraceNode> nodes = {{"producer", "gateway"}, {"broker", "broker"}};
-    for (const Event& event : record.events)
-        if (!event.who.empty() && std::ranges::count(nodes, event.who, &TraceNode::name) == 0)
-            nodes.push_back({event.who, "worker"});
+    std::vector<TraceNode> nodes = {{"producer", "gateway"}, {record.broker, "broker"}};
+    const auto add = [&](const std::string& name, const char* role) {
+        if (!name.empty() && std::ranges::count(nodes, name, &TraceNode::name) == 0)
+            nodes.push_back({name, role});
+    };
+    for (const auto& log : record.logs) add(log->worker(), "worker");
+    for (const Event& event : record.events) {
+        add(event.who, "worker");
+        add(event.server, "service");
+    }
     return nodes;
 }
 
-std::vector<TraceRun> runs_of(const Record& record) {
+std::vector<TraceRun> runs_of(const Record& record, const std::vector<std::string>& keys) {
     std::vector<TraceRun> runs;
     for (std::uint32_t i = 1; i <= record.keys.size(); ++i) {
         if (record.unpublished.contains(i)) continue;
         TraceRun run;
-        run.run = record.keys[i - 1];
+        run.run = keys.at(i - 1);
         const auto effects = record.effects.find(i);
         run.counts["effects"] = effects == record.effects.end() ? 0 : effects->second;
         run.counts["deliveries"] = 0;
@@ -216,7 +337,9 @@ std::vector<TraceRun> runs_of(const Record& record) {
             if (event.message == i &&
                 (event.kind == Event::Kind::delivered || event.kind == Event::Kind::claimed))
                 ++run.counts["deliveries"];
-        run.status = std::ranges::count(record.left, i) > 0 ? "pending" : "done";
+        run.status = std::ranges::count(record.left, i) > 0 ? "pending"
+                     : run.counts["effects"] > 0            ? "done"
+                                                            : "without an effect";
         run.accepted = true;
         runs.push_back(std::move(run));
     }
@@ -225,30 +348,38 @@ std::vector<TraceRun> runs_of(const Record& record) {
 
 }  // namespace
 
-Trace worker_trace(const processes::Finding& finding, const std::string& broker,
-                   const std::string& command, const std::string& replay) {
+Trace worker_trace(const processes::Finding& finding, const WorkerTrial& trial) {
     const Record& record = finding.record;
     Trace trace;
-    trace.story = command;
-    trace.sentence = fmt::format("Real workers on {}: {}.", broker, sentence(finding));
+    trace.is_real = true;
+    trace.story = trial.command;
+    trace.sentence = fmt::format("Real workers on {}: {}.", trial.broker, sentence(finding));
+    if (!finding.is_confirmed())
+        trace.sentence += finding.tries == 0
+                              ? " This trial was not repeated."
+                              : " The violation did not occur again with fresh processes.";
+    if (record.keys != trial.shown_keys)
+        trace.sentence +=
+            fmt::format(" This page numbers the messages from 1: {} is {} in the logs.",
+                        trial.shown_keys.front(), record.keys.front());
     trace.build = scenarios::build_info().version;
     trace.outcome = "wrong";
     trace.ending = record.ending == Record::Ending::settled ? "settled" : "unfinished";
     trace.nodes = nodes_of(record);
-    trace.promises.push_back(broken_promise(finding));
-    trace.runs = runs_of(record);
-    trace.commands = {replay};
+    trace.runs = runs_of(record, trial.shown_keys);
+    trace.commands = {trial.replay};
+    trace.rows_left_out = record.items_left_out;
     for (const auto& [at, fault, former_names] : faults_of(finding.plan))
         trace.faults.push_back({.number = static_cast<std::uint32_t>(trace.faults.size()) + 1,
-                                .text = fmt::format("{}: the {} {}", info_of(fault).name,
-                                                    at.command, whose(at, record)),
+                                .text = fmt::format("{}: {} {}", info_of(fault).name, at.command,
+                                                    whose(at, trial.shown_keys)),
                                 .fired = true,
-                                .need = "needed",
+                                .need = {},
                                 .command = {}});
-    for (const Event& event : record.events) trace.steps.push_back(trace_step(record, event));
+    const WorkerSteps steps(record, trial.shown_keys, trace);
+    trace.promises.push_back(broken_promise(finding, steps));
     trace.step_count = static_cast<std::uint32_t>(trace.steps.size());
-    trace.end_us = record.events.empty() ? 0 : record.events.back().at.count();
-    derive_version_4(trace);
+    trace.end_us = trace.steps.empty() ? 0 : trace.steps.back().at_us;
     return trace;
 }
 

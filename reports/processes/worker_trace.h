@@ -1,18 +1,24 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "explore/processes/campaign.h"
 #include "reports/trace/trace.h"
 
 namespace redeliver::reports {
 
-/// The trial of a finding as a trace, for pages and exports. `command` is what was tested, `replay`
-/// shows the trial again.
-///
-/// What workers do by themselves is not in it: a trace holds what they asked the broker, and when
-/// an effect was first seen.
-Trace worker_trace(const processes::Finding& finding, const std::string& broker,
-                   const std::string& command, const std::string& replay);
+/// What a page says about a trial besides its record.
+struct WorkerTrial {
+    std::string broker;   ///< `the built-in Redis`
+    std::string command;  ///< The worker's command line.
+    std::string replay;   ///< The command that runs the trial again.
+    /// Every trial has its own keys. Reports show these in their place: `o-1`, `o-2`.
+    std::vector<std::string> shown_keys;
+};
+
+/// The trial of a finding as a trace: the workers' requests and output, the faults, the effects and
+/// the broker's tables.
+Trace worker_trace(const processes::Finding& finding, const WorkerTrial& trial);
 
 }  // namespace redeliver::reports

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
+#include <sstream>
 
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
@@ -65,6 +66,34 @@ TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
     const Finished refused = test("none", {"--case", "out/twice-o-1.json", "--json"});
     EXPECT_EQ(refused.exit_code, 64);
     EXPECT_THAT(refused.err, AllOf(HasSubstr("--case"), HasSubstr("--json")));
+}
+
+TEST_F(WorkersTest, WritesAnIndexAndFilesForCI) {
+    const auto file = [&](const std::string& name) {
+        std::ostringstream text;
+        text << std::ifstream(folder.path() / "ci" / name).rdbuf();
+        return text.str();
+    };
+    const std::vector<std::string> options = {"--only", "killed-before", "--messages",
+                                              "1",      "--out",         "ci"};
+    const Finished found = test("no_unique_key", options);
+    EXPECT_EQ(found.exit_code, 1) << found.err;
+    EXPECT_THAT(found.out, AllOf(HasSubstr("index      ci/report.html"),
+                                 HasSubstr("advice     (not tested) If a worker fails")));
+    EXPECT_THAT(file("report.html"), HasSubstr("1 of 1 break <a href=\"trials/trial-1.html\""));
+    EXPECT_THAT(file("junit.xml"), AllOf(HasSubstr("<failure"), HasSubstr("killed before: XACK")));
+    EXPECT_THAT(file("annotations.txt"), HasSubstr("::error title=redeliver test%3A TWICE::o-1"));
+    EXPECT_THAT(file("summary.md"), HasSubstr("### TWICE"));
+    EXPECT_EQ(test("no_unique_key", {"--case", "ci/trials/trial-1.json"}).exit_code, 1);
+
+    EXPECT_EQ(test("none", options).exit_code, 0);
+    EXPECT_THAT(file("junit.xml"), AllOf(HasSubstr("killed before: XACK"),
+                                         Not(HasSubstr("<failure")), Not(HasSubstr("<error"))));
+    EXPECT_THAT(file("annotations.txt"), HasSubstr("::notice"));
+
+    // The files of a run that passed must not outlive a run that cannot start.
+    EXPECT_EQ(test("no_such_mistake", options).exit_code, 64);
+    EXPECT_THAT(file("junit.xml"), HasSubstr("<error"));
 }
 
 TEST_F(WorkersTest, WantsMessagesThatBelongTogetherInTheirOrder) {
