@@ -63,7 +63,8 @@ std::shared_ptr<const std::vector<model::Table>> PageRecorder::keep(
         for (Row& row : table.rows)
             for (std::string& cell : row) {
                 cut_to_length(cell, longest_cell);
-                bytes_ += sizeof(cell) + cell.size();
+                constexpr std::size_t bytes_of_a_string = 32;
+                bytes_ += bytes_of_a_string + cell.size();
             }
     }
     if (!left_out.rows.empty()) tables.push_back(std::move(left_out));

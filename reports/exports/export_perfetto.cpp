@@ -287,8 +287,9 @@ private:
         for (const TraceStep& step : trace_.steps) {
             const bool is_event = step.kind == "FaultFired" || step.kind == "Crashed";
             if (!step.is_shown && !is_event) continue;
-            std::string name = note_text(trace_, {.step = &step, .message = nullptr, .broken = {}});
-            add_instant(step, step.kind, std::move(name), "t");
+            const std::string name =
+                note_text(trace_, {.step = &step, .message = nullptr, .broken = {}});
+            add_instant(step, step.kind, name, "t");
         }
         for (const TracePromise& promise : trace_.promises) {
             if (!promise.is_broken()) continue;
@@ -301,7 +302,7 @@ private:
         }
     }
 
-    void add_instant(const TraceStep& step, const std::string& category, std::string name,
+    void add_instant(const TraceStep& step, const std::string& category, const std::string& name,
                      std::string_view scope) {
         add_event("i", step.at_us, pid_of(place_of(step)), events_track, name,
                   {{"s", scope}, {"cat", category}, {"args", args_of(step)}});

@@ -207,6 +207,7 @@ std::vector<std::string> lanes_of(const Trace& trace) {
         if (!stranger.empty()) nodes.push_back({std::string(stranger), ""});
     std::ranges::stable_sort(nodes, {}, [](const TraceNode& node) { return rank_of(node.role); });
     std::vector<std::string> lanes;
+    lanes.reserve(nodes.size());
     for (TraceNode& node : nodes) lanes.push_back(std::move(node.name));
     return lanes;
 }
