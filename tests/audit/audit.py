@@ -168,18 +168,18 @@ def section(
     trials = re.search(r"^([\d,]+) attempts of random in", log, re.M)
     assert trials is not None and log.rstrip().endswith("as expected")
     return [
-        f"None of {number(singles)} single faults breaks one of the {len(promises)} promises that the repaired "
-        f"design is to keep, nor do {trials[1]} random trials, in which every kind of fault had an effect at "
-        f"least {number(fewest_hits(log))} times at each place where it can strike. "
-        f"Without one of its repairs it has these {len(told['holes'])} holes:",
+        f"The repaired design keeps all {len(promises)} of its promises under {number(singles)} single faults and in "
+        f"{trials[1]} random trials. In those trials, every kind of fault took effect at least "
+        f"{number(fewest_hits(log))} times at each place where it can fire. "
+        f"Removing one repair at a time exposes these {len(told['holes'])} holes:",
         "",
         *table(
             ["hole", "repair", "broke", "smallest case"],
             [row(hole, result) for hole, result in zip(told["holes"], results)],
         ),
         "",
-        "Behind some repairs another one stands. Each of these can be taken back alone, and no single fault "
-        "breaks a promise, which is no reason to do so:",
+        "Some repairs are backed up by another. If you remove only one of the following, no single fault "
+        "breaks a promise. That is not a reason to remove it:",
         "",
         *(
             f"- {set_words(spare['without'])}: {number(count)} single faults. {spare['why']}"
