@@ -49,7 +49,7 @@ BugBench hunt_bugs(const BenchOptions& options, Streams& streams) {
     Progress progress(watched, 0, streams.err_look, streams.err);
     scenarios::BugBenchOptions asked = asked_for(options);
     asked.progress = [&](std::size_t done, std::size_t all) {
-        progress.begin(fmt::format("{} of {} hunts", done, all));
+        progress.begin(fmt::format("{} of {} searches", done, all));
         progress.update(done);
     };
     BugBench result = bench_bugs(asked);

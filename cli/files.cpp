@@ -91,7 +91,7 @@ private:
 void make_folder(const std::filesystem::path& folder) {
     std::error_code failure;
     std::filesystem::create_directories(folder, failure);
-    if (failure) throw OutputError("cannot make " + folder.string(), failure.value());
+    if (failure) throw OutputError("cannot create " + folder.string(), failure.value());
 }
 
 }  // namespace

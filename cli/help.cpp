@@ -3,263 +3,262 @@
 namespace redeliver::cli::help {
 
 const std::string_view program =
-    "redeliver runs gateways, a Redis stream, workers and a database on one simulated clock,\n"
-    "breaks them on purpose, and judges what became of every message.\n"
+    "redeliver tests whether queue workers lose a message, or process it twice, under faults.\n"
+    "It tests your real worker, or simulates gateways, a Redis stream, workers and a database.\n"
     "\n"
-    "A run is one message of a user; a trial is one simulation. A trial is decided by its story\n"
-    "and its seed alone, so whatever happened can be seen again.";
+    "A story is a scenario file, a trial is one simulation of it, and a promise is a property\n"
+    "that must hold. The same story and seed always give the same trial.";
 
 const std::string_view after_program = R"(Begin with:
+  redeliver test -- python3 worker.py
+      inject faults into your own worker
   redeliver list
-      every story, with its one sentence
+      list the included stories
   redeliver run
-      all of them; one line per story, and why for each that is not as expected
+      run them all, and explain each unexpected result
   redeliver replay crash-before-xack --seed 7
-      one trial, step by step: a worker dies between its work and its XACK
+      show one trial step by step: a worker dies between its work and its XACK
   redeliver replay crash-before-xack --seed 7 --at 60
-      stream, pending list and tables as they are after step 60, changes marked
+      show the stream, the pending list and the tables after step 60, with changes marked
   redeliver explain crash-before-xack
-      the smallest trial that still breaks its promise, why it does, and what would keep it
+      shrink a failing trial, show its cause, and suggest fixes
   redeliver report crash-before-xack --out page
-      the trial as a page for a browser: page/report.html
+      write the trial as an HTML page, page/report.html
   redeliver run poison-to-dead-letter --set worker.poison_threshold=5
-      the same story with one thing changed
+      run a story with one setting changed
   redeliver init
-      writes mine.json, a commented story of a small system, to make your own of
+      write mine.json, a commented story of a small system for you to edit
   redeliver mine.json
-      runs it; a folder runs all that are in it
+      run that story; pass a folder to run all stories in it
   redeliver explore crash-before-xack
-      every kind of fault at every step of the protocol, one at a time, all of them
+      try every kind of fault at every step of the protocol, one at a time
   redeliver sweep standard --vary worker.idle_threshold=30s..10m
-      what each value costs, and which to take
+      compare the values of a setting
   redeliver serve --port 6380
-      the broker alone, for a real client: redis-cli -p 6380 XADD chat '*' user ada
+      run the broker for a real client: redis-cli -p 6380 XADD chat '*' user ada
 
 Exit codes:
-  0   everything as the stories expect
-  1   a promise broke that was to hold, an expectation was not met, or a replay differs
-  2   nothing was wrong, but something was not shown (a path not reached, a cap)
-  64  the command line or a file cannot be used; one line says what and where
-  70  redeliver itself failed, or its answer could not be written
-  130 Ctrl-C ended it (143: SIGTERM); 'run' has told and written what there was by then
+  0   every story gave its expected result
+  1   a promise that should hold broke, another expectation was not met, or a replay differs
+  2   inconclusive: nothing failed, but a required path was not reached or a trial hit a limit
+  64  the command line or a file is invalid; one line says what is wrong and where
+  70  redeliver itself failed, or could not write its output
+  130 stopped by Ctrl-C (143: by SIGTERM); 'run' prints and writes its results so far
 
-Read on: docs/start.md for the timeline and how to write a story of your own;
-'redeliver <command> --help' for each command.)";
+Read on: docs/start.md explains the timeline and how to write your own story.
+Run 'redeliver <command> --help' for help with a command.)";
 
 const std::string_view after_list = R"(Examples:
   redeliver list                the stories that come with redeliver
-  redeliver list --promises     what a story can expect to hold or to break
-  redeliver list --paths        rare paths, which a story can insist on reaching
-  redeliver list --faults       kinds of fault that a story can draw
-  redeliver list --settings     what --set can change, with limits and defaults)";
+  redeliver list --promises     the promises that a story can expect to hold or to break
+  redeliver list --paths        the rare paths (coverage points) that a story can require
+  redeliver list --faults       the kinds of random fault that a story can use
+  redeliver list --settings     the settings that --set can change, with limits and defaults)";
 
 const std::string_view after_init =
-    R"(The story has the settings that matter, each with what it stands for in your code, what is allowed,
-and the value that counts without its line. Change what is different in your system; 'run' says
-what has no effect here.
+    R"(The story lists the important settings. Comments say what each one stands for in your code, which
+values are allowed, and what the default is. Change the settings that differ in your system.
 
 Examples:
   redeliver init
-      writes mine.json; then: redeliver run mine.json
+      write mine.json; run it with: redeliver run mine.json
   redeliver init stories/payments.json
   redeliver init worker
-      writes worker.json, for a worker in any language; then: redeliver test worker.json
+      write worker.json for a worker in any language; run it with: redeliver test worker.json
   redeliver init worker ci/billing.json --effects 'cat charged.txt' -- python3 worker.py
-      with what would otherwise be typed behind 'redeliver test')";
+      save these options of 'redeliver test' in the file)";
 
 const std::string_view after_run =
-    R"(Each story says which promises hold, which break, and which rare paths must be reached.
-A story that does not do as it says is a FAIL (exit code 1) or UNPROVEN (2).
+    R"(Each story says which promises must hold, which must break, and which rare paths (coverage points)
+must be reached. A story is a FAIL (exit code 1) if it misses an expectation, and UNPROVEN (2) if an
+expectation was not tested.
 
 Examples:
   redeliver run
-      the whole catalogue ('long' excepted, which is for measuring)
+      run all included stories, except the benchmark 'long'
   redeliver run crash-before-xack mine/story.json --seeds 1000
-      these two, with the seeds 1 to 1,000
+      run two stories with the seeds 1 to 1,000
   redeliver run stories/ findings/standard/31/case.json
-      every story in a folder, and the one trial of a case
+      run every story in a folder, and the trial that a case file stores
   redeliver run standard --set worker.idle_threshold=5s --out findings
-      with one thing changed; findings/report.html shows what came of it, and leads to the page of
-      what broke
+      change one setting; findings/report.html shows the results and links to each failure
   redeliver run --bugs --out findings
-      the catalogue, then every planted bug once: how good is the search?
+      run all included stories, then search once for each planted bug to measure the search
   redeliver run --json | jq '.stories[] | select(.as_expected | not) | .name'
 
-In the folder of --out:
-  report.html      all stories on one page, for a browser
-  report.json      what --json prints
-  junit.xml        a test case for each thing that a story expects, for CI
-  summary.md       for the summary of a step of GitHub Actions
-  annotations.txt  workflow commands for a job of GitHub Actions
-  STORY/SEED/      of what is unexpected: case.json for replay and explain; of the first seed also
-                   shrunk.json, trace.jsonl and report.html; STORY-2 where two have one name
+Files in the --out folder:
+  report.html      all stories on one HTML page
+  report.json      the output of --json
+  junit.xml        a test case for each expectation, for CI
+  summary.md       a step summary for GitHub Actions
+  annotations.txt  job annotations for GitHub Actions
+  STORY/SEED/      for an unexpected result: case.json for replay and explain; for the first seed
+                   also shrunk.json, trace.jsonl and report.html; STORY-2 for a repeated name
 
-Ctrl-C ends early and tells what there is so far; a second one ends at once.
+Ctrl-C stops the run and prints the results so far. A second Ctrl-C exits at once.
 
-Columns: the seeds tried; of their messages how many were lost, answered twice and worked on twice;
-within what time half of them and 99 % had their answer; what came of it.)";
+Columns: the number of seeds; the messages that were lost, answered twice and processed again; the
+median and 99th percentile of the time to a reply; the outcome.)";
 
 const std::string_view after_sweep =
-    R"(Runs the same seeds with every combination of the values, and prints a line for each.
+    R"(Runs the same seeds with every combination of the values, and prints a row for each.
 
 Columns, and their names in conditions:
-  lost, twice, redone      lost, answered_twice, worked_twice: messages, of all seeds
-  p50, p99                 wait_p50, wait_p99: within what time half of them and 99 % had their
-                           answer; one that never has it waits for ever
-  recovery                 recovery: how long what a crashed worker had in its hands waits until
-                           somebody works on it again, 99 % of it
-  backlog                  backlog: the most entries at a time that were unread or unacknowledged
-  stream                   stream_length: the longest that the stream became
+  lost, twice, redone      lost, answered_twice, worked_twice: numbers of messages, over all seeds
+  p50, p99                 wait_p50, wait_p99: the median and 99th percentile of the time to a
+                           reply; an unanswered message counts as an infinite wait
+  recovery                 recovery: how long the messages of a crashed worker wait until work on
+                           them resumes (99th percentile)
+  backlog                  backlog: the peak number of unread or unacknowledged entries
+  stream                   stream_length: the peak length of the stream
 
-Conditions are a name, one of = < <=, and a number, a share (0.5%) or a duration. Values that meet
-all of them are named with the cheapest first: fewest actors, least work done twice, shortest waits.
-Before one is named it is tried with other seeds, with each value a tenth less and more, and, where
-something must never happen, under every single fault.
+A condition is a name, one of = < <=, and a number, a share (0.5%) or a duration. redeliver
+recommends the cheapest values that meet all conditions: fewest actors, then least repeated work,
+then shortest waits. It first tests them with other seeds, and with each value 10 % lower and
+higher. If a condition says that something must never happen, it also tries every single fault.
 
 Examples:
   redeliver sweep standard --vary worker.idle_threshold=30s..10m
-      both ends, and the round values between them
+      try both ends, and round values between them
   redeliver sweep mine.json --vary worker.idle_threshold=1m,5m --vary worker.batch=1,5,20 --out swept
-      six combinations; swept/sweep.svg shows what recovering sooner costs
+      try six combinations; swept/sweep.svg shows the cost of faster recovery
   redeliver sweep mine.json --vary worker.idle_threshold=30s..10m --want 'answered_twice=0, wait_p99<2m'
-      and which to take
+      recommend a value that meets both conditions
 
-Exit codes: 0 done, and what was wanted is there; 1 no combination does what is wanted.
-Ctrl-C ends early and leaves what there is so far.)";
+Exit codes: 0 done, and a combination meets the conditions, if any; 1 no combination meets them.
+Ctrl-C stops the sweep and keeps the results so far.)";
 
 const std::string_view after_replay = R"(Examples:
   redeliver replay crash-before-xack --seed 7
-      the trial of one seed, and what became of every promise
+      show the trial of one seed, and the verdict on every promise
   redeliver replay findings/standard/31/case.json
-      a case: plan and seed are in the file, so it survives changes of redeliver, and the last
-      lines say whether it went as recorded
+      replay a case; it stores the plan and seed, so it survives changes to redeliver; the last
+      lines say whether the trial matches the recording
   redeliver replay crash-before-xack --seed 7 --at 60
-      all tables after step 60: + added, - removed, ~ changed, with the old value in [ ]
+      show all tables after step 60: + added, - removed, ~ changed, with the old value in [ ]
   redeliver replay crash-before-xack --seed 7 --all
-      every request and every answer as well
+      also show every request and reply
   redeliver replay crash-before-xack --seed 7 --chart
-      who sends what to whom: a column for each node, time downward, in ASCII
+      draw a sequence diagram in ASCII, with a column for each node and time running downward
 
-The marks of a timeline (in ASCII where the locale is not UTF-8):
+The marks in a timeline (ASCII if the locale is not UTF-8):
   ✂ ! crash     ↻ ^ restart    ‖ = pause     ✗ x lost        ⇉ % claim       ⚑ * promise broken
   ● o stored    ○ . absorbed   † d dead letter   ⌫ < forgotten   ✚ + heal   ╪ # network or clock)";
 
 const std::string_view after_explain =
-    R"(Drops faults, messages and actors, or keeps only one or two, moves faults earlier and rounds times,
-as long as the same promise breaks in the same way. Then tells what is left, tries it without each fault, and with
-single values of the system changed. With --out every line of what it found comes with the command
-that shows it.
+    R"(Shrinks a failing trial for as long as the same promise breaks in the same way. It drops faults,
+messages and actors, moves faults earlier, and rounds times. It then prints the chain of causes,
+checks which faults are needed, and changes one setting at a time to find fixes. With --out, each
+result comes with the command that replays it.
 
 Examples:
   redeliver explain crash-before-xack
-      the first seed in which something breaks; nothing is written
+      explain the first seed that breaks a promise, without writing any file
   redeliver explain crash-before-xack --out small.json
-      the same; the shrunk case is kept, and again with each improvement
+      also save the shrunk case after each improvement
   redeliver explain standard --set worker.deduplicate=none --set database.unique_reply=absent
-      after a change
+      change two settings first
   redeliver explain findings/standard/31/case.json --out small.json --json
-      a case that 'run --out' wrote
+      explain a case that 'run --out' wrote
 
-Exit codes: 0 the story expects this promise to break, or says nothing of it; 1 it was to hold;
-2 nothing broke, or a budget ended before the case was as small as it can be.)";
+Exit codes: 0 the story expects the promise to break, or does not mention it; 1 the story expects it
+to hold; 2 nothing broke, or a budget ran out before shrinking finished.)";
 
 const std::string_view after_explore =
-    R"(The strategy decides what is tried:
-  enumerate  takes the story's own faults away, lets it run once without any, and tries every
-             kind of fault at every point of every step of that; with --faults 2 also each later
-             step of each trial that one fault has changed
-  random     seed after seed with the faults that the story pins and draws, as 'run' does
-  swarm      the same, with about half of the kinds of fault switched off in each seed
-  priority   no fault, but other orders: actors go by drawn priorities that change at drawn steps
-  mutate     begins as random does, and changes the plans that reached something new or rare
-  exhaustive every order of concurrent steps of a tiny story, without a fault and with each single
-             one
+    R"(Strategies:
+  enumerate  removes the story's own faults, runs a baseline trial, and tries every kind of fault at
+             every point of every step; with --faults 2, also a second fault at each later step
+  random     runs one seed after another with the story's pinned and random faults, as 'run' does
+  swarm      like random, but each seed turns off about half of the kinds of fault
+  priority   reorders events without faults, by random priorities that change at random steps
+  mutate     starts like random, then varies the plans that reached something new or rare
+  exhaustive tries every order of concurrent steps in a tiny story, without faults and with each
+             single fault
 
 Examples:
   redeliver explore crash-before-xack
-      all single faults, in a table: operation, point, kind of fault
+      try all single faults, and print a table by operation, point and kind of fault
   redeliver explore crash-before-xack --faults 2
-      pairs as well, of crash, lose_request, lose_reply and crash_server unless --only names others
+      also try pairs of crash, lose_request, lose_reply and crash_server, or of the kinds in --only
   redeliver explore standard --strategy swarm --seconds 60 --out found
-      for a minute; found/report.html shows what came of it, and the first attempt that breaks a
-      promise is in found/standard/<promise>/case.json
+      search for a minute; found/report.html shows the results, and the first trial that breaks a
+      promise is saved in found/standard/<promise>/case.json
 
 {kinds}
-What an order is: messages that arrive, work that ends and processes that start may overtake each
-other when they are due within --slack (5ms; of exhaustive 1us); each connection stays first in,
-first out.
+Reordering: message arrivals, ends of work and process starts can overtake each other if they are
+due within --slack (default 5ms, or 1us for exhaustive). Each connection stays first in, first out.
 
-docs/search.md tells what each is, and how complete 'all' is.)";
+docs/search.md describes each strategy and what it covers.)";
 
 const std::string_view after_report =
-    R"(The trial becomes a trace first, DIR/trace.jsonl; everything else is made of that. Beside it stands
-DIR/case.json, which replay and explain take.
+    R"(Writes the trial as a trace, DIR/trace.jsonl, and generates every format from it. Also writes
+DIR/case.json, which you can pass to replay and explain.
 
 Formats:
-  html         report.html, a page for a browser, whole in one file
+  html         report.html, a self-contained HTML page
   json         trace.json, the trace as one JSON document
-  mermaid      sequence.mmd, a sequence diagram that GitHub and GitLab draw
+  mermaid      sequence.mmd, a sequence diagram for GitHub and GitLab
   perfetto     perfetto.json, slices, flows and counters for ui.perfetto.dev
   shiviz       shiviz.log, every step with its vector clock, for ShiViz
-  csv          ledger.csv, what became of every run, a row each
-  ascii        chart.txt, a space-time chart for a terminal, in ASCII
+  csv          ledger.csv, one row with the outcome of each message
+  ascii        chart.txt, a sequence diagram in ASCII, for a terminal
   junit        junit.xml, a test case for each promise, for CI
-  summary      summary.md, what happened, for the summary of a step of GitHub Actions
-  annotations  annotations.txt, workflow commands for a job of GitHub Actions
+  summary      summary.md, a step summary for GitHub Actions
+  annotations  annotations.txt, job annotations for GitHub Actions
 
 Examples:
   redeliver report crash-before-xack --out page
-      open page/report.html
+      write page/report.html
   redeliver report findings/standard/31/case.json --out page
-      of a case that run --out wrote
+      report a case that 'run --out' wrote
   redeliver report long --out page --around 4000000 --steps 5000
-      of a long trial, the 5,000 steps round one
+      keep only the 5,000 steps around one step of a long trial
   redeliver report page/trace.jsonl --out page --format json
-      of a trace, wherever it was made
+      convert an existing trace from any machine
   redeliver report no-reply-key --out ci --format junit,summary,annotations
-      for continuous integration
+      write the files for CI
 
-docs/reports.md says what is in a trace, and who opens which format.)";
+docs/reports.md describes traces, and how to open each format.)";
 
 const std::string_view after_bench =
-    R"(A planted bug is a mistake that real systems make, as one value of a small system that is right
-otherwise. It counts as found when the promise it is known for breaks, and the very same plan and
-seed keep that promise with the mistake taken back.
+    R"(A planted bug is one wrong value in a small system that has no other flaw. Each is a mistake from
+real systems. A trial finds the bug if the bug's promise breaks, and the same plan and seed keep
+that promise once the bug is removed.
 
 Strategies:
-  random, swarm   seed after seed with the faults that the small system draws; see explore --help
-  priority        other orders, each with a single fault somewhere
-  mutate          begins as random does, and changes the plans that reached something new or rare
+  random, swarm   one seed after another with the small system's random faults; see explore --help
+  priority        other orders of events, each with one random fault
+  mutate          starts like random, then varies the plans that reached something new or rare
   enumerate-1     every single fault at every step
-  enumerate-2     singles, then pairs, of crash, long_pause, lose_request, lose_reply and
-                  lose_server; only of bugs that need two faults
+  enumerate-2     single faults, then pairs, of crash, long_pause, lose_request, lose_reply and
+                  lose_server; only for bugs that need two faults
 
 Examples:
   redeliver bench --bugs
-      all of them, twenty times each
+      search for every bug, twenty times each
   redeliver bench --bugs --repeats 1
-      whether all are found, in a minute or two
+      check in a minute or two that all bugs are found
   redeliver bench --bugs --only lease-without-fencing --out found
-      one; found/lease-without-fencing/case.json is the smallest case for replay and explain, and
-      found/report.html the table as a page
+      search for one bug; found/lease-without-fencing/case.json is its smallest case, for replay and
+      explain, and found/report.html has the table
 
-Exit codes: 0 all are found, and are as hard to find as the catalogue says; 1 not so.
-docs/results.md tells how the strategies compare.)";
+Exit codes: 0 all bugs were found, and each is as hard to find as the catalogue says; 1 if not.
+docs/results.md compares the strategies.)";
 
 const std::string_view after_serve =
-    R"(The broker that the stories run on, behind a socket, with the real clock: streams, groups, the
-few other commands that workers need, RESP2 and RESP3. Nothing is written to disk. Ends at Ctrl-C
-or SHUTDOWN.
+    R"(Runs the simulated broker on a socket, with the real clock. It supports streams, consumer groups,
+the other commands that workers need, RESP2 and RESP3. It writes nothing to disk. Stop it with
+Ctrl-C or SHUTDOWN.
 
 Examples:
   redeliver serve
-      on 127.0.0.1:6379, as redis-server 7.0.15 would answer
+      listen on 127.0.0.1:6379, and behave like redis-server 7.0.15
   redeliver serve --port 0 --redis-version 7.2
-      on a free port, which the first line names
+      listen on a free port, which the first line of output shows
   redeliver serve --address 0.0.0.0 --allow-remote
-      for the whole network; there is no password
+      accept connections from the whole network; there is no password
 
-docs/modelled.md tells what is there and what is not.)";
+docs/modelled.md lists the supported commands.)";
 
 const std::string_view after_test =
     R"(Runs your worker unchanged, in any language, against a Redis of its own. At every step of its

@@ -29,12 +29,12 @@ Scenario named_story(const std::string& name) {
     std::error_code none;
     if (std::filesystem::exists(name + ".json", none))
         throw UsageError(
-            fmt::format("there is no story '{}', but a file: write {}.json", name, name));
+            fmt::format("there is no story '{}'; to use the file, write {}.json", name, name));
     const std::string_view near = scenarios::json::nearest(name, scenarios::story_names());
     const std::string advice = near.empty() ? "" : fmt::format("; the nearest is '{}'", near);
-    throw UsageError(
-        fmt::format("there is no story '{}'{} ({} list shows all; a file has a / or ends in .json)",
-                    name, advice, program_name()));
+    throw UsageError(fmt::format(
+        "there is no story '{}'{} (see '{} list'; a file name must contain a / or end in .json)",
+        name, advice, program_name()));
 }
 
 /// Bytes that the machine can still give; nothing where it does not say.
@@ -58,7 +58,7 @@ void refuse_what_does_not_fit(const std::string& argument, const Scenario& story
     const auto free = free_memory();
     if (!free || messages * bytes_each <= *free) return;
     throw UsageError(fmt::format(
-        "{}: {} messages take at least {:.0f} GB of memory, and {:.0f} GB are free here", argument,
+        "{}: {} messages need at least {:.0f} GB of memory, but only {:.0f} GB are free", argument,
         messages, static_cast<double>(messages * bytes_each) / gigabyte,
         static_cast<double>(*free) / gigabyte));
 }
@@ -76,9 +76,7 @@ std::vector<std::string> files_of(const std::string& argument) {
             files.push_back((std::filesystem::path(argument) / name).string());
     }
     if (failure) throw UsageError(fmt::format("cannot read {}: {}", argument, failure.message()));
-    if (files.empty())
-        throw UsageError(
-            fmt::format("{}: found no file in this folder that ends in .json", argument));
+    if (files.empty()) throw UsageError(fmt::format("{}: this folder has no .json file", argument));
     std::ranges::sort(files);
     return files;
 }
@@ -174,11 +172,11 @@ std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
 
 Selected select_story(const std::string& argument, const std::vector<std::string>& settings) {
     if (is_folder(argument))
-        throw UsageError(fmt::format("{} is a folder, wanted is one story", argument));
+        throw UsageError(fmt::format("{} is a folder; this command needs one story", argument));
     Selected story = std::move(select_stories({argument}, settings).front());
     if (!story.seed) return story;
-    throw UsageError(
-        fmt::format("{} is a case, not a story: {} replay {}", argument, program_name(), argument));
+    throw UsageError(fmt::format("{} is a case, not a story; use {} replay {}", argument,
+                                 program_name(), argument));
 }
 
 }  // namespace redeliver::cli

@@ -155,8 +155,7 @@ private:
     void leave_out_schedule(sim::Schedule& schedule) const {
         if (options_.schedule == ReplayOptions::Schedule::kept) return;
         if (schedule.is_none())
-            throw UsageError(
-                "--without-schedule: the plan has none, so there is nothing to leave out");
+            throw UsageError("--without-schedule: this trial has no schedule; remove this option");
         schedule = {};
     }
 

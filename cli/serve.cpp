@@ -19,12 +19,12 @@ void refuse_what_is_not_meant(const ServeOptions& options, Output& err) {
     }
     if (options.remote == ServeOptions::Remote::refused)
         throw UsageError(
-            fmt::format("--address: other machines can reach {}, and the server asks nobody for a "
-                        "password; if that is meant, say --allow-remote",
+            fmt::format("--address: other machines can reach {}, and the server has no password; "
+                        "to allow this, pass --allow-remote",
                         options.address));
     err.print(
-        fmt::format("redeliver serve: warning: whoever can reach {} can read and change "
-                    "everything; there is no password\n",
+        fmt::format("redeliver serve: warning: any client that can reach {} can read and change "
+                    "all data; there is no password\n",
                     options.address));
     err.flush();
 }

@@ -32,14 +32,14 @@ Configuration::Version version(const std::string& text) {
 ServeArguments::ServeArguments(Syntax command) {
     command.option("--port", "N", port_, "TCP port; 0 picks a free one (default 6379)");
     command.option("--address", "IP", address_, "IP address to listen on (default 127.0.0.1)");
-    command.flag("--allow-remote", remote_, "for an address that other machines can reach");
+    command.flag("--allow-remote", remote_, "allow an address that other machines can reach");
     command.option("--redis-version", "VERSION", version_, "6.2, 7.0, 7.2 or 7.4 (default 7.0)");
-    command.option("--max-clients", "N", clients_, "connections at a time (default 10000)");
+    command.option("--max-clients", "N", clients_, "maximum number of connections (default 10000)");
     command.option("--max-output", "BYTES", output_,
-                   "unread bytes after which a client is cut off (default 67108864)");
+                   "disconnect a client with this much unread output (default 67108864)");
     command.option("--max-request", "BYTES", request_,
-                   "bytes of one request at most (default 1073741824, of a word 536870912)");
-    command.flag("--enable-debug-command", debug_, "obey DEBUG");
+                   "maximum request size (default 1073741824; an argument has at most 536870912)");
+    command.flag("--enable-debug-command", debug_, "allow the DEBUG command");
     command.teach(help::after_serve);
 }
 

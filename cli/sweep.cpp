@@ -44,7 +44,7 @@ public:
     ExitCode run() {
         // Twice as many are looked at where something is wanted.
         if (seeds_.first > std::numeric_limits<std::uint64_t>::max() - 2 * seeds_.count)
-            throw UsageError(fmt::format("--from: found '{}', and no room for {} after it",
+            throw UsageError(fmt::format("--from: '{}' is too large to leave room for {}",
                                          seeds_.first, reports::counted(seeds_.count, "seed")));
         if (options_.folder) try_folder(*options_.folder);
         say_what_is_to_do();
@@ -105,15 +105,16 @@ private:
             return table;
         } catch (const sim::PlanError& error) {
             progress_.end(done_);
-            throw UsageError(fmt::format("{}: with some of these values fault {} of its plan: {}",
-                                         options_.story, error.fault() + 1, error.what()));
+            throw UsageError(
+                fmt::format("{}: with some of these values, fault {} of its plan is invalid: {}",
+                            options_.story, error.fault() + 1, error.what()));
         }
     }
 
     scenarios::Recommendation choice(const reports::Swept& swept) {
         Progress progress(streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no,
                           0, streams_.err_look, streams_.err);
-        progress.begin("checking what comes into question");
+        progress.begin("checking the candidates");
         std::atomic<std::uint64_t> done = 0;
         scenarios::Workforce checkers = workforce();
         checkers.progress = [&] { progress.update(++done); };

@@ -14,24 +14,25 @@
 namespace redeliver::cli {
 
 SweepArguments::SweepArguments(Syntax command) {
-    command.story("STORY", story_, "a story by name, or its file");
+    command.story("STORY", story_, "a story name or a story file");
     command
         .option("--vary", "PATH=VALUES", axes_,
                 "a setting and its values: worker.batch=1,5,20, or a range such as "
                 "worker.idle_threshold=30s..10m (repeatable)")
         .required();
     command.option("--want", "CONDITIONS", wishes_,
-                   "name the values that meet these: 'answered_twice=0, wait_p99<2m' (repeatable)");
+                   "recommend values that meet these conditions: 'answered_twice=0, wait_p99<2m' "
+                   "(repeatable)");
     command.option("--without", "KIND", left_out_,
-                   "a kind of single fault that they need not survive; see explore (repeatable)");
+                   "a kind of fault that they need not survive; see explore --help (repeatable)");
     command.option("--seeds", "N", seeds_,
-                   "of each combination (default: as many as take about a minute in all)");
+                   "seeds for each combination (default: what fits into about a minute in total)");
     command.option("--from", "SEED", from_, "the first seed (default 1)");
     command.option("--jobs", "N", jobs_, "threads (default: one per core)");
     command.option("--set", "PATH=VALUE", settings_,
-                   "change one value of all: workload.runs=300 (repeatable)");
-    const Option csv = command.flag("--csv", csv_, "as CSV, for spreadsheets");
-    command.flag("--json", json_, "as one JSON document").excludes(csv);
+                   "override a setting in every trial: workload.runs=300 (repeatable)");
+    const Option csv = command.flag("--csv", csv_, "print CSV");
+    command.flag("--json", json_, "print one JSON document").excludes(csv);
     command.option("--out", "DIR", out_, "folder for sweep.svg, sweep.csv and sweep.json");
     command.teach(help::after_sweep);
 }

@@ -151,7 +151,8 @@ class Pipe {
 public:
     Pipe() {
         if (::pipe2(ends_.data(), O_CLOEXEC) != 0)
-            throw std::system_error(errno, std::generic_category(), "a pipe for a check");
+            throw std::system_error(errno, std::generic_category(),
+                                    "cannot create a pipe for a check");
     }
     Pipe(const Pipe&) = delete;
     Pipe& operator=(const Pipe&) = delete;
@@ -214,7 +215,8 @@ public:
         void* const memory = ::mmap(nullptr, sizeof(Board), PROT_READ | PROT_WRITE,
                                     MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
         if (memory == MAP_FAILED)
-            throw std::system_error(errno, std::generic_category(), "memory for a check");
+            throw std::system_error(errno, std::generic_category(),
+                                    "cannot map memory for a check");
         board = static_cast<Board*>(memory);  // Zeros are an empty board.
     }
     Shared(const Shared&) = delete;
@@ -227,7 +229,9 @@ pid_t fork_child() {
     std::fflush(nullptr);  // Else both processes would write what is buffered.
     const pid_t parent = ::getpid();
     const pid_t child = ::fork();
-    if (child < 0) throw std::system_error(errno, std::generic_category(), "a process for a check");
+    if (child < 0)
+        throw std::system_error(errno, std::generic_category(),
+                                "cannot start a process for a check");
     if (child == 0) {
         ::prctl(PR_SET_PDEATHSIG, SIGKILL);
         if (::getppid() != parent) std::_Exit(0);

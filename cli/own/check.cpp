@@ -62,7 +62,7 @@ public:
 
     std::optional<std::string> calm() {
         const TrialResult first = run_calmly();
-        if (is_cut_short(first)) return "without any fault it does not come to rest";
+        if (is_cut_short(first)) return "the baseline trial (without faults) never becomes idle";
         for (const scenarios::PromiseVerdict& each : first.verdicts) {
             if (each.verdict.holds == Holds::holds) tested_.emplace_back(each.name);
             if (each.verdict.holds == Holds::vacuous)
@@ -80,18 +80,18 @@ public:
     /// The calm trial comes last as well: then it has to be what it was.
     std::optional<std::string> changed_meanwhile() {
         if (run_calmly().fingerprint == fingerprint_) return {};
-        return "the same trial went otherwise the second time: something in it is kept from trial "
-               "to "
-               "trial (a static variable?), or depends on rand(), the clock or an address";
+        return "the system is not deterministic: two runs of the same trial differ. Look for state "
+               "that outlives a trial (a static variable?), or a dependence on rand(), the clock "
+               "or an address";
     }
 
     void seeds(std::uint64_t count) {
         const scenarios::StoryResult result = run_story(story_, {.seeds = count});
         has_faults_ = result.faults > 0;
-        if (has_faults_ && result.faults_struck == 0) trouble_ = "no fault struck in any seed";
+        if (has_faults_ && result.faults_struck == 0) trouble_ = "no fault fired in any seed";
         for (const scenarios::SurpriseReport& each : result.surprises)
             if (each.what == scenarios::Surprise::trial_inconclusive)
-                trouble_ = fmt::format("seed {} does not come to rest", each.seed.value_or(1));
+                trouble_ = fmt::format("seed {} never becomes idle", each.seed.value_or(1));
         for (const scenarios::PromiseResult& promise : result.promises) {
             if (promise.held + promise.violated > 0) tested_.emplace_back(promise.name);
             if (found_ || promise.violated == 0) continue;
@@ -100,7 +100,7 @@ public:
             found_ = Found{
                 make_case(story_, plan, seed, runner_.run(story_, plan, seed, Level::everything)),
                 std::string(promise.name),
-                fmt::format("{} of {} seeds do it", promise.violated, result.seeds)};
+                fmt::format("{} of {} seeds break it", promise.violated, result.seeds)};
         }
     }
 
@@ -112,7 +112,7 @@ public:
         const std::string tried = fmt::format("{} {}", reports::grouped(all.tried),
                                               at_once == 1 ? "single faults" : "faults and pairs");
         if (all.inconclusive > 0)
-            trouble_ = fmt::format("under {} of {} it does not come to rest",
+            trouble_ = fmt::format("under {} of {}, the trial never becomes idle",
                                    reports::grouped(all.inconclusive), tried);
         for (const scenarios::ExploredPromise& promise : all.promises) {
             if (promise.held + promise.violated > 0) tested_.emplace_back(promise.name);
@@ -126,7 +126,7 @@ public:
                     strategy->scenario(), first.plan, first.seed,
                     runner_.run(strategy->scenario(), first.plan, first.seed, Level::everything)),
                 std::string(promise.name),
-                fmt::format("{} of {} do it", reports::grouped(promise.violated), tried)};
+                fmt::format("{} of {} break it", reports::grouped(promise.violated), tried)};
         }
     }
 
@@ -136,7 +136,7 @@ public:
             if (std::ranges::count(tested_, promise) == 0) {
                 const auto why_not = why_not_.find(promise);
                 const bool is_known = why_not != why_not_.end() && !why_not->second.empty();
-                return fmt::format("{} was never put to the test: {}", promise,
+                return fmt::format("{} was never tested: {}", promise,
                                    is_known ? why_not->second : scenarios::sentence_of(promise));
             }
         return {};
@@ -151,14 +151,14 @@ public:
         const std::string& promise = found_->promise;
         auto explained = cli::explain_briefly(runner_, found_->broken, promise, cli::brief,
                                               scenarios::Hints::given);
-        if (!explained) return promise + " broke, and could not be shown again";
+        if (!explained) return promise + " broke, but the failure could not be reproduced";
         const reports::Explained view = explained->view();
         const scenarios::PromiseVerdict& broken = view.broken();
         std::string text = fmt::format(
             "{}: {} {} (step {}, {}); {}; {}\n", promise,
             explained->result.recording->text(broken.verdict.subject), broken.verdict.evidence,
             broken.verdict.step, reports::moment(broken.verdict.at), found_->extent,
-            shrunk_from(view, plain).empty() ? "as small as it can be"
+            shrunk_from(view, plain).empty() ? "already minimal"
                                              : "shrunk " + shrunk_from(view, plain));
         text += reports::sentence_lines(
             reports::sentences(view.trial(), broken, explained->explanation), "  why     ", 20,
@@ -329,9 +329,10 @@ CheckResult Check::run_here(const Scenario& story) const try {
     const own::Watchdog watchdog;
     const std::string name(kind_.name());
     // That nobody throws is promised always.
-    if (kind_.promises().size() < 2) return fails(name + " promises nothing, so nothing is shown");
+    if (kind_.promises().size() < 2)
+        return fails(name + " declares no promise, so there is nothing to test");
     if (draw_messages(story, 1).empty())
-        return fails(name + " gets no messages, so nothing is shown: publish() some");
+        return fails(name + " gets no messages, so there is nothing to test: call publish()");
     Trying trying(story, name_.empty() ? name : name_, replay_.empty() ? name : replay_);
     if (const auto trouble = trying.calm()) return fails(name + ": " + *trouble);
     if (!trying.found() && seeds_ > 0) trying.seeds(seeds_);
@@ -354,7 +355,7 @@ CheckResult Check::run_here(const Scenario& story) const try {
     if (trying.trouble()) return fails(name + ": " + *trying.trouble());
     if (const auto trouble = trying.never_tested()) return fails(name + ": " + *trouble);
     if (!trying.has_faults() && !tries_singles_ && in_pairs.empty())
-        return fails(name + ": no seed has any fault, so nothing is shown");
+        return fails(name + ": no seed has a fault, so there is nothing to test");
     return {};
 } catch (const scenarios::BadInput& error) {
     return fails(error.what());

@@ -40,10 +40,11 @@ sim::Duration as_duration(const timespec& time) {
 
 /// All actors share one thread, so that it would wait for itself for ever.
 [[noreturn]] void refuse_to_wait(const Process& self, const char* what) {
-    std::fprintf(stderr,
-                 "%.*s waits for %s: actors take turns on one thread, so nobody could end that. Do "
-                 "not hold a lock across a call that waits, and wait for messages, not for flags\n",
-                 static_cast<int>(self.name().size()), self.name().data(), what);
+    std::fprintf(
+        stderr,
+        "%.*s waits for %s: actors take turns on one thread, so this wait would never end. Do not "
+        "hold a lock across a blocking call, and wait for messages instead of flags\n",
+        static_cast<int>(self.name().size()), self.name().data(), what);
     std::_Exit(70);
 }
 

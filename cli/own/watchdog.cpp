@@ -27,8 +27,8 @@ void look(int) {
     const std::uint64_t event = who == nullptr ? 0 : who->world().events();
     if (who != nullptr && who == seen && event == seen_in) {
         std::fprintf(stderr,
-                     "%.*s has computed for %d s and blocked nowhere: a loop that waits for "
-                     "something without a call that waits?\n",
+                     "%.*s has computed for %d s without blocking. Look for a busy loop that never "
+                     "sleeps or sends a request.\n",
                      static_cast<int>(who->name().size()), who->name().data(),
                      seconds_between_looks);
         std::_Exit(70);
@@ -69,12 +69,11 @@ void look_for_sleepers(int) {
                            pulse.computed_us - last_pulse.computed_us < next_to_nothing_us;
     sleepy_looks = is_asleep ? sleepy_looks + 1 : 0;
     if (sleepy_looks == enough_looks) {
-        std::fprintf(
-            stderr,
-            "%.*s has waited for %d s for something outside of the simulation, and everybody "
-            "with it: a std::future, a semaphore, a socket?\n",
-            static_cast<int>(who->name().size()), who->name().data(),
-            seconds_between_looks * enough_looks);
+        std::fprintf(stderr,
+                     "%.*s has waited for %d s for something outside the simulation, which blocks "
+                     "all actors. Look for a std::future, a semaphore or a socket.\n",
+                     static_cast<int>(who->name().size()), who->name().data(),
+                     seconds_between_looks * enough_looks);
         std::_Exit(70);
     }
     sleeper = who;

@@ -53,10 +53,9 @@ std::uint64_t found_in(const BugBench& bench) {
 
 std::string bug_bench_html(const BugBench& bench, std::string_view cases) {
     std::string html = fmt::format(
-        "<p>{} of {} found. Each is one value of a small system that is right otherwise, and each "
-        "has been made in real systems. Under every strategy stands how many attempts it took "
-        "until "
-        "the bug showed; - if it did not.</p>\n",
+        "<p>{} of {} found. Each bug is one wrong value in a small system, and has occurred in "
+        "real systems. The column of a strategy shows how many attempts it needed to find the bug, "
+        "or - if it did not find it.</p>\n",
         found_in(bench), counted(bench.bugs.size(), "bug"));
     for (const std::string& complaint : bench.complaints)
         html += fmt::format("<p class=\"bad\">{}</p>\n", markup_text(complaint));
@@ -76,7 +75,7 @@ std::string bug_bench_page(const BugBench& bench, std::string_view command) {
     const Headline headline{
         .outcome = is_right ? Judgement::Outcome::as_expected : Judgement::Outcome::wrong,
         .sentence = sentence,
-        .about = "How soon does each strategy find mistakes that were put in on purpose?",
+        .about = "How quickly does each strategy find bugs that were planted on purpose?",
         .facts = {},
         .command = std::string(command)};
     return overview_page(sentence, headline_html(headline, {}) + "<section id=\"bugs\">\n" +

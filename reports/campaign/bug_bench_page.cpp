@@ -17,27 +17,26 @@ using scenarios::Hunting;
 constexpr std::string_view introduction =
     R"(# Planted bugs
 
-How good is a strategy at finding mistakes? This page measures it by mistakes that are known: each is one value of a
-small system that is right otherwise, and each has been made in real systems. It is what
-`redeliver bench --bugs --markdown` prints.
+This page measures how well each strategy finds known bugs. Each bug is one wrong value in a small system that has no
+other flaw, and has occurred in real systems. `redeliver bench --bugs --markdown` prints this page.
 
-A bug counts as found in a trial when **the promise it is known for breaks, and the very same plan and seed keep that
-promise with the mistake taken back**. What breaks it either way is not what was planted.
+A trial finds a bug if **the bug's promise breaks, and the same plan and seed keep that promise once the bug is
+removed**. A violation that also occurs without the bug does not count.
 
 )";
 
 constexpr std::string_view bench_legend =
     R"(
-- **needs**: *no fault*: it shows in at least one in ten trials without any fault; *schedule*: in fewer, for it takes a
-  rare order of things and still no fault; *one fault*: in none of 1,000 trials without a fault; *two faults*: nor with any single
-  fault at any step, all of them tried.
-- each **strategy**: the medians of the attempts and of the milliseconds until the bug showed, of 20 repeats with other
-  seeds; in brackets how many repeats found it, where not all did; `-` if none. The milliseconds are processor time of the
-  machine on which the page was made; all else is the same everywhere. A strategy without an end was given 10,000 attempts. Pairs
-  are tried only of bugs that need them.
-- **calm** and **drawn**: in how many of 1,000 seeds it shows without faults, and with those that its base draws; the second
-  number is in how many its promise breaks, which may be by no fault of the mistake.
-- **shrunk**: faults + messages, steps of the smallest case.
+- **needs**: what triggers the bug. *no fault*: it appears in at least one in ten trials without faults. *schedule*: it
+  needs a rare order of events, but no fault. *one fault*: it appears in none of 1,000 trials without faults.
+  *two faults*: it also appears with no single fault at any step.
+- each **strategy**: the median attempts and milliseconds to find the bug, over 20 repeats with different seeds. If some
+  repeats missed it, the brackets say how many found it; `-` means none. Milliseconds are CPU time on the machine that
+  made this page, and all other figures are the same everywhere. Open-ended strategies get 10,000 attempts. Pairs of
+  faults are tried only for bugs that need them.
+- **baseline** and **faults**: how many of 1,000 seeds find the bug without faults, and with its base's random faults. The
+  second number is how many seeds break its promise, for any reason.
+- **shrunk**: the faults + messages, and the steps, of the smallest case.
 
 )";
 
@@ -50,7 +49,7 @@ std::string row_of(const std::vector<std::string>& cells) {
 std::string heading(const BugResult& first) {
     std::vector<std::string> cells = {"bug", "breaks", "needs"};
     for (const Hunting& hunting : first.huntings) cells.emplace_back(hunting.hunter->name);
-    cells.insert(cells.end(), {"calm", "drawn", "shrunk"});
+    cells.insert(cells.end(), {"baseline", "faults", "shrunk"});
     std::vector<std::string> rule(3, "---");
     rule.resize(cells.size() - 1, "---:");
     rule.emplace_back("---");

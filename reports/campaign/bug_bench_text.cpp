@@ -27,8 +27,8 @@ void add_heading(Columns& table, const BugResult& first) {
         heading.push_back({std::string(hunting.hunter->name), Tone::faint});
         heading.push_back({"ms", Tone::faint});
     }
-    heading.push_back({"calm", Tone::faint});
-    heading.push_back({"drawn", Tone::faint});
+    heading.push_back({"baseline", Tone::faint});
+    heading.push_back({"faults", Tone::faint});
     heading.push_back({"shrunk", Tone::faint});
     table.add(std::move(heading));
 }
@@ -53,7 +53,7 @@ std::string complaints_text(const BugBench& bench, const Look& look) {
         for (const std::string& complaint : result.complaints)
             text += painted(Tone::bad, result.bug->name, look) + " " + complaint + "\n";
     for (const std::string& complaint : bench.complaints)
-        text += painted(Tone::bad, "of all bugs ", look) + complaint + "\n";
+        text += painted(Tone::bad, "all bugs: ", look) + complaint + "\n";
     return text;
 }
 
@@ -77,11 +77,10 @@ std::string bug_bench_text(const BugBench& bench, const Look& look) {
     for (const BugResult& result : bench.bugs) add_row(table, result);
     std::string text = table.render(look);
     text +=
-        "\nOf each strategy the median of the attempts and milliseconds until the bug showed; calm "
-        "and\ndrawn: in how many of 1,000 seeds, without and with the faults that the base draws, "
-        "and of "
-        "how\nmany in which its promise broke; shrunk: faults + messages, steps of the smallest "
-        "case.\n\n";
+        "\nEach strategy: the median attempts and milliseconds to find the bug. baseline: how many "
+        "of 1,000\nseeds found it without faults. faults: how many found it with random faults, of "
+        "those in which its\npromise broke. shrunk: the faults + messages, and the steps, of the "
+        "smallest case.\n\n";
     return text + complaints_text(bench, look) + bug_bench_summary(bench);
 }
 

@@ -29,10 +29,10 @@ public:
         if (explored_.result.scope.end == Scope::End::ahead)
             doubt_what_is_to_hold(
                 explored_.result.scope.orders.slack.count() > 0
-                    ? "not complete: the budget ended before every order was tried"
-                    : "the budget ended before everything was tried");
+                    ? "not complete: the budget ran out before every order was tried"
+                    : "the budget ran out before everything was tried");
         if (explored_.result.inconclusive > 0)
-            doubt(fmt::format("{} ended in a step or time cap",
+            doubt(fmt::format("{} hit a limit on steps or time",
                               counted(explored_.result.inconclusive, "attempt")));
         return std::move(judgement_);
     }
@@ -78,25 +78,23 @@ private:
 
     void judge_breaks(const ExploredPromise& promise, const std::string& often) {
         if (promise.violated > 0)
-            return say(fmt::format("{} broke as stated, {}", promise.name, often));
+            return say(fmt::format("{} broke as expected, {}", promise.name, often));
         if (uses_own_faults())
-            return object(fmt::format("{} was to break and did not, in {}", promise.name,
+            return object(fmt::format("{} was expected to break, but did not in {}", promise.name,
                                       counted(explored_.result.tried, "attempt")));
-        doubt(
-            fmt::format("{} was to break, and nothing of what was tried breaks it", promise.name));
+        doubt(fmt::format("{} was expected to break, but no attempt broke it", promise.name));
     }
 
     void judge_holds(const ExploredPromise& promise, const std::string& often) {
         if (promise.violated > 0) {
             if (is_meant_to_break() && !uses_own_faults())
-                return say(
-                    fmt::format("{} broke too, {}, by faults that the story does not "
-                                "speak of",
-                                promise.name, often));
-            return object(fmt::format("{} was to hold and broke, {}", promise.name, often));
+                return say(fmt::format("{} broke too, {}, under faults that are not in the story",
+                                       promise.name, often));
+            return object(
+                fmt::format("{} was expected to hold, but broke {}", promise.name, often));
         }
         if (promise.held == 0)
-            doubt_what_is_to_hold(fmt::format("{} was never put to the test", promise.name));
+            doubt_what_is_to_hold(fmt::format("{} was never tested", promise.name));
     }
 
     void judge_reaches() {
@@ -104,7 +102,7 @@ private:
             const auto found =
                 std::ranges::find(explored_.result.reached, path, &scenarios::ReachedPath::name);
             if (found == explored_.result.reached.end() || found->count == 0)
-                doubt(fmt::format("{} was to be reached and was not", path));
+                doubt(fmt::format("the required rare path {} was not reached", path));
         }
     }
 

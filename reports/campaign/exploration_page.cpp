@@ -20,9 +20,9 @@ using scenarios::ExploredPromise;
 
 std::string_view said_of(Expected expected) {
     switch (expected) {
-    case Expected::holds: return "the story says that it holds";
-    case Expected::breaks: return "as the story says";
-    case Expected::nothing: return "the story says nothing of it";
+    case Expected::holds: return "the story expects it to hold";
+    case Expected::breaks: return "the story expects it to break";
+    case Expected::nothing: return "the story does not check it";
     }
     return "?";
 }
@@ -90,9 +90,9 @@ std::string tables_section(const scenarios::Exploration& result) {
 
 std::string_view did(Outcome outcome) {
     switch (outcome) {
-    case Outcome::as_expected: return "did as it says";
-    case Outcome::wrong: return "did not do as it says";
-    case Outcome::inconclusive: return "did not show all that it is to show";
+    case Outcome::as_expected: return "gave its expected result";
+    case Outcome::wrong: return "did not give its expected result";
+    case Outcome::inconclusive: return "was not fully tested";
     }
     return "?";
 }

@@ -48,15 +48,14 @@ std::string singles_sentence(const Explored& explored) {
         grouped(scope.singles_tried), counted(scope.singles, "single fault"), kinds_text(explored));
     if (scope.faults == 1)
         text +=
-            fmt::format("; {} struck, {} changed what happened", grouped(struck), grouped(changed));
+            fmt::format("; {} fired, {} changed what happened", grouped(struck), grouped(changed));
     return text;
 }
 
 std::string pairs_sentences(const Scope& scope) {
     return fmt::format(
-        "{} were tried after {} first faults; {} of these are still to be followed. Pruned: {} "
-        "that left everything as it was, {} that never struck, and {} that could not have struck "
-        "where they are",
+        "{} were tried after {} first faults; {} first faults remain. Pruned: {} that changed "
+        "nothing, {} that never fired, and {} that cannot fire at their step",
         counted(scope.pairs_tried, "second fault"), grouped(scope.firsts_followed),
         grouped(scope.firsts_left), counted(scope.firsts_unchanged, "first fault"),
         grouped(scope.firsts_inert), counted(scope.pairs_inert, "second fault"));
@@ -70,35 +69,34 @@ std::vector<Fact> priorities_facts(const Exploration& result) {
                            : fmt::format("{} x {}^{}", drawn.actors, drawn.steps, drawn.depth - 1);
     const bool fits = drawn.one_in() != ~std::uint64_t{0};
     const std::string faults =
-        result.scope.faults == 0 ? "no faults" : "one single fault each, drawn from all there are";
-    return {
-        {"tried", fmt::format("{} of other orders, {}", counted(result.tried, "attempt"), faults)},
-        {"priorities",
-         fmt::format("depth {}, {}, {}: an attempt shows a given bug of that depth, among the "
-                     "orders within {}, with a probability of at least 1 in {}{}",
-                     drawn.depth, counted(drawn.actors, "actor"), counted(drawn.steps, "step"),
-                     scenarios::json::duration_text(drawn.slack), product,
-                     fits ? " = " + grouped(drawn.one_in()) : "")}};
+        result.scope.faults == 0 ? "no faults" : "each with one random fault";
+    return {{"tried",
+             fmt::format("{} with other orders, {}", counted(result.tried, "attempt"), faults)},
+            {"priorities",
+             fmt::format("depth {}, {}, {}: an attempt finds a given bug of that depth, among the "
+                         "orders within {}, with a probability of at least 1 in {}{}",
+                         drawn.depth, counted(drawn.actors, "actor"), counted(drawn.steps, "step"),
+                         scenarios::json::duration_text(drawn.slack), product,
+                         fits ? " = " + grouped(drawn.one_in()) : "")}};
 }
 
 std::vector<Fact> orders_facts(const Scope& scope) {
     const scenarios::Orders& orders = scope.orders;
-    std::string what = fmt::format("every order of what is due within {} of each other, ",
+    std::string what = fmt::format("every order of events that are due within {} of each other, ",
                                    scenarios::json::duration_text(orders.slack));
-    what += scope.faults == 0
-                ? "without a fault"
-                : fmt::format(
-                      "without a fault and with a single one at {}: each kind, at each "
-                      "point that a step from a new state comes to",
-                      counted(orders.faults, "place"));
+    what += scope.faults == 0 ? "without a fault"
+                              : fmt::format(
+                                    "without a fault and with a single one at {}: each kind, at "
+                                    "each point of each step from a new state",
+                                    counted(orders.faults, "place"));
     const std::string states = fmt::format(
-        "{}, {} out of them, {} met again; at most {} in a trial", counted(orders.states, "state"),
+        "{}, {}, {} revisited; at most {} in a trial", counted(orders.states, "state"),
         counted(orders.transitions, "transition"), counted(orders.deduplicated, "known state"),
         counted(orders.depth, "branching point"));
     const std::string complete =
         scope.end == Scope::End::reached
-            ? "yes: nothing that could come first at any of these states is left"
-            : fmt::format("NO: {} known and not tried", counted(orders.left, "way"));
+            ? "yes: every alternative at every state was tried"
+            : fmt::format("NO: {} not yet tried", counted(orders.left, "alternative"));
     return {{"orders", what}, {"states", states}, {"complete", complete}};
 }
 
@@ -106,13 +104,13 @@ std::vector<Fact> corpus_facts(const Exploration& result) {
     const scenarios::Corpus& corpus = result.scope.corpus;
     return {
         {"tried",
-         fmt::format("{}: {} drawn from seeds, {} mutated", counted(result.tried, "attempt"),
+         fmt::format("{}: {} generated from seeds, {} mutated", counted(result.tried, "attempt"),
                      grouped(corpus.seeds), grouped(corpus.mutations))},
-        {"corpus", fmt::format("{}: {} that reached a rare path first or more often, {} of {} with "
-                               "a behaviour of their own",
-                               counted(corpus.size(), "plan"), grouped(corpus.from_paths),
-                               grouped(corpus.from_behaviours - corpus.dropped),
-                               grouped(corpus.from_behaviours))}};
+        {"corpus",
+         fmt::format(
+             "{}: {} that reached a rare path first or more often, {} of {} with a new behaviour",
+             counted(corpus.size(), "plan"), grouped(corpus.from_paths),
+             grouped(corpus.from_behaviours - corpus.dropped), grouped(corpus.from_behaviours))}};
 }
 
 std::vector<Fact> scope_facts(const Explored& explored) {
@@ -123,9 +121,9 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     if (scope.corpus.seeds > 0) return corpus_facts(result);
     if (scope.end == Scope::End::none) return {{"tried", counted(result.tried, "attempt")}};
     std::vector<Fact> facts = {
-        {"steps", fmt::format("{} without a fault, of which {} are idle polls that an equal one "
-                              "before them stands for",
-                              counted(scope.operations, "operation"), grouped(scope.folded_polls))},
+        {"steps",
+         fmt::format("{} without a fault, of which {} are repeated idle polls that were skipped",
+                     counted(scope.operations, "operation"), grouped(scope.folded_polls))},
         {"singles", singles_sentence(explored)}};
     if (scope.faults == 2) facts.push_back({"pairs", pairs_sentences(scope)});
     return facts;
@@ -187,7 +185,7 @@ void add_tallies(std::string_view title, Victim victim, const Exploration& resul
         table.add(row);
     }
     tables.push_back({std::string(title),
-                      "times tried, or struck/tried; ! broke a promise that was to hold",
+                      "times tried, or fired/tried; ! broke a promise that should hold",
                       std::move(table)});
 }
 
@@ -262,10 +260,10 @@ std::vector<Fact> facts_of(const Explored& explored) {
 
 std::vector<TitledTable> tables_of(const Exploration& result) {
     std::vector<TitledTable> tables;
-    add_tallies("at whoever performs the operation", Victim::performer, result, tables);
+    add_tallies("on the acting node", Victim::performer, result, tables);
     add_tallies("on its connections", Victim::connections, result, tables);
-    add_tallies("at the server that is asked", Victim::server, result, tables);
-    add_tallies("told to the performer's server by others", Victim::operated, result, tables);
+    add_tallies("on the server that it calls", Victim::server, result, tables);
+    add_tallies("admin commands on that server", Victim::operated, result, tables);
     if (auto hits = hits_table(result)) tables.push_back(*std::move(hits));
     return tables;
 }

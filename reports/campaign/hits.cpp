@@ -47,8 +47,7 @@ std::optional<TitledTable> hits_table(const scenarios::Exploration& result) {
         }
         table.add(row);
     }
-    return TitledTable{"effective hits",
-                       "faults because of which the state was otherwise; . cannot be drawn",
+    return TitledTable{"effective hits", "faults that changed the state; . does not apply",
                        std::move(table)};
 }
 
@@ -64,7 +63,8 @@ Json hits_json(const scenarios::Exploration& result) {
 }
 
 std::vector<std::string> too_few_hits(const scenarios::Exploration& result, std::uint64_t least) {
-    if (result.hits.empty()) return {"the story draws no faults whose hits could be counted"};
+    if (result.hits.empty())
+        return {"the story has no random faults, so there are no hits to count"};
     std::vector<std::string> sentences;
     for (const auto& [what, hits] : result.hits)
         if (hits.effective < least)

@@ -20,7 +20,7 @@ using Outcome = Judgement::Outcome;
 
 /// `FAIL`, `UNPROVEN` or `as expected`.
 std::string badge_html(std::optional<Outcome> outcome) {
-    if (!outcome) return "<span class=\"badge\">not judged</span>";
+    if (!outcome) return "<span class=\"badge\">not checked</span>";
     std::string_view word = "as expected";
     if (*outcome == Outcome::wrong) word = "FAIL";
     if (*outcome == Outcome::inconclusive) word = "UNPROVEN";

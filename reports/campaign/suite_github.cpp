@@ -120,7 +120,7 @@ std::string suite_summary(const Suite& suite) {
         }
     }
     if (left_out > 0)
-        text += fmt::format("\n{} left out here: GitHub takes no more than 1 MiB.\n",
+        text += fmt::format("\n{} omitted: GitHub accepts at most 1 MiB.\n",
                             counted(left_out, "more story", "more stories"));
     return text + end;
 }

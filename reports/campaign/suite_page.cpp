@@ -40,15 +40,18 @@ std::vector<const StoryReport*> by_weight(const Suite& suite) {
 
 std::string sentence_of(const RunTotals& totals) {
     if (totals.as_expected())
-        return totals.stories == 1 ? "The story did as it says"
-                                   : fmt::format("All {} stories did as they say", totals.stories);
+        return totals.stories == 1
+                   ? "The story gave its expected result"
+                   : fmt::format("All {} stories gave their expected results", totals.stories);
     const std::string all = fmt::format(" of {}", counted(totals.stories, "story", "stories"));
     if (totals.wrong == 0)
-        return fmt::format("Nothing was wrong, but {}{} did not show all that it is to show",
-                           totals.unproven, all);
-    std::string text = fmt::format("{}{} did not do as {}", totals.wrong, all,
-                                   totals.wrong == 1 ? "it says" : "they say");
-    if (totals.unproven > 0) text += fmt::format(", {} did not show all", totals.unproven);
+        return fmt::format("Nothing failed, but {}{} could not be fully tested", totals.unproven,
+                           all);
+    std::string text =
+        fmt::format("{}{} did not give {}", totals.wrong, all,
+                    totals.wrong == 1 ? "its expected result" : "their expected results");
+    if (totals.unproven > 0)
+        text += fmt::format(", and {} could not be fully tested", totals.unproven);
     return text;
 }
 
@@ -60,8 +63,8 @@ Headline headline_of(const Suite& suite, const std::vector<const StoryReport*>& 
                                         : Outcome::inconclusive,
         .sentence = sentence_of(totals),
         .about =
-            "A story breaks a system of gateways, a stream, workers and a database on "
-            "purpose, in many seeds, and says which promises hold and which break.",
+            "A story injects faults into a system of gateways, a stream, workers and a database, "
+            "with many seeds. It states which promises must hold and which must break.",
         .facts = {{"trials", grouped(totals.trials)},
                   {"seconds", fmt::format("{:.1f}", totals.seconds)},
                   {"trials a second", "-"},
@@ -84,7 +87,7 @@ std::string findings_section(const std::vector<const StoryReport*>& stories) {
             html += findings_html(story->result.name, outcome_of(story->result), story->findings,
                                   html.empty() ? Folded::no : Folded::yes);
     if (html.empty()) return {};
-    return "<section id=\"findings\">\n<h2>What is not as expected</h2>\n" + html + "</section>\n";
+    return "<section id=\"findings\">\n<h2>Unexpected results</h2>\n" + html + "</section>\n";
 }
 
 // ------------------------------------------------------------------ a story
@@ -120,7 +123,8 @@ std::string promises_html(const StoryResult& result) {
 
 std::string paths_html(const StoryReport& report) {
     const std::vector<std::string>& wanted = report.story.expect.reaches;
-    std::string html = "<p class=\"reached\">Rare paths, with the seeds that came through them:";
+    std::string html =
+        "<p class=\"reached\">Rare paths, with the number of seeds that reached each:";
     for (const scenarios::ReachedPath& path : report.result.reached) {
         const bool is_wanted = std::ranges::count(wanted, path.name) > 0;
         if (path.count == 0 && !is_wanted) continue;
@@ -164,18 +168,16 @@ std::string story_html(const StoryReport& report) {
 
 std::string stories_section(const std::vector<const StoryReport*>& stories) {
     std::string html =
-        "<section id=\"stories\">\n<h2>Stories</h2>\n"
-        "<div class=\"sieve\" hidden><input type=\"search\" id=\"words\" placeholder=\"a name, a "
-        "promise, a path\" aria-label=\"Show stories with these words\">"
-        "<select id=\"outcome\" aria-label=\"Show stories of this outcome\">"
-        "<option value=\"\">all</option><option value=\"wrong\">FAIL</option>"
-        "<option value=\"inconclusive\">UNPROVEN</option>"
-        "<option value=\"as_expected\">as expected</option></select>"
-        "<span id=\"shown\" class=\"soft\" role=\"status\"></span></div>\n"
-        "<div class=\"tales\">\n<div class=\"tops\"><span></span><span>story</span>"
-        "<span class=\"came\">what came of it</span><span class=\"n\">paths</span>"
-        "<span class=\"n\">seeds</span><span class=\"n\">behaviours</span>"
-        "<span class=\"n\">trials/s</span></div>\n";
+        "<section id=\"stories\">\n<h2>Stories</h2>\n<div class=\"sieve\" hidden><input "
+        "type=\"search\" id=\"words\" placeholder=\"a name, a promise, a path\" aria-label=\"Show "
+        "stories with these words\"><select id=\"outcome\" aria-label=\"Show stories of this "
+        "outcome\"><option value=\"\">all</option><option value=\"wrong\">FAIL</option><option "
+        "value=\"inconclusive\">UNPROVEN</option><option value=\"as_expected\">as "
+        "expected</option></select><span id=\"shown\" class=\"soft\" "
+        "role=\"status\"></span></div>\n<div class=\"tales\">\n<div "
+        "class=\"tops\"><span></span><span>story</span><span class=\"came\">outcome</span><span "
+        "class=\"n\">paths</span><span class=\"n\">seeds</span><span "
+        "class=\"n\">behaviours</span><span class=\"n\">trials/s</span></div>\n";
     for (const StoryReport* const story : stories) html += story_html(*story);
     return html + "</div>\n</section>\n";
 }
@@ -187,9 +189,8 @@ std::string bugs_section(const Suite& suite) {
     if (suite.bugs != nullptr)
         return html + bug_bench_html(*suite.bugs, suite.bug_cases) + "</section>\n";
     return html +
-           "<p>How good is this search? That is measured by mistakes which were put into small "
-           "systems on purpose. They were not hunted this time; this does it, and shows them "
-           "here:</p>\n<p class=\"commands\">" +
+           "<p>Planted bugs measure how good the search is. This run did not search for them. To "
+           "add them to this page, run:</p>\n<p class=\"commands\">" +
            command_html(suite.command + " --bugs") + "</p>\n</section>\n";
 }
 

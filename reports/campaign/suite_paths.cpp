@@ -56,9 +56,9 @@ std::string row(const PathTotals& totals) {
 
 std::string paths_table(const std::vector<PathTotals>& paths) {
     std::string html =
-        "<div class=\"wide_table\"><table class=\"plain\"><tr><th>path</th><th>what it is</th>"
-        "<th class=\"right\">stories</th><th class=\"right\">seeds</th><th>stories that must "
-        "reach it</th></tr>\n";
+        "<div class=\"wide_table\"><table class=\"plain\"><tr><th>path</th><th>meaning</th><th "
+        "class=\"right\">stories</th><th class=\"right\">seeds</th><th>stories that must reach "
+        "it</th></tr>\n";
     for (const PathTotals& each : paths) html += row(each);
     return html + "</table></div>\n";
 }
@@ -82,8 +82,8 @@ std::string paths_section(const Suite& suite) {
         return std::pair(each.stories.size(), each.seeds);
     });
     std::string html = fmt::format(
-        "<section id=\"paths\">\n<h2>Rare paths</h2>\n<p>{} of {} were reached by some story. What "
-        "no trial comes through has not been tested.</p>\n",
+        "<section id=\"paths\">\n<h2>Rare paths</h2>\n<p>{} of {} were reached by some story. A "
+        "path that no trial reaches is untested.</p>\n",
         reached.size(), properties::rare_path_count);
     if (!never.empty())
         html += fmt::format("<details{}>\n<summary>never reached: {}</summary>\n{}</details>\n",

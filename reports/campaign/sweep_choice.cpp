@@ -45,9 +45,10 @@ std::string costs_of(const Measurement& measured) {
 
 std::string found_text(const Reading& reading, scenarios::MeasureInfo::Unit unit) {
     if (reading.is == Reading::Is::unseen)
-        return "nothing shows it, for no worker crashed with an unanswered message";
+        return "it was not measured, because no worker crashed with an unanswered message";
     if (reading.is == Reading::Is::cut)
-        return "its trials were cut short, for more piled up than the workers could work off";
+        return "its trials were cut short, because the backlog grew faster than the workers could "
+               "process it";
     return "it is " + reading_text(reading, unit);
 }
 
@@ -66,12 +67,12 @@ std::string missed(const std::vector<Wish>& wishes, const Measurement& measured)
 
 std::string checks_of(const Candidate& candidate) {
     std::string text =
-        fmt::format("so it is with {}", counted(candidate.other_seeds, "other seed"));
+        fmt::format("confirmed with {}", counted(candidate.other_seeds, "other seed"));
     if (candidate.neighbours > 0)
         text +=
-            fmt::format(", with {} a tenth less or more", counted(candidate.neighbours, "value"));
+            fmt::format(", with {} 10 % lower or higher", counted(candidate.neighbours, "value"));
     if (candidate.singles.tried > 0)
-        text += fmt::format(", and under each of {} of a few messages",
+        text += fmt::format(", and under each of {} on a few messages",
                             counted(candidate.singles.tried, "single fault"));
     return text;
 }
@@ -93,14 +94,14 @@ std::string reason_of(const Swept& swept, const Candidate& candidate) {
     case Fails::nowhere: break;
     case Fails::as_measured: return missed(swept.wishes, candidate.measurement);
     case Fails::with_other_seeds:
-        return "with other seeds " + missed(swept.wishes, candidate.measurement);
+        return "with other seeds, " + missed(swept.wishes, candidate.measurement);
     case Fails::beside_it:
-        return fmt::format("it stands on the edge: with {} {}", candidate.neighbour,
+        return fmt::format("it has no safety margin: with {}, {}", candidate.neighbour,
                            missed(swept.wishes, candidate.measurement));
     case Fails::under_single_fault:
         return fmt::format(
-            "{} of {} break what must never happen, by {}; leave out with "
-            "--without what your system need not survive",
+            "{} of {} violate a condition ({}); use --without to exclude faults that your system "
+            "need not survive",
             grouped(candidate.singles.broke), counted(candidate.singles.tried, "single fault"),
             kinds_text(candidate.singles.by));
     case Fails::not_checked: return "it was interrupted before it was checked";

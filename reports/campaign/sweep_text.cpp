@@ -45,7 +45,8 @@ Tone tone_of(const Reading& reading, Measure measure) {
 std::vector<std::string> notes_of(const Swept& swept) {
     std::vector<std::string> notes;
     for (const std::string& path : without_effect(swept))
-        notes.push_back(fmt::format("{} has no effect here: every trial went the same", path));
+        notes.push_back(
+            fmt::format("{} has no effect here: all its values gave the same trials", path));
     std::uint64_t cut_short = 0;
     std::uint64_t interrupted = 0;
     for (const Measurement& each : swept.table) {
@@ -54,13 +55,13 @@ std::vector<std::string> notes_of(const Swept& swept) {
     }
     if (cut_short > 0)
         notes.push_back(
-            fmt::format("{} cut short, for more piled up than the workers could work off; a ? "
-                        "stands for what was not measured because of that",
+            fmt::format("{} cut short, because the backlog grew faster than the workers could "
+                        "process it; ? marks a value that could not be measured",
                         counted(cut_short, "trial was", "trials were")));
     if (interrupted == 0)
         notes.push_back(
-            "no worker crashed with an unanswered message, so nothing shows a recovery; a story "
-            "has crashes with \"faults\": {\"random\": {\"crash_worker\": [1, 2]}}");
+            "no worker crashed with an unanswered message, so recovery was not measured; to add "
+            "crashes, write \"faults\": {\"random\": {\"crash_worker\": [1, 2]}}");
     return notes;
 }
 
@@ -122,7 +123,7 @@ std::string overload_text(const scenarios::Grid& grid, std::size_t combination,
         return !scenarios::bears_on_load(std::string_view{each}.substr(0, each.find('=')));
     });
     return fmt::format("{}{}{}{}; {}", fmt::join(settings, " "), settings.empty() ? "" : ": ",
-                       overload.is_tried ? "" : "not tried, for ", load_text(overload.load),
+                       overload.is_tried ? "" : "not tried, because ", load_text(overload.load),
                        load_advice(overload.load));
 }
 

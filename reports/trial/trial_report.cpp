@@ -138,7 +138,7 @@ std::string complaint(const scenarios::Objection& objection) {
     case What::promise_unbroken:
         return fmt::format("{} was expected to break, but {}", objection.name, objection.found);
     case What::total_differs: return objection.name + ": " + objection.found;
-    case What::cut_short: return "the trial ended in a cap before it could be judged";
+    case What::cut_short: return "the trial hit a limit before it could be checked";
     }
     return objection.name;
 }

@@ -277,7 +277,7 @@ TEST(Explain, EndsInconclusivelyWhereItsBudgetEnds) {
         run_program({.arguments = {"explain", "reference-numbers", "--budget-trials", "5"},
                      .folder = folder.path()});
     EXPECT_EQ(finished.exit_code, 2);
-    EXPECT_THAT(finished.out, HasSubstr("the budget ended after 5"));
+    EXPECT_THAT(finished.out, HasSubstr("the budget ran out after 5"));
 }
 
 /// Its trials are so long that the budget lasts neither for all settings nor for 100 seeds.

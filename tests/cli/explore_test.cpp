@@ -44,10 +44,9 @@ TEST(Explore, EndsWith0WhenAStoryBreaksAsStatedAndSaysSo) {
     const Finished finished = explore({"crash-before-xack", "--strategy", "enumerate"});
     EXPECT_EQ(finished.exit_code, 0);
     EXPECT_EQ(finished.err, "");
-    EXPECT_THAT(finished.out,
-                AllOf(HasSubstr("single faults were tried"),
-                      HasSubstr("work_is_executed_once broke as stated"),
-                      HasSubstr("at whoever performs the operation"), HasSubstr("after_apply")));
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("single faults were tried"),
+                                    HasSubstr("work_is_executed_once broke as expected"),
+                                    HasSubstr("on the acting node"), HasSubstr("after_apply")));
 }
 
 TEST(Explore, ExplainsWhatTheStoryIsAboutFirst) {
@@ -105,20 +104,21 @@ TEST(Explore, EndsWith1WhenARepairedStoryDoesNotStandASingleFault) {
     // Nobody republishes: a gateway that dies between its insert and its XADD loses the run.
     const Finished finished = explore({"done-run-is-skipped", "--only", "crash"});
     EXPECT_EQ(finished.exit_code, 1);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("FAIL"), HasSubstr("no_run_lost was to hold")));
+    EXPECT_THAT(finished.out,
+                AllOf(HasSubstr("FAIL"), HasSubstr("no_run_lost was expected to hold")));
 }
 
 TEST(Explore, EndsWith2WhenItsBudgetEndsBeforeAllWasTried) {
     const Finished finished = explore({"standard", "--only", "crash", "--trials", "10"});
     EXPECT_EQ(finished.exit_code, 2);
-    EXPECT_THAT(finished.out, HasSubstr("the budget ended before everything was tried"));
+    EXPECT_THAT(finished.out, HasSubstr("the budget ran out before everything was tried"));
 }
 
 TEST(Explore, EndsWith0OnceAStoryBrokeAsStatedThoughItsBudgetEnds) {
     const Finished finished = explore({"crash-before-xack", "--trials", "500"});
     EXPECT_EQ(finished.exit_code, 0);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("work_is_executed_once broke as stated"),
-                                    HasSubstr("the budget ended before everything was tried")));
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("work_is_executed_once broke as expected"),
+                                    HasSubstr("the budget ran out before everything was tried")));
     EXPECT_EQ(explore({"crash-before-xack", "--trials", "5"}).exit_code, 2) << "before it broke";
 }
 
@@ -171,7 +171,7 @@ TEST(Explore, LeavesAPageThatLeadsToTheTrialWhereItBreaks) {
     const std::string page{std::istreambuf_iterator<char>(in), {}};
     EXPECT_THAT(
         page,
-        AllOf(HasSubstr("<h1>crash-before-xack did as it says</h1>"),
+        AllOf(HasSubstr("<h1>crash-before-xack gave its expected result</h1>"),
               HasSubstr("href=\"crash-before-xack/work_is_executed_once/report.html#step="),
               HasSubstr("redeliver explore crash-before-xack --no-hints --only crash --out found"),
               HasSubstr("<td class=\"\">XREADGROUP</td><td class=\"\">before_send</td>")));
@@ -197,7 +197,7 @@ TEST(Explore, EndsWith2UnlessEveryFaultToldOftenEnough) {
     EXPECT_EQ(random("standard", "1").exit_code, 0);
     const Finished none = random("lab-check", "1");
     EXPECT_EQ(none.exit_code, 2);
-    EXPECT_THAT(none.out, HasSubstr("draws no faults"));
+    EXPECT_THAT(none.out, HasSubstr("has no random faults"));
     EXPECT_EQ(explore({"standard", "--minimum-hits", "1"}).exit_code, 64);
 }
 

@@ -173,8 +173,7 @@ struct Forgetful : Orders {
 
 TEST(OwnCheck, FailsWhereItWouldShowNothing) {
     EXPECT_THAT(check<Silent>().run().text, HasSubstr("gets no messages"));
-    EXPECT_THAT(check<Promising>().run().text,
-                HasSubstr("done_at_most_once was never put to the test"));
+    EXPECT_THAT(check<Promising>().run().text, HasSubstr("done_at_most_once was never tested"));
     EXPECT_THAT(check<Forgetful>().run().text, HasSubstr("a static variable?"));
 }
 
@@ -224,7 +223,7 @@ struct Namesakes : Orders {
 };
 
 TEST(OwnCheck, FailsWhereAPromiseIsAboutNoMessage) {
-    EXPECT_THAT(check<Unwatched>().run().text, HasSubstr("promises nothing"));
+    EXPECT_THAT(check<Unwatched>().run().text, HasSubstr("declares no promise"));
     EXPECT_THAT(check<Renamed>().run().text,
                 HasSubstr("Paid is about 'p-1', its first text, and no message is called so"));
     EXPECT_THAT(check<Numbered>().run().text,
@@ -232,7 +231,7 @@ TEST(OwnCheck, FailsWhereAPromiseIsAboutNoMessage) {
     EXPECT_THROW(check<Alike>(), std::logic_error);
     EXPECT_THROW(check<Namesakes>(), std::logic_error);
     EXPECT_THAT(check<Orders>().set("faults.random={}").run().text,
-                HasSubstr("no seed has any fault"));
+                HasSubstr("no seed has a fault"));
 }
 
 /// A service that whoever sends the orders calls until it has an answer.
@@ -347,9 +346,9 @@ TEST(OwnCheck, NamesWhoWouldWaitForEver) {
     EXPECT_THAT(check<Locked>().run().text,
                 StartsWith("other waits for a std::mutex that another actor holds"));
     EXPECT_THAT(check<Spinning>().run().text,
-                StartsWith("worker has computed for 2 s and blocked nowhere"));
+                StartsWith("worker has computed for 2 s without blocking"));
     EXPECT_THAT(check<Waiting>().run().text,
-                StartsWith("worker has waited for 6 s for something outside of the simulation"));
+                StartsWith("worker has waited for 6 s for something outside the simulation"));
 }
 
 /// Gives up once it is not the first of its name.
@@ -422,7 +421,7 @@ struct Restless : Orders {
 };
 
 TEST(OwnCheck, FailsWhereTrialsNeverComeToRest) {
-    EXPECT_THAT(check<Restless>().seeds(2).run().text, HasSubstr("does not come to rest"));
+    EXPECT_THAT(check<Restless>().seeds(2).run().text, HasSubstr("never becomes idle"));
 }
 
 /// Code for Boost.Fiber: one fibre reads, three work, and each waits for a future.

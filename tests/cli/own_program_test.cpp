@@ -93,7 +93,7 @@ TEST(OwnProgram, NeedsNoNameForItsOnlyStory) {
     const Told told = tell({"explore", "--only", "crash", "--jobs", "1"});
     EXPECT_EQ(told.exit_code, 1);  // Before its XACK a label was printed.
     EXPECT_THAT(told.out, AllOf(HasSubstr("story      printing: "), HasSubstr("XREADGROUP"),
-                                HasSubstr("printed_at_most_once was to hold and broke")));
+                                HasSubstr("printed_at_most_once was expected to hold, but broke")));
 }
 
 }  // namespace own_program_test

@@ -189,7 +189,7 @@ TEST_F(ReplayCase, CannotBeExploredAsAStory) {
     const Finished finished =
         run_program({.arguments = {"explore", path}, .folder = folder.path()});
     EXPECT_EQ(finished.exit_code, 64);
-    EXPECT_THAT(finished.err, HasSubstr("is a case, not a story: redeliver replay " + path));
+    EXPECT_THAT(finished.err, HasSubstr("is a case, not a story; use redeliver replay " + path));
 }
 
 TEST(Replay, DrawsAChartAsWideAsTheTerminal) {

@@ -155,7 +155,7 @@ TEST(Run, LeavesAPageThatLeadsToTheTrialWhereItBreaks) {
 
     const std::string page = text_of(folder.path() / "found" / "report.html");
     EXPECT_THAT(page,
-                AllOf(HasSubstr("1 of 1 story did not do as it says"),
+                AllOf(HasSubstr("1 of 1 story did not give its expected result"),
                       HasSubstr("href=\"ack-after-work/1/report.html#step="),
                       HasSubstr("redeliver run ack-after-work --no-hints --seeds 2 --jobs 1 --set "
                                 "worker.acknowledge=before_work --out ./found/")));
@@ -276,7 +276,7 @@ TEST(Run, RefusesAFolderWithoutStories) {
     const TemporaryFolder folder;
     const Finished finished = run_program({.arguments = {"run", folder.path().string()}});
     EXPECT_EQ(finished.exit_code, 64);
-    EXPECT_THAT(finished.err, HasSubstr("found no file in this folder that ends in .json"));
+    EXPECT_THAT(finished.err, HasSubstr("this folder has no .json file"));
 }
 
 TEST(Run, RunsACaseAsTheOneTrialThatItIs) {

@@ -124,7 +124,7 @@ TEST(Serve, WarnsWhenOtherMachinesCanReachIt) {
         {.arguments = {"serve", "--port", "0", "--address", "192.0.2.1", "--allow-remote"}});
     EXPECT_EQ(finished.exit_code, 64);
     EXPECT_THAT(finished.err,
-                testing::AllOf(HasSubstr("warning: whoever can reach 192.0.2.1"),
+                testing::AllOf(HasSubstr("warning: any client that can reach 192.0.2.1"),
                                HasSubstr("redeliver: cannot listen on 192.0.2.1 port 0: ")));
 }
 

@@ -74,10 +74,11 @@ TEST(SweepCommand, TriesNoCombinationWhoseWorkersCannotKeepUp) {
     const Finished finished = run_program(
         {.arguments = {"sweep", story, "--vary", "worker.concurrency=1,120", "--json"}});
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
-    EXPECT_THAT(finished.err,
-                StartsWith("busy: 1 of 2 combinations × 40 seeds = 40 trials of 400 messages\n"
-                           "worker.concurrency=1: not tried, for your workers manage 0.4 a second, "
-                           "40 arrive;"));
+    EXPECT_THAT(
+        finished.err,
+        StartsWith("busy: 1 of 2 combinations × 40 seeds = 40 trials of 400 messages\n"
+                   "worker.concurrency=1: not tried, because your workers manage 0.4 a second, "
+                   "40 arrive;"));
     const Json document = Json::parse(finished.out);
     EXPECT_EQ(document["rows"].size(), 1u);
     EXPECT_EQ(document["rows"][0]["values"]["worker.concurrency"], "120");

@@ -97,7 +97,7 @@ const std::vector<Mistake> mistakes = {
     {{"run", "crash-before-xack", "--set", ""}, {"--set"}},
     {{"run", "/nowhere/story.json"}, {"/nowhere/story.json", "No such file"}},
     {{"run", "missing.json"}, {"missing.json", "No such file"}},
-    {{"run", "/proc/self/fdinfo"}, {"found no file in this folder"}},
+    {{"run", "/proc/self/fdinfo"}, {"this folder has no .json file"}},
     {{"replay", "/"}, {"cannot read /"}},
     {{"explore", "/"}, {"/ is a folder"}},
     {{"run", "--explain-seconds", "-1"}, {"--explain-seconds", "'-1'", "from 0"}},

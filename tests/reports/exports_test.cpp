@@ -426,7 +426,7 @@ TEST(JUnit, FailsForWhatWasToHoldAndSkipsWhatWasNotShown) {
 TEST(JUnit, DoesNotPassATrialThatEndedInACap) {
     WrittenTrace written;
     written.trace.outcome = "inconclusive";
-    written.trace.complaints = {"the trial ended in a cap before it could be judged"};
+    written.trace.complaints = {"the trial hit a limit before it could be checked"};
 
     EXPECT_THAT(junit(written.trace),
                 HasSubstr("tests=\"1\" failures=\"0\" errors=\"1\" skipped=\"0\""));

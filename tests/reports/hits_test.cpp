@@ -41,7 +41,7 @@ TEST(Hits, AreTooFewWhereAnyKindAtAnyPhaseHasFewer) {
 
 TEST(Hits, AreTooFewWhereNothingIsDrawn) {
     EXPECT_THAT(too_few_hits({}, 1),
-                ElementsAre("the story draws no faults whose hits could be counted"));
+                ElementsAre("the story has no random faults, so there are no hits to count"));
 }
 
 TEST(Hits, SayHowManyWereDrawnAndStruck) {

@@ -93,10 +93,10 @@ TEST(SuitePage, SaysFirstThatAllIsWell) {
     told.add_right("two");
     const std::string page = suite_page(told.suite);
 
-    EXPECT_THAT(page, AllOf(HasSubstr("<h1>All 2 stories did as they say</h1>"),
-                            HasSubstr("<i>trials</i> 400"), HasSubstr("<i>trials a second</i> 200"),
-                            HasSubstr("redeliver run --out found"),
-                            Not(HasSubstr("What is not as expected"))));
+    EXPECT_THAT(
+        page, AllOf(HasSubstr("<h1>All 2 stories gave their expected results</h1>"),
+                    HasSubstr("<i>trials</i> 400"), HasSubstr("<i>trials a second</i> 200"),
+                    HasSubstr("redeliver run --out found"), Not(HasSubstr("Unexpected results"))));
 }
 
 TEST(SuitePage, PutsWhatIsNotAsExpectedFirst) {
@@ -106,8 +106,8 @@ TEST(SuitePage, PutsWhatIsNotAsExpectedFirst) {
     told.add_wrong("c-wrong");
     const std::string page = suite_page(told.suite);
 
-    EXPECT_THAT(page,
-                HasSubstr("<h1>1 of 3 stories did not do as it says, 1 did not show all</h1>"));
+    EXPECT_THAT(page, HasSubstr("<h1>1 of 3 stories did not give its expected result, and 1 could "
+                                "not be fully tested</h1>"));
     EXPECT_LT(page.find("id=\"found-c-wrong\""), page.find("id=\"found-b-open\""));
     EXPECT_LT(page.find("id=\"found-b-open\""), page.find("id=\"story-c-wrong\""));
     EXPECT_LT(page.find("id=\"story-c-wrong\""), page.find("id=\"story-b-open\""));
@@ -235,7 +235,7 @@ TEST(SuiteSummary, IsNoLargerThanGitHubTakesAndSaysWhatIsLeftOut) {
     const std::string text = suite_summary(told.suite);
 
     EXPECT_LE(text.size(), std::size_t{1} << 20);
-    EXPECT_THAT(text, HasSubstr("more stories left out here: GitHub takes no more than 1 MiB."));
+    EXPECT_THAT(text, HasSubstr("more stories omitted: GitHub accepts at most 1 MiB."));
 }
 
 TEST(SuiteSummary, HoldsNoHtmlAndNoFenceOfAStranger) {
