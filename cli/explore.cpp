@@ -86,7 +86,7 @@ public:
                                : exploration_text(explored, breaches, streams_.look));
         if (options_.folder && options_.format == Format::text)
             streams_.out.print(opening_line(*options_.folder));
-        return Interruption::has_come() ? Interruption::exit_code() : exit_code(judge(explored));
+        return Interruption::has_come() ? Interruption::exit_code() : exit_code(explored.judgement);
     }
 
 private:
@@ -100,20 +100,20 @@ private:
                                .depth = options_.depth,
                                .faults = options_.faults.value_or(0),
                                .slack = options_.slack.value_or(scenarios::usual_slack),
-                               .mishaps = options_.mishaps});
+                               .variants = options_.variants});
         case Way::mutate:
             return mutate(story_.scenario,
                           {.seed = options_.seed,
                            .slack = options_.slack.value_or(scenarios::usual_slack),
-                           .mishaps = options_.mishaps});
+                           .variants = options_.variants});
         case Way::exhaustive: return exhaustive();
         case Way::enumerate: break;
         }
         scenarios::EnumerationOptions enumeration{.faults = options_.faults.value_or(1),
                                                   .seed = options_.seed,
-                                                  .mishaps = options_.mishaps};
-        if (enumeration.faults == 2 && options_.mishaps.empty())
-            enumeration.mishaps = scenarios::cutting_mishaps();
+                                                  .variants = options_.variants};
+        if (enumeration.faults == 2 && options_.variants.empty())
+            enumeration.variants = scenarios::cutting_variants();
         return enumerate(story_.scenario, enumeration);
     }
 
@@ -123,7 +123,7 @@ private:
         return exhaust(story_.scenario, {.seed = options_.seed,
                                          .faults = options_.faults.value_or(1),
                                          .slack = options_.slack.value_or(scenarios::simultaneous),
-                                         .mishaps = options_.mishaps});
+                                         .variants = options_.variants});
     }
 
     std::optional<std::uint64_t> trials() const {

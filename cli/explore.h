@@ -8,8 +8,8 @@
 #include "cli/exit_code.h"
 #include "cli/format.h"
 #include "cli/run.h"
-#include "explore/search/mishap.h"
 #include "explore/search/priority.h"
+#include "explore/search/variants.h"
 
 namespace redeliver::cli {
 
@@ -21,7 +21,7 @@ struct ExploreOptions {
     /// None is what the strategy does by itself.
     std::optional<std::uint32_t> faults;
     /// Of strategies that choose faults; none is those that it takes by itself.
-    std::vector<scenarios::Mishap> mishaps;
+    std::vector<scenarios::FaultVariant> variants;
     /// Of `priority`.
     std::uint32_t depth = 3;
     /// Of strategies that change schedules; none is what the strategy does by itself.

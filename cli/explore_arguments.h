@@ -11,7 +11,7 @@
 namespace redeliver::cli {
 
 /// A kind of single fault by its name. Throws UsageError naming the option.
-scenarios::Mishap parse_mishap(std::string_view option, std::string_view name);
+scenarios::FaultVariant parse_variant(std::string_view option, std::string_view name);
 
 /// The options of `redeliver explore` as they are typed.
 class ExploreArguments {

@@ -46,8 +46,9 @@ void tell_written(const std::string& file, const std::string& command, Streams& 
 ExitCode init(const InitOptions& options, Streams& streams) {
     refuse_file(options.file);
     const std::filesystem::path file(options.file);
-    const auto& own = scenarios::added_systems();
-    const scenarios::SystemKind& system = own.empty() ? scenarios::chat_system() : *own.front();
+    const scenarios::SystemKind& system = options.system.empty()
+                                              ? *scenarios::listed_systems().front()
+                                              : *scenarios::find_system(options.system);
     write_file(std::filesystem::absolute(file), starter_story(story_name_of(file), system));
     tell_written(options.file, fmt::format("{} run", system.program()), streams);
     return ExitCode::as_expected;

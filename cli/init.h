@@ -11,6 +11,7 @@ namespace redeliver::cli {
 struct InitOptions {
     /// Where the story goes; its name becomes that of the story.
     std::string file = "mine.json";
+    std::string system = {};  ///< Empty for the first of the program.
 };
 
 /// `redeliver init`: a story to begin with, in a file that was not there before.

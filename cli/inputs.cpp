@@ -26,6 +26,10 @@ using scenarios::Scenario;
 
 Scenario named_story(const std::string& name) {
     if (auto story = scenarios::find_story(name)) return *std::move(story);
+    if (scenarios::find_system(name) != nullptr)
+        throw UsageError(
+            fmt::format("'{0}' is a system; name one of its stories ({1} list {0} shows them)",
+                        name, program_name()));
     std::error_code none;
     if (std::filesystem::exists(name + ".json", none))
         throw UsageError(
@@ -153,14 +157,22 @@ Input read_input(const std::string& argument) {
 }
 
 std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
-                                     const std::vector<std::string>& settings) {
+                                     const std::vector<std::string>& settings, Takes takes) {
     std::vector<Selected> stories;
-    for (const std::string& argument : arguments)
+    const auto select_all = [&](const std::vector<std::string_view>& names) {
+        for (const std::string_view name : names)
+            if (name != measuring_story) stories.push_back(selected(std::string(name), settings));
+    };
+    for (const std::string& argument : arguments) {
+        const scenarios::SystemKind* const system = scenarios::find_system(argument);
+        if (system != nullptr && !is_folder(argument) && takes == Takes::systems) {
+            select_all(scenarios::story_names(*system));
+            continue;
+        }
         for (const std::string& file : files_of(argument))
             stories.push_back(selected(file, settings));
-    if (arguments.empty())
-        for (const std::string_view name : scenarios::story_names())
-            if (name != measuring_story) stories.push_back(selected(std::string(name), settings));
+    }
+    if (arguments.empty()) select_all(scenarios::story_names());
     for (const Selected& each : stories)
         if (!is_plain_name(each.scenario.name))
             throw UsageError(fmt::format("{}: found the name '{}', allowed are a-z, 0-9 and -",
@@ -173,7 +185,7 @@ std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
 Selected select_story(const std::string& argument, const std::vector<std::string>& settings) {
     if (is_folder(argument))
         throw UsageError(fmt::format("{} is a folder; this command needs one story", argument));
-    Selected story = std::move(select_stories({argument}, settings).front());
+    Selected story = std::move(select_stories({argument}, settings, Takes::stories).front());
     if (!story.seed) return story;
     throw UsageError(fmt::format("{} is a case, not a story; use {} replay {}", argument,
                                  program_name(), argument));

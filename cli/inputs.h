@@ -36,12 +36,16 @@ struct Selected {
     std::string folder = {};
 };
 
+/// Whether the name of a system stands for all its stories, or for the story of that name.
+enum class Takes : bool { stories, systems };
+
 /// The stories and cases of these arguments, or, if there are none, the whole catalogue but the one
 /// that is for measuring, with the settings applied to each. A folder stands for the files in it
 /// that end in .json. What one of these files names as its repair is looked for among the others
 /// first. Throws UsageError for a name that may not become part of a path.
 std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
-                                     const std::vector<std::string>& settings);
+                                     const std::vector<std::string>& settings,
+                                     Takes takes = Takes::systems);
 
 /// The one story of this argument. Throws UsageError for a case.
 Selected select_story(const std::string& argument, const std::vector<std::string>& settings);

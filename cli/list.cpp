@@ -7,13 +7,17 @@
 #include <string>
 #include <vector>
 
-#include "properties/chat/rare_paths.h"
+#include <fmt/ranges.h>
+#include "cli/errors.h"
+#include "cli/program.h"
 #include "properties/checking/property.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/text_width.h"
+#include "reports/text/words.h"
 #include "reports/trial/documents.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/catalog/settings.h"
+#include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/system_kind.h"
@@ -24,53 +28,66 @@ namespace {
 
 using reports::Entry;
 
-/// The systems that the program is for.
-std::vector<const scenarios::SystemKind*> listed_systems() {
-    const auto& own = scenarios::added_systems();
-    return own.empty() ? std::vector{&scenarios::chat_system()} : own;
+using Systems = std::vector<const scenarios::SystemKind*>;
+
+/// The one that is named, or all.
+Systems systems_of(const ListOptions& options) {
+    const Systems& all = scenarios::listed_systems();
+    if (options.system.empty()) return all;
+    std::vector<std::string_view> names;
+    for (const auto* const system : all) {
+        if (system->name() == options.system) return {system};
+        names.push_back(system->name());
+    }
+    throw UsageError(fmt::format("there is no system '{}'{}",
+                                 scenarios::printable(options.system, 60),
+                                 scenarios::json::advice(options.system, names)));
 }
 
-std::vector<properties::PromiseInfo> listed_promises() {
+scenarios::Scenario default_story(const scenarios::SystemKind& system) {
+    return system.story().value_or(scenarios::Scenario());
+}
+
+std::vector<properties::PromiseInfo> listed_promises(const Systems& systems) {
     std::vector<properties::PromiseInfo> all;
-    for (const auto* const system : listed_systems())
+    for (const auto* const system : systems)
         std::ranges::copy(system->promises(), std::back_inserter(all));
     return all;
 }
 
-std::vector<Entry> path_entries() {
+std::vector<Entry> path_entries(const Systems& systems) {
     std::vector<Entry> entries;
-    for (const auto* const system : listed_systems())
+    for (const auto* const system : systems)
         for (const properties::RarePathInfo& info : system->rare_paths())
             entries.push_back({info.name, info.meaning});
     return entries;
 }
 
-std::vector<scenarios::Setting> listed_settings() {
-    if (scenarios::added_systems().empty()) return scenarios::settings();
+std::vector<scenarios::Setting> listed_settings(const Systems& systems) {
     std::vector<scenarios::Setting> all;
-    for (const auto* const system : listed_systems())
-        std::ranges::copy(system->settings(system->story().value()), std::back_inserter(all));
+    for (const auto* const system : systems)
+        std::ranges::copy(system->settings(default_story(*system)), std::back_inserter(all));
     return all;
 }
 
-/// Those that can strike somebody.
-std::vector<scenarios::FaultKindInfo> listed_faults() {
-    const auto all = scenarios::fault_kinds();
-    std::vector<scenarios::FaultKindInfo> faults(all.begin(), all.end());
-    if (scenarios::added_systems().empty()) return faults;
-    std::vector<scenarios::Role> roles;
-    for (const auto* const system : listed_systems())
-        for (const scenarios::Member& member : system->members(system->story().value()))
-            roles.push_back(member.role);
-    std::erase_if(faults, [&](const auto& info) { return !can_strike(info.kind, roles); });
+/// Those that have a target in one of the systems.
+std::vector<scenarios::FaultInfo> listed_faults(const Systems& systems) {
+    std::vector<scenarios::Member> members;
+    for (const auto* const system : systems)
+        std::ranges::copy(system->members(default_story(*system)), std::back_inserter(members));
+    std::vector<scenarios::FaultInfo> faults;
+    std::ranges::copy_if(
+        scenarios::fault_kinds(), std::back_inserter(faults),
+        [&](const auto& info) { return scenarios::can_strike(info.kind, members); });
     return faults;
 }
 
 /// With what is drawn, and the story that shows it where there is one.
-std::string sentence_of(const scenarios::FaultKindInfo& info) {
+std::string sentence_of(const scenarios::FaultInfo& info) {
     std::string sentence(info.sentence);
     if (info.parameters != "none") sentence += fmt::format(" ({})", info.parameters);
-    if (scenarios::added_systems().empty()) sentence += fmt::format("; see {}", info.story);
+    if (scenarios::user_systems().empty() && !info.story.empty())
+        sentence += fmt::format("; see {}", info.story);
     return sentence;
 }
 
@@ -90,9 +107,38 @@ std::string sentence_of(const scenarios::Scenario& story) {
     return story.story + " Repaired: " + story.repaired_by->scenario + ".";
 }
 
+/// Too many stories for one screen: a few names of each system, and how to see the rest.
+std::string overview_text(const Systems& systems, const reports::Look& look) {
+    constexpr std::size_t examples = 6;
+    std::vector<std::string> sentences;
+    std::vector<std::string_view> labels;
+    for (const auto* const system : systems) {
+        std::vector<std::string_view> names = scenarios::story_names(*system);
+        const std::size_t count = names.size();
+        names.resize(std::min(count, examples));
+        labels.insert(labels.end(), {system->name(), ""});
+        sentences.push_back(system->summary());
+        sentences.push_back(fmt::format("{}: {}{}", reports::counted(count, "story", "stories"),
+                                        fmt::join(names, ", "), count > examples ? ", ..." : ""));
+    }
+    std::vector<Entry> entries;
+    for (std::size_t i = 0; i < labels.size(); ++i) entries.push_back({labels[i], sentences[i]});
+    return entries_text(entries, look) +
+           fmt::format(
+               "\n'{0} list {1}' shows all stories of a system, and '{0} run {1}' runs them.\n",
+               program_name(), systems.front()->name());
+}
+
 void list_stories(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<scenarios::Scenario> stories = scenarios::all_stories();
+    constexpr std::size_t fit_a_screen = 12;
+    const Systems systems = systems_of(options);
+    std::vector<scenarios::Scenario> stories;
+    for (const auto* const system : systems)
+        for (const std::string_view name : scenarios::story_names(*system))
+            stories.push_back(scenarios::find_story(name).value());
     if (options.format == Format::json) return out.print(reports::stories_document(stories));
+    if (options.system.empty() && stories.size() > fit_a_screen)
+        return out.print(overview_text(systems, look));
     std::vector<std::string> sentences;
     for (const scenarios::Scenario& story : stories) sentences.push_back(sentence_of(story));
     std::vector<Entry> entries;
@@ -102,10 +148,10 @@ void list_stories(const ListOptions& options, const reports::Look& look, Output&
 }
 
 void list_faults(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<scenarios::FaultKindInfo> faults = listed_faults();
+    const std::vector<scenarios::FaultInfo> faults = listed_faults(systems_of(options));
     if (options.format == Format::json) return out.print(reports::faults_document(faults));
     std::vector<std::string> sentences;
-    for (const scenarios::FaultKindInfo& info : faults) sentences.push_back(sentence_of(info));
+    for (const scenarios::FaultInfo& info : faults) sentences.push_back(sentence_of(info));
     std::vector<Entry> entries;
     for (std::size_t i = 0; i < sentences.size(); ++i)
         entries.push_back({faults[i].name, sentences[i]});
@@ -113,7 +159,7 @@ void list_faults(const ListOptions& options, const reports::Look& look, Output& 
 }
 
 void list_settings(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<scenarios::Setting> settings = listed_settings();
+    const std::vector<scenarios::Setting> settings = listed_settings(systems_of(options));
     if (options.format == Format::json) return out.print(reports::settings_document(settings));
     std::vector<std::string> sentences;
     for (const scenarios::Setting& setting : settings) {
@@ -130,7 +176,7 @@ void list_settings(const ListOptions& options, const reports::Look& look, Output
 }
 
 void list_promises(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<properties::PromiseInfo> promises = listed_promises();
+    const std::vector<properties::PromiseInfo> promises = listed_promises(systems_of(options));
     if (options.format == Format::json) return out.print(reports::promises_document(promises));
     std::vector<Entry> entries;
     for (const properties::PromiseInfo& info : promises)
@@ -139,7 +185,7 @@ void list_promises(const ListOptions& options, const reports::Look& look, Output
 }
 
 void list_paths(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<Entry> paths = path_entries();
+    const std::vector<Entry> paths = path_entries(systems_of(options));
     out.print(options.format == Format::json ? reports::entries_document("paths", paths)
                                              : entries_text(paths, look));
 }

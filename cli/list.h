@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "cli/exit_code.h"
 #include "cli/format.h"
@@ -18,6 +19,7 @@ struct ListOptions {
         settings
     } what = What::stories;
     Format format = Format::text;
+    std::string system = {};  ///< Empty for all.
 };
 
 /// `redeliver list`: every story with its sentence, or the words that stories are written with.

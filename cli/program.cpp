@@ -8,17 +8,14 @@
 namespace redeliver::cli {
 
 const scenarios::SystemKind* own_system() {
-    const auto& own = scenarios::added_systems();
+    const auto& own = scenarios::user_systems();
     return own.size() == 1 ? own.front() : nullptr;
 }
 
-std::string program_name() {
-    const auto& own = scenarios::added_systems();
-    return own.empty() ? scenarios::chat_system().program() : own.front()->program();
-}
+std::string program_name() { return scenarios::listed_systems().front()->program(); }
 
 std::string program_purpose() {
-    if (scenarios::added_systems().empty()) return std::string(help::program);
+    if (scenarios::user_systems().empty()) return std::string(help::program);
     return fmt::format(
         "{} runs a system of your own on one simulated clock, breaks it on purpose, and judges\n"
         "what became of every message. A trial is decided by its seed alone, so whatever happened\n"
@@ -27,8 +24,8 @@ std::string program_purpose() {
 }
 
 std::string program_examples() {
-    if (scenarios::added_systems().empty()) return std::string(help::after_program);
-    const scenarios::SystemKind& system = *scenarios::added_systems().front();
+    if (scenarios::user_systems().empty()) return std::string(help::after_program);
+    const scenarios::SystemKind& system = *scenarios::user_systems().front();
     const std::string story = own_system() ? "" : fmt::format(" {}", system.name());
     std::string text = fmt::format(
         R"(Begin with:
@@ -60,7 +57,7 @@ std::string program_examples() {
 
 std::string for_this_program(std::string_view help) {
     std::string text(help);
-    if (scenarios::added_systems().empty()) return text;
+    if (scenarios::user_systems().empty()) return text;
     constexpr std::string_view examples = "Examples:\n";
     constexpr std::string_view paragraph = "\n\n";
     if (const std::size_t begin = text.find(examples); begin != std::string::npos) {

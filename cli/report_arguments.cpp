@@ -28,23 +28,23 @@ const reports::Export* form_named(const std::string& name) {
 
 ReportArguments::ReportArguments(Syntax command) {
     command.story("STORY|CASE|TRACE", what_,
-                  "a story by name, its file, a case, or a trace (.jsonl)");
-    command.option("--out", "DIR", folder_, "folder for all that is written").required();
+                  "a story name, a story file, a case file or a trace (.jsonl)");
+    command.option("--out", "DIR", folder_, "the output folder").required();
     command
-        .option("--format", "FORMAT", forms_, "what to write, with commas between (default html)")
+        .option("--format", "FORMAT", forms_,
+                "formats to write, separated by commas (default html)")
 
         .separated_by(',');
-    command.option("--seed", "SEED", seed_, "of a story (default 1)");
-    command.option("--set", "PATH=VALUE", settings_,
-                   "change one value first, as for run (repeatable)");
+    command.option("--seed", "SEED", seed_, "the seed, for a story (default 1)");
+    command.option("--set", "PATH=VALUE", settings_, "override a setting, as for run (repeatable)");
     command.option("--steps", "N", steps_,
-                   "keep at most so many of its steps (default 20000, fewer with large tables)");
+                   "keep at most this many steps (default 20000, fewer with large tables)");
     command.option("--around", "STEP", around_,
-                   "keep those round this one (default: the first breach)");
+                   "keep the steps around this one (default: the first violation)");
     command.option("--explain-seconds", "N", explain_seconds_,
                    "time to look for a fix (default: a few seconds, counted in simulated events; "
                    "0 for none)");
-    command.flag("--no-hints", no_hints_, "without what would keep the promise, for exercises");
+    command.flag("--no-hints", no_hints_, "hide the suggested fixes, for exercises");
     command.teach(help::after_report);
 }
 

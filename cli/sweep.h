@@ -7,7 +7,7 @@
 
 #include "cli/exit_code.h"
 #include "cli/run.h"
-#include "explore/search/mishap.h"
+#include "explore/search/variants.h"
 #include "explore/sweep/grid.h"
 #include "explore/sweep/wish.h"
 
@@ -20,7 +20,7 @@ struct SweepOptions {
     std::vector<scenarios::Axis> axes;
     std::vector<scenarios::Wish> wishes;
     /// Faults that the answer need not survive.
-    std::vector<scenarios::Mishap> left_out;
+    std::vector<scenarios::FaultVariant> left_out;
     /// Of each combination; none is as many as take a minute or so.
     std::optional<std::uint64_t> seeds;
     std::uint64_t first_seed = 1;

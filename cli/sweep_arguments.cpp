@@ -46,7 +46,7 @@ SweepOptions SweepArguments::options() const {
         for (scenarios::Wish& wish : scenarios::parse_wishes(written))
             options.wishes.push_back(std::move(wish));
     for (const std::string& name : left_out_)
-        options.left_out.push_back(parse_mishap("--without", name));
+        options.left_out.push_back(parse_variant("--without", name));
     if (seeds_)
         options.seeds =
             parse_number("--seeds", *seeds_, {.least = 1, .most = scenarios::json::max_seeds});

@@ -6,7 +6,6 @@
 #include "cli/files.h"
 #include "explore/explain/neighbours.h"
 #include "reports/exports/exports.h"
-#include "reports/steps/plain_tables.h"
 #include "reports/text/words.h"
 #include "reports/trace/neighbours.h"
 
@@ -18,10 +17,9 @@ namespace {
 /// server runs, and so many take about two seconds.
 constexpr std::uint64_t most_row_steps = 10'000'000;
 
-std::uint64_t rows_of(const scenarios::StateSnapshot& state, const scenarios::Recording& texts) {
+std::uint64_t rows_of(const scenarios::StateSnapshot& state) {
     std::uint64_t rows = 0;
-    for (const auto& table : reports::plain_tables(state, texts, reports::Idle::since))
-        rows += table.rows.size();
+    for (const auto& table : state.tables) rows += table.rows.size();
     return rows;
 }
 
@@ -34,9 +32,9 @@ reports::Trace fitted_trace_of(const reports::Trial& trial, const scenarios::Sta
     bool fits = true;
     const auto checked_states = [&](sim::StepNumber first, sim::StepNumber last,
                                     const scenarios::StateVisitor& visit) {
-        states(first, last, [&](const auto& state, const auto& texts) {
-            if (!visit(state, texts)) return false;  // The trace goes without tables.
-            if (!rows) rows = rows_of(state, texts);
+        states(first, last, [&](const auto& state) {
+            if (!visit(state)) return false;  // The trace goes without tables.
+            if (!rows) rows = rows_of(state);
             fits = *rows * (last - first) <= most_row_steps;
             return fits;
         });

@@ -1,7 +1,8 @@
-# Included by ctest with PROGRAM, NAME and the LONG suites: one entry for each suite of a GoogleTest
+# Included by ctest with PROGRAM, NAME and whether it is LONG: one entry for each suite of a GoogleTest
 # program. Its tests then run in one process, so that what several of them look at is made once.
-# REDELIVER_TEST_PROGRAMS names those that were built, where that is not all of them.
-if(DEFINED ENV{REDELIVER_TEST_PROGRAMS} AND NOT " $ENV{REDELIVER_TEST_PROGRAMS} " MATCHES " ${NAME} ")
+# REDELIVER_TESTS_BUILT is `long` or `short` where only those programs were built.
+if((LONG AND "$ENV{REDELIVER_TESTS_BUILT}" STREQUAL "short")
+        OR (NOT LONG AND "$ENV{REDELIVER_TESTS_BUILT}" STREQUAL "long"))
     return()
 endif()
 execute_process(COMMAND ${PROGRAM} --gtest_list_tests
@@ -17,20 +18,13 @@ set(environment UBSAN_OPTIONS=print_stacktrace=1
 
 # Suites begin a line, tests are indented; a comment may say what a typed or parametrised one is of.
 string(REGEX MATCHALL "(^|\n)[^ \n]+\\." suites "${listed}")
-set(unseen ${LONG})
 foreach(suite IN LISTS suites)
     string(REGEX REPLACE "\n|\\.$" "" suite "${suite}")
     add_test(${suite} ${PROGRAM} --gtest_filter=${suite}.* --gtest_brief=1)
     set_tests_properties(${suite} PROPERTIES
         TIMEOUT 900
         ENVIRONMENT "${environment}")
-    # Of a parametrised suite the name begins with that of its instance.
-    string(REGEX REPLACE ".*/" "" plain "${suite}")
-    if(";${LONG};" MATCHES ";${plain};")
-        list(REMOVE_ITEM unseen "${plain}")
+    if(LONG)
         set_tests_properties(${suite} PROPERTIES LABELS long)
     endif()
 endforeach()
-if(unseen)
-    message(FATAL_ERROR "${NAME} has no suites named ${unseen}, which are said to be long")
-endif()

@@ -34,10 +34,13 @@ add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/= -ffile-prefix-map=
 # Without four checks it compiles in little more than half the time. What they are about ends in a wrong
 # access, which the address sanitizer sees too; only where alignment matters to the processor it does not.
 if(REDELIVER_SANITIZE)
-    add_compile_options(-fsanitize=${REDELIVER_SANITIZE} -fno-sanitize=null,alignment,object-size,pointer-overflow
+    add_compile_options(-fsanitize=${REDELIVER_SANITIZE}
         -fno-sanitize-recover=all
         -fno-omit-frame-pointer
         $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 sees ghosts in instrumented code.
+    if(REDELIVER_SANITIZE MATCHES "address")
+        add_compile_options(-fno-sanitize=null,alignment,object-size,pointer-overflow)
+    endif()
     add_link_options(-fsanitize=${REDELIVER_SANITIZE})
 endif()
 

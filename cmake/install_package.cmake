@@ -6,7 +6,7 @@
 include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 
-get_property(layers GLOBAL PROPERTY REDELIVER_LAYERS)
+get_property(libraries GLOBAL PROPERTY REDELIVER_LIBRARIES)
 
 # redeliver::redeliver is everything at once.
 add_library(redeliver_everything INTERFACE)
@@ -21,7 +21,7 @@ target_include_directories(redeliver_fibers BEFORE INTERFACE
     $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include/redeliver/cli/own/stand_in>
     $<INSTALL_INTERFACE:include/redeliver/cli/own/stand_in>)
 
-set(short_headers redeliver.h gtest.h)
+set(short_headers redeliver.h gtest.h part.h)
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/include/redeliver)
 foreach(layer IN LISTS layers)
     target_link_libraries(redeliver_everything INTERFACE redeliver_${layer})
@@ -48,8 +48,10 @@ foreach(header IN LISTS short_headers)
     install(FILES ${PROJECT_BINARY_DIR}/include/redeliver/${header}
         DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/redeliver)
 endforeach()
-foreach(layer IN LISTS layers)
-    install(TARGETS redeliver_${layer} EXPORT redeliverTargets)
+set(exported ${layers} ${libraries})
+list(REMOVE_DUPLICATES exported)
+foreach(library IN LISTS exported)
+    install(TARGETS redeliver_${library} EXPORT redeliverTargets)
 endforeach()
 install(CODE "
     set(LAYERS ${layers})
@@ -71,6 +73,8 @@ install(DIRECTORY ${PROJECT_BINARY_DIR}/moved_headers/
 install(TARGETS redeliver_everything redeliver_own redeliver_fibers EXPORT redeliverTargets)
 if(TARGET redeliver)
     install(TARGETS redeliver)
+    # So that `cmake --install` works as soon as the program is built.
+    add_dependencies(redeliver redeliver_own)
 endif()
 
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/redeliver)

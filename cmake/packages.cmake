@@ -7,10 +7,10 @@ target_link_options(redeliver_static PRIVATE -static -s)
 
 # The layers by their files: as targets they would bring the shared libraries that they are used with.
 set(archives)
-get_property(layers GLOBAL PROPERTY REDELIVER_LAYERS)
-foreach(layer IN LISTS layers)
-    add_dependencies(redeliver_static redeliver_${layer})
-    list(APPEND archives $<TARGET_FILE:redeliver_${layer}>)
+get_property(libraries GLOBAL PROPERTY REDELIVER_LIBRARIES)
+foreach(library IN LISTS libraries)
+    add_dependencies(redeliver_static redeliver_${library})
+    list(APPEND archives $<TARGET_FILE:redeliver_${library}>)
 endforeach()
 target_link_libraries(redeliver_static PRIVATE
     -Wl,--start-group ${archives} -Wl,--end-group -l:libboost_context.a -l:libz.a redeliver_allocator)
@@ -22,7 +22,8 @@ if(REDELIVER_PROFILE)
     set(generate -fprofile-generate)
     set(use -fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile -flto=auto
         --param=inline-unit-growth=100 --param=max-inline-insns-auto=100 --param=max-inline-insns-single=300)
-    foreach(layer IN ITEMS sim model properties scenarios explore)
+    get_property(hot GLOBAL PROPERTY REDELIVER_HOT_LIBRARIES)
+    foreach(layer IN LISTS hot)
         target_compile_options(redeliver_${layer} PRIVATE ${${REDELIVER_PROFILE}} -fno-pic)
         # A compiler cache respells paths, by which a profile knows its functions.
         set_target_properties(redeliver_${layer} PROPERTIES CXX_COMPILER_LAUNCHER "")

@@ -22,7 +22,7 @@ else()
 endif()
 
 file(WRITE ${OUTPUT} "// Written by cmake/write_embedded_files.cmake; edit the files it holds instead.
-#include \"scenarios/catalog/embedded.h\"
+#include \"scenarios/story/embedded.h\"
 
 namespace redeliver::scenarios {
 

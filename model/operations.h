@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/actor_steps.h"
 #include "sim/operation.h"
 
 /// What actors do, as plans and timelines name it.
@@ -67,5 +68,6 @@ std::vector<std::string> operation_texts();
 constexpr sim::OperationKind number(Operation operation) {
     return static_cast<sim::OperationKind>(operation);
 }
+static_assert(number(Operation::work) == work_operation);
 
 }  // namespace redeliver::model

@@ -10,6 +10,7 @@ namespace redeliver::sim {
 void Network::close_by_client(std::uint32_t connection) {
     Connection& link = *connections_[connection];
     link.is_open = false;
+    lose_pipelined(link, world_.cause());
     const bool is_heard = !link.loses_requests && wall_met(link.client, link.server) == nullptr;
     tell_client_gone(connection, is_heard ? farewell_latency(link) : configuration_.keepalive);
 }
@@ -27,6 +28,7 @@ void Network::on_server_gone(std::uint32_t connection, SessionNumber session) {
     Connection& link = *connections_[connection];
     if (link.session != session || !link.is_open) return;
     link.is_open = false;
+    lose_pipelined(link, world_.node(link.server).trouble);
     if (link.current == nullptr) return;
     Exchange& exchange = *link.current;
     Process* const client = exchange.waiting;
@@ -57,6 +59,7 @@ void Network::client_crashed(std::uint32_t index, CrashOf of) {
         world_.cancel(connection.current->deadline);
         finish(*connection.current);
     }
+    while (!connection.pipelined.empty()) abandon(connection.pipelined.back()->id);
     if (!connection.is_open) return;
     if (of == CrashOf::process) return close_by_client(index);
     connection.is_open = false;
@@ -93,6 +96,10 @@ bool Network::reset_node(NodeId node) {
             // A kernel that is told of a reset throws away what was still to be read.
             if (current->place == Place::to_client) put(*current, Place::gone);
         }
+        for (Exchange* const exchange : connection.pipelined) {
+            exchange->trouble = reset;
+            if (exchange->place == Place::to_client) put(*exchange, Place::gone);
+        }
         on_disconnect(index, connection.session);
         tell_server_gone(index, connection.session);
     }
@@ -125,6 +132,7 @@ void Network::lose_client_end(std::uint32_t index, StepNumber because) {
     Connection& connection = *connections_[index];
     connection.is_open = false;
     tell_client_gone(index, configuration_.keepalive);
+    lose_pipelined(connection, because);
     if (connection.current == nullptr) return;
     Exchange& exchange = *connection.current;
     if (exchange.waiting == nullptr || exchange.has_arrived) return;
@@ -138,6 +146,7 @@ void Network::lose_client_end(std::uint32_t index, StepNumber because) {
 void Network::lose_server_end(std::uint32_t index, StepNumber because) {
     const Connection& connection = *connections_[index];
     if (connection.current != nullptr) connection.current->trouble = because;
+    for (Exchange* const exchange : connection.pipelined) exchange->trouble = because;
     on_disconnect(index, connection.session);
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -76,6 +77,9 @@ enum class Ways : std::uint8_t {
     both
 };
 
+/// As the far end of a partition: all other nodes.
+inline constexpr std::string_view all_other_nodes = "*";
+
 /// Nothing that the target sends reaches `to`, or nothing gets through either way.
 struct Partition {
     std::string to;
@@ -127,7 +131,8 @@ inline constexpr Duration max_drift = std::chrono::milliseconds{500};
 struct Fault {
     When when;
     What what;
-    /// A node by name; empty for whoever performs the step (required for AtInstant).
+    /// A node by name, or a selector such as `leader`; empty for whoever performs the step
+    /// (required for AtInstant).
     std::string target = {};
     bool operator==(const Fault&) const = default;
 };

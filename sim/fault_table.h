@@ -34,8 +34,10 @@ public:
         std::uint32_t number = 0;  // Position in the plan.
         What what{};
         NodeId target = NodeId::none;  // None is the performer.
-        NodeId to = NodeId::none;      // The far side of a partition.
-        std::optional<Instant> at{};   // Otherwise the address counts.
+        NodeId to = NodeId::none;      // The far side of a partition; none is all others.
+        /// From 1, if a selector chooses the target when the fault fires.
+        std::uint32_t selector = 0;
+        std::optional<Instant> at{};  // Otherwise the address counts.
         Address address{};
         std::string awaited{};  // How its subject is written, which the world has yet to meet.
         Point point = Point::before_send;

@@ -48,8 +48,14 @@ FaultTable::Armed World::resolve(const Fault& fault, std::uint32_t number) const
     if (std::holds_alternative<Drop>(fault.what) && !is_on_the_wire)
         throw PlanError(number,
                         "a message is dropped before_send, before_apply or after_apply only");
-    if (!fault.target.empty()) armed.target = resolve_node(fault.target, number);
-    if (const auto* const partition = std::get_if<Partition>(&fault.what)) {
+    const auto selector = std::ranges::find_if(
+        selectors_, [&](const auto& each) { return each.first == fault.target; });
+    if (selector != selectors_.end())
+        armed.selector = static_cast<std::uint32_t>(selector - selectors_.begin()) + 1;
+    else if (!fault.target.empty())
+        armed.target = resolve_node(fault.target, number);
+    const auto* const partition = std::get_if<Partition>(&fault.what);
+    if (partition != nullptr && partition->to != all_other_nodes) {
         armed.to = resolve_node(partition->to, number);
         if (armed.to == armed.target)
             throw PlanError(number, "a partition lies between two different nodes");
@@ -57,19 +63,22 @@ FaultTable::Armed World::resolve(const Fault& fault, std::uint32_t number) const
     if (const auto* const drift = std::get_if<ClockDrift>(&fault.what))
         if (drift->gains > max_drift || drift->gains < -max_drift)
             throw PlanError(number, "a clock gains or loses half a second a second at most");
-    if (const auto* const order = std::get_if<Order>(&fault.what)) {
-        if (armed.target == NodeId::none)
-            throw PlanError(number, "an order names the node that is told");
-        const Obedient* const obedient = node(armed.target).spec.obedient;
-        if (obedient == nullptr || !obedient->understands(order->words))
-            throw PlanError(number, fmt::format("'{}' does not know the order '{}'", fault.target,
-                                                order->words));
-    }
-    if (std::holds_alternative<Failover>(fault.what)) {
-        if (armed.target == NodeId::none || node(armed.target).spec.service == nullptr)
-            throw PlanError(number, "a failover names the server that fails over");
-    }
-    return armed;
+    if (armed.selector != 0 || applies_to(fault.what, armed.target)) return armed;
+    const auto* const order = std::get_if<Order>(&fault.what);
+    if (order == nullptr) throw PlanError(number, "a failover names the server that fails over");
+    if (armed.target == NodeId::none)
+        throw PlanError(number, "an order names the node that is told");
+    throw PlanError(number,
+                    fmt::format("'{}' does not know the order '{}'", fault.target, order->words));
+}
+
+bool World::applies_to(const What& what, NodeId target) const {
+    if (std::holds_alternative<Failover>(what))
+        return target != NodeId::none && node(target).spec.service != nullptr;
+    const auto* const order = std::get_if<Order>(&what);
+    if (order == nullptr) return true;
+    const Obedient* const obedient = target == NodeId::none ? nullptr : node(target).spec.obedient;
+    return obedient != nullptr && obedient->understands(order->words);
 }
 
 void World::resolve_step(const AtStep& step, FaultTable::Armed& armed) const {
@@ -97,16 +106,24 @@ NodeId World::resolve_node(const std::string& name, std::uint32_t number) const 
     throw PlanError(number, fmt::format("unknown node or subject '{}'", name));
 }
 
-World::Strike World::fire(const FaultTable::Armed& fault, NodeId performer, Subject subject) {
+std::optional<World::Strike> World::fire(FaultTable::Armed& fault, NodeId performer,
+                                         Subject subject) {
+    if (fault.selector != 0) {
+        fault.target = selectors_[fault.selector - 1].second();
+        fault.has_fired = fault.target != NodeId::none && applies_to(fault.what, fault.target);
+        if (!fault.has_fired) return {};
+    }
     const NodeId target = fault.target == NodeId::none ? performer : fault.target;
     const StepNumber fired = record(target, subject, FaultFired{.fault = fault.number});
-    return {fault.number, target, fired};
+    return Strike{fault.number, target, fired};
 }
 
 World::Struck World::strike_within(Process& self, const Address& address, Point point) {
     Struck struck;
-    while (const auto* const fault = faults_.match(address, self.node_, point)) {
-        const Strike strike = fire(*fault, self.node_, address.subject);
+    while (auto* const fault = faults_.match(address, self.node_, point)) {
+        const auto fired = fire(*fault, self.node_, address.subject);
+        if (!fired) continue;
+        const Strike& strike = *fired;
         struck.because = strike.fired;
         if (std::holds_alternative<Drop>(fault->what)) {
             struck.dropped_by = strike.fault;
@@ -124,8 +141,10 @@ World::Struck World::strike_within(Process& self, const Address& address, Point 
 World::Struck World::strike_outside(const Address& address, NodeId performer, NodeId server,
                                     Point point, Timing timing) {
     Struck struck;
-    while (const auto* const fault = faults_.match(address, performer, point)) {
-        const Strike strike = fire(*fault, performer, address.subject);
+    while (auto* const fault = faults_.match(address, performer, point)) {
+        const auto fired = fire(*fault, performer, address.subject);
+        if (!fired) continue;
+        const Strike& strike = *fired;
         struck.because = strike.fired;
         const bool breaks = std::holds_alternative<Crash>(fault->what) ||
                             std::holds_alternative<Failover>(fault->what);
@@ -157,7 +176,7 @@ void World::carry_out_strikes() {
 
 void World::strike_timed(std::uint32_t index) {
     if (!faults_.fire(index)) return;
-    strike(fire(faults_[index], NodeId::none, Subject::none));
+    if (const auto fired = fire(faults_[index], NodeId::none, Subject::none)) strike(*fired);
 }
 
 void World::strike(const Strike& strike) {
@@ -301,6 +320,11 @@ void World::end_slow(NodeId id) {
 
 bool World::partition(NodeId from, NodeId to, const Partition& how, std::uint32_t fault) {
     if (from == to) return false;
+    if (to == NodeId::none) {
+        bool is_any_longer = false;
+        for (const auto& other : nodes_) is_any_longer |= partition(from, other->id, how, fault);
+        return is_any_longer;
+    }
     bool is_longer = build_wall(from, to, how.lasts, fault);
     if (how.ways == Ways::both) is_longer |= build_wall(to, from, how.lasts, fault);
     return is_longer;

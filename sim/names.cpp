@@ -29,7 +29,7 @@ std::string with_number(std::string_view prefix, std::uint32_t number, std::stri
 }
 
 /// 0 unless these digits are how a subject's number is written, which is in one way only.
-std::uint32_t number_in(std::string_view digits) {
+std::uint32_t number_of_digits(std::string_view digits) {
     static_assert(max_subject_number < 1'000'000'000);
     if (digits.size() > 9 || digits.front() == '0') return 0;
     std::uint32_t number = 0;
@@ -87,22 +87,25 @@ std::optional<std::string> subject_text(const std::vector<Series>& series, Subje
     return with_number(names.prefix, number_of(subject), names.suffix);
 }
 
+std::uint32_t number_in(const Series& series, std::string_view text) {
+    const std::string& prefix = series.prefix;
+    const std::string& suffix = series.suffix;
+    if (text.size() <= prefix.size() + suffix.size()) return 0;
+    if (!same_text({text.data(), prefix.size()}, prefix) || !text.ends_with(suffix)) return 0;
+    return number_of_digits(
+        {text.data() + prefix.size(), text.size() - prefix.size() - suffix.size()});
+}
+
 std::optional<Subject> parse_subject(const std::vector<Series>& series, std::string_view text) {
     for (std::size_t which = 0; which < series.size(); ++which) {
-        const auto& [prefix, suffix, written, texts] = series[which];
-        if (written == Series::Written::by_text) {
-            const auto found = std::ranges::find(texts, text);
-            if (found == texts.end()) continue;
-            return subject_of(first_free_series + static_cast<std::uint32_t>(which),
-                              static_cast<std::uint32_t>(found - texts.begin()) + 1);
-        }
-        if (text.size() <= prefix.size() + suffix.size()) continue;
-        const std::string_view digits(text.data() + prefix.size(),
-                                      text.size() - prefix.size() - suffix.size());
-        if (!same_text({text.data(), prefix.size()}, prefix) || !text.ends_with(suffix)) continue;
-        const std::uint32_t number = number_in(digits);
-        if (number == 0) continue;
-        return subject_of(first_free_series + static_cast<std::uint32_t>(which), number);
+        const std::vector<std::string>& texts = series[which].texts;
+        std::uint32_t number = 0;
+        if (series[which].written == Series::Written::by_number)
+            number = number_in(series[which], text);
+        else if (const auto found = std::ranges::find(texts, text); found != texts.end())
+            number = static_cast<std::uint32_t>(found - texts.begin()) + 1;
+        if (number != 0)
+            return subject_of(first_free_series + static_cast<std::uint32_t>(which), number);
     }
     return {};
 }

@@ -83,6 +83,9 @@ std::string readable_key(std::string_view text);
 /// `run-6` for a member of a series; nothing when the series is unknown or the subject is a node.
 std::optional<std::string> subject_text(const std::vector<Series>& series, Subject subject);
 
+/// The number of the member of a numbered series that is written like this, or 0.
+std::uint32_t number_in(const Series& series, std::string_view text);
+
 /// The member of a series that is written like this, if any.
 std::optional<Subject> parse_subject(const std::vector<Series>& series, std::string_view text);
 

@@ -44,7 +44,7 @@ void Network::add_slot() {
 }
 
 Network::Exchange& Network::allocate(Connection& connection, const Address& address) {
-    ensure(connection.current == nullptr, "a connection carries one request at a time");
+    ensure(connection.current == nullptr, "a request that blocks has its connection to itself");
     if (free_ == nullptr) [[unlikely]]
         add_slot();
     Exchange& exchange = *std::exchange(free_, free_->next_free);
@@ -209,7 +209,7 @@ void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
 [[gnu::flatten]] void Network::on_reply_arrival(ExchangeId id) {
     Exchange& exchange = at(id);
     if (!is_current(id) || exchange.place != Place::to_client) return;
-    if (exchange.waiting == nullptr) return put(exchange, Place::gone);
+    if (exchange.waiting == nullptr) return keep_reply(exchange);
     hand_to_client(exchange);
     world_.resume_signalled(*exchange.waiting);
 }

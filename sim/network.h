@@ -77,6 +77,15 @@ public:
     /// Sends the request begun, blocks until its fate is known, and lets go of it.
     Fate await(Process& self, ExchangeId exchange, Duration timeout);
 
+    /// Instead of `await`: sends the request begun, and frees its connection for more. See Ticket.
+    void send(Process& self, ExchangeId id, Duration timeout);
+    /// Of a request that was sent in this way: whether its fate is known.
+    bool is_decided(ExchangeId id) const;
+    /// Blocks until it is, and lets go of the request.
+    Fate collect(Process& self, ExchangeId id);
+    /// Lets go of it without waiting.
+    void abandon(ExchangeId id);
+
     // For services.
 
     SessionNumber session_of(ExchangeId exchange) const { return at(exchange).session; }
@@ -171,6 +180,7 @@ private:
         Instant last_request_arrival{};
         Instant last_reply_arrival{};
         Exchange* current = nullptr;
+        std::vector<Exchange*> pipelined;  // Sent by `send`, and not yet collected.
     };
     /// Where a request, or its answer, is.
     enum class Place : std::uint8_t { with_client, to_server, at_server, to_client, gone };
@@ -186,7 +196,7 @@ private:
         bool has_arrived = false;
         bool was_let_go = false;  // By its client.
         bool is_led = false;      // Its client is waiting for the server's call to return.
-        std::uint8_t spare = 0;   // So that all of it is cleared as words.
+        bool is_pipelined = false;
     };
     /// Where the latencies of all requests about one subject are drawn from.
     struct Latencies {
@@ -204,6 +214,7 @@ private:
         Address address{};
         Sent as_sent{};  // The same as steps tell it.
         StepNumber sent = no_step;
+        StepNumber arrived = no_step;   // Of a reply that came before it was waited for.
         Process* waiting = nullptr;     // The client, while it waits,
         Instant waits_until{};          // and until when.
         Agenda::Ticket ticket{};        // Of that deadline.
@@ -259,6 +270,7 @@ private:
                                   const Address& address);
     [[gnu::noinline]] void add_slot();
     [[gnu::noinline]] void send_at_risk(Process& self, Exchange& exchange, Duration timeout);
+    void put_request_on_wire(Exchange& exchange);
     bool loses_request(Exchange& exchange);
     [[gnu::cold, gnu::noinline]] bool holds_up_request(Exchange& exchange);
     bool reached_dead_end(const Exchange& exchange);
@@ -267,6 +279,10 @@ private:
     void swallow(Exchange& exchange, Swallowed what, StepNumber because);
     [[gnu::noinline]] Fate conclude_at_risk(Process& self, Exchange& exchange);
     void conclude_loss(Process& self, Exchange& exchange);
+
+    void finish_any(Exchange& exchange);
+    [[gnu::noinline]] void keep_reply(Exchange& exchange);
+    void lose_pipelined(Connection& connection, StepNumber because);
 
     void close_by_client(std::uint32_t connection);
     void cut_off(SessionNumber session, StepNumber because);

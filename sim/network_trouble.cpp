@@ -69,6 +69,12 @@ void Network::open(Connection& connection) {
 }
 
 void Network::send_at_risk(Process& self, Exchange& exchange, Duration timeout) {
+    put_request_on_wire(exchange);
+    begin_waiting(self, exchange, timeout);
+    schedule_deadline(exchange);
+}
+
+void Network::put_request_on_wire(Exchange& exchange) {
     if (loses_request(exchange)) {
         put(exchange, Place::gone);
     } else {
@@ -76,8 +82,6 @@ void Network::send_at_risk(Process& self, Exchange& exchange, Duration timeout) 
         world_.schedule_arrival(arrival_of_request(exchange, delay), exchange.id,
                                 world_.take_ticket());
     }
-    begin_waiting(self, exchange, timeout);
-    schedule_deadline(exchange);
 }
 
 bool Network::loses_request(Exchange& exchange) {
@@ -180,7 +184,7 @@ Fate Network::conclude_at_risk(Process& self, Exchange& exchange) {
         }
         self.is_doing_ = false;
     }
-    finish(exchange);
+    finish_any(exchange);
     return fate;
 }
 

@@ -1,5 +1,6 @@
 #include "sim/packed_rows.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace redeliver::sim {
@@ -32,6 +33,8 @@ void* PackedRows::look_up(std::size_t row) const {
         if (number == pages_.size() || !pages_[number].open) open(number);
         recent_ = {row - row % page_rows, page_rows, pages_[number].open.get()};
     }
+    if (packs_always) [[unlikely]]
+        note_aged();
     return recent_.bytes + (row - recent_.first) * row_bytes_;
 }
 
@@ -42,13 +45,30 @@ void PackedRows::open(std::size_t number) const {
     page.packed = {};
     due_.emplace(++time_ + page.stays_open, number);
     page.stays_open *= 2;
+    note_aged();
+}
+
+void PackedRows::note_aged() const {
     if (!std::exchange(has_aged_, true) && aged_ != nullptr)
         aged_->push_back(const_cast<PackedRows*>(this));
+}
+
+void PackedRows::repack(std::unique_ptr<std::byte[]>& page, std::size_t rows) const {
+    const std::size_t bytes = rows * row_bytes_;
+    auto moved = std::make_unique_for_overwrite<std::byte[]>(bytes);
+    PackedPage({page.get(), bytes}, row_bytes_).read_all(moved.get());
+    std::fill_n(static_cast<volatile std::byte*>(page.get()), bytes, std::byte{0xdd});
+    page = std::move(moved);
 }
 
 void PackedRows::pack_due() {
     has_aged_ = false;
     recent_ = {};
+    if (packs_always) {
+        for (auto& page : small_) repack(page, small_rows);
+        for (Page& page : pages_)
+            if (page.open) repack(page.open, page_rows);
+    }
     for (auto due = due_.begin(); due != due_.end() && due->first <= time_;) {
         Page& page = pages_[due->second];
         if (&page == &pages_.back()) {  // It is still being filled.

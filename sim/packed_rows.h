@@ -71,6 +71,10 @@ public:
     }
     std::size_t open_pages() const { return due_.size(); }
 
+    /// For tests: every row moves at every `pack_old`, and what it leaves behind is overwritten. A
+    /// reference that is kept too long then fails in a trial of any size.
+    static inline bool packs_always = false;
+
     /// Keeps the small pages.
     void clear();
 
@@ -94,6 +98,8 @@ private:
     [[gnu::noinline]] void* look_up(std::size_t row) const;
     [[gnu::noinline]] void open(std::size_t number) const;
     [[gnu::noinline]] void pack_due();
+    void note_aged() const;
+    void repack(std::unique_ptr<std::byte[]>& page, std::size_t rows) const;
 
     mutable Recent recent_;
     std::size_t row_bytes_;

@@ -5,16 +5,14 @@
 namespace redeliver::sim {
 
 void Recorder::add_sink(StepSink& sink, KindMask kinds) {
-    const std::array halves = {static_cast<std::uint64_t>(kinds),
-                               static_cast<std::uint64_t>(kinds >> 64)};
-    Subscription* fresh =
-        by_sink_
-            .emplace_back(std::popcount(halves[0]) + std::popcount(halves[1]), Subscription{&sink})
-            .data();
-    for (std::size_t half = 0; half < halves.size(); ++half) {
-        for (std::uint64_t left = halves[half]; left != 0; left &= left - 1) {
+    std::size_t count = 0;
+    for (const std::uint64_t word : kinds.words)
+        count += static_cast<std::size_t>(std::popcount(word));
+    Subscription* fresh = by_sink_.emplace_back(count, Subscription{&sink}).data();
+    for (std::size_t word = 0; word < kinds.words.size(); ++word) {
+        for (std::uint64_t left = kinds.words[word]; left != 0; left &= left - 1) {
             Subscription** end =
-                &by_kind_[half * 64 + static_cast<std::size_t>(std::countr_zero(left))];
+                &by_kind_[word * 64 + static_cast<std::size_t>(std::countr_zero(left))];
             while (*end != nullptr) end = &(*end)->next;
             *end = fresh++;
         }

@@ -8,6 +8,7 @@
 
 #include "sim/choices.h"
 #include "sim/happenings.h"
+#include "sim/kind_mask.h"
 #include "sim/step.h"
 #include "sim/step_hash.h"
 #include "sim/subject_table.h"
@@ -21,17 +22,6 @@ inline constexpr bool is_timeless = requires {
     typename P::Timeless;
 }
 || std::is_empty_v<P>;
-
-/// Which kinds of step a sink wants to see: one bit per kind.
-using KindMask = Wide;
-inline constexpr KindMask every_kind = ~KindMask{0};
-template <Payload... P>
-inline constexpr KindMask kinds_of = ((KindMask{1} << P::kind) | ... | 0);
-
-constexpr bool contains(KindMask kinds, StepKind kind) {
-    const auto half = static_cast<std::uint64_t>(kind < 64 ? kinds : kinds >> 64);
-    return ((half >> (kind & 63u)) & 1) != 0;
-}
 
 /// How a payload is handed over: in a register where it fits.
 template <Payload P>

@@ -18,7 +18,7 @@ inline constexpr StepNumber no_step = 0;
 /// `first_free_kind` (sim/happenings.h), the others belong to the layers above.
 using StepKind = std::uint16_t;
 inline constexpr StepKind first_free_kind = 24;
-inline constexpr StepKind kind_limit = 128;
+inline constexpr StepKind kind_limit = 256;
 
 inline constexpr std::size_t payload_size = 32;
 

@@ -58,6 +58,18 @@ std::optional<NodeId> World::find_node(std::string_view name) const {
     return {};
 }
 
+void World::add_selector(std::string name, std::function<NodeId()> select) {
+    selectors_.emplace_back(std::move(name), std::move(select));
+}
+
+std::uint32_t World::add_series(std::string prefix) {
+    const auto series =
+        static_cast<std::uint32_t>(first_free_series + configuration_.series.size());
+    ensure(series <= max_series, "a world has at most 30 series");
+    configuration_.series.push_back({.prefix = std::move(prefix)});
+    return series;
+}
+
 OperationKind World::operation(std::string_view name) {
     std::vector<std::string>& all = configuration_.operations;
     auto found = std::ranges::find(all, name);
@@ -72,6 +84,10 @@ OperationKind World::operation(std::string_view name) {
 Subject World::subject(std::string_view text) {
     ensure(texts_ != 0, "subjects are written by text in worlds that have a series for them");
     if (const auto known = by_text_.find(text); known != by_text_.end()) return known->second;
+    // Numbered series follow the one of texts, and no number may get a second subject as a text.
+    for (std::uint32_t which = texts_ + 1; which - first_free_series < series().size(); ++which)
+        if (const auto number = number_in(series()[which - first_free_series], text))
+            return subject_of(which, number);
     std::vector<std::string>& texts = configuration_.series[texts_ - first_free_series].texts;
     ensure(texts.size() < max_subject_number,
            "a world has at most 134 million subjects with texts");

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <exception>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -76,6 +77,12 @@ public:
     std::size_t node_count() const { return nodes_.size(); }
     std::size_t paused_nodes() const { return paused_nodes_; }
     const Node& node(NodeId id) const { return *nodes_[static_cast<std::size_t>(id)]; }
+
+    /// Lets faults name a target that is chosen when they fire, such as `leader`. If `select` gives
+    /// no node, the fault is inert. Call before `arm`.
+    void add_selector(std::string name, std::function<NodeId()> select);
+    /// Adds subjects that are written as this prefix and a number, and returns their series.
+    std::uint32_t add_series(std::string prefix);
 
     /// The operation of this name, a new one if there is none. Call before `run`.
     OperationKind operation(std::string_view name);
@@ -337,7 +344,9 @@ private:
     FaultTable::Armed resolve(const Fault& fault, std::uint32_t number) const;
     void resolve_step(const AtStep& step, FaultTable::Armed& armed) const;
     NodeId resolve_node(const std::string& name, std::uint32_t number) const;
-    Strike fire(const FaultTable::Armed& fault, NodeId performer, Subject subject);
+    /// Nothing if its selector finds no node that the fault applies to.
+    std::optional<Strike> fire(FaultTable::Armed& fault, NodeId performer, Subject subject);
+    bool applies_to(const What& what, NodeId target) const;
     void strike(const Strike& strike);
     void strike_timed(std::uint32_t index);
     void owe(const Strike& strike);
@@ -379,6 +388,7 @@ private:
     Agenda agenda_;
     std::optional<Scheduler> scheduler_;
     std::vector<std::unique_ptr<Node>> nodes_;
+    std::vector<std::pair<std::string, std::function<NodeId()>>> selectors_;
     std::size_t paused_nodes_ = 0;
     std::vector<std::unique_ptr<Process>> processes_;
     std::vector<Process*> free_processes_;

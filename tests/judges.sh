@@ -12,16 +12,16 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
-readonly all=(redis postgresql pages exports advice audit bugs backend workers)
+readonly all=(redis postgresql pages exports advice arena audit bugs backend workers)
 
 # How long each takes on two cores that nobody else uses, rounded up.
-declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=5 [bugs]=6 [pages]=15 [audit]=15 [postgresql]=25
+declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=5 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
     [redis]=25)
-readonly quick_first=(exports backend advice bugs pages audit postgresql redis workers)
+readonly quick_first=(exports backend advice bugs arena pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
 readonly simulator="sim model properties explore scenarios/catalog scenarios/chat scenarios/format
-    scenarios/json scenarios/services scenarios/story"
+    scenarios/json scenarios/built_in scenarios/story"
 
 # What each of them is about, and its judge.
 declare -rA folders=(
@@ -30,6 +30,7 @@ declare -rA folders=(
     [pages]="reports tests/page"
     [exports]="reports tests/exports"
     [advice]="$simulator tests/advice"
+    [arena]="$simulator tests/arena.sh"
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
@@ -41,6 +42,13 @@ postgresql() { tests/conformance/judge.sh --only postgresql "$@"; }
 pages() { tests/page/check.sh "$redeliver" "$@"; }
 exports() { tests/exports/check.sh "$redeliver" "$@"; }
 advice() { python3 tests/advice/advice.py "$redeliver" "$@"; }
+arena() {
+    if [[ ${1-} == --short ]]; then
+        tests/arena.sh "$redeliver"
+    else
+        tests/arena.sh "$redeliver" build/undefined/redeliver
+    fi
+}
 audit() {
     python3 tests/audit/audit.py --binary "$redeliver" --check docs/results.md --cases tests/cases \
         --log tests/audit/million.txt "$@"

@@ -1,5 +1,9 @@
 #include <gmock/gmock.h>
 
+#include <map>
+#include <regex>
+#include <sstream>
+
 #include "tests/house.h"
 #include "tests/source_root.h"
 
@@ -50,6 +54,38 @@ TEST(Layering, TrialsOfRealWorkersKnowNoBroker) {
     ASSERT_THAT(files, testing::Not(IsEmpty()));
     for (const SourceFile& file : files)
         EXPECT_EQ(file.text.find("redis/"), std::string::npos) << file.path;
+}
+
+// Also by way of other headers, so that a change to a broker recompiles none of them.
+TEST(Layering, SearchAndReportsKnowNoBrokerAndNoSystem) {
+    const std::regex include(R"re(#include "([^"]+)")re");
+    const std::regex forbidden(
+        "^(model|properties)/(redis|database|chat)/|^model/operations|^scenarios/"
+        "(chat|own|released)/");
+    std::map<std::string, std::vector<std::string>> includes;
+    std::vector<std::pair<std::string, std::string>> ways;  // A file, and how it is reached.
+    for (const SourceFile& file : read_files(source_root(), layers, {".h", ".cpp"})) {
+        std::istringstream lines(file.text);
+        std::smatch found;
+        for (std::string line; std::getline(lines, line);)
+            if (line.starts_with("#include") && std::regex_search(line, found, include))
+                includes[file.path].push_back(found[1]);
+        if (file.path.starts_with("explore/") || file.path.starts_with("reports/"))
+            ways.emplace_back(file.path, file.path);
+    }
+    std::set<std::string> seen;
+    while (!ways.empty()) {
+        const auto [path, way] = ways.back();
+        ways.pop_back();
+        if (!seen.insert(path).second) continue;
+        if (std::regex_search(path, forbidden)) {
+            ADD_FAILURE() << way;
+            continue;
+        }
+        for (const std::string& next : includes[path])
+            ways.emplace_back(next, (way + " includes ").append(next));
+    }
+    EXPECT_THAT(seen, Contains("model/part.h"));
 }
 
 TEST(Layering, HeadersCanBeReadOnlyOnce) { EXPECT_THAT(breaches_of(header_breaches), IsEmpty()); }

@@ -11,7 +11,8 @@ trap 'rm -rf "$work"' EXIT
 build=$(realpath "$1")
 tests=$(realpath "${BASH_SOURCE[0]%/*}")
 
-cmake --build "$build"
+# As in the manual, nothing has been built but the program.
+cmake --build "$build" --target redeliver
 cmake --install "$build" --prefix "$work/prefix" >/dev/null
 "$work/prefix/bin/redeliver" version
 

@@ -105,9 +105,9 @@ public:
     }
 
     /// Every single one at every step, or every two of them.
-    void faults(const std::vector<scenarios::Mishap>& mishaps, std::uint32_t at_once) {
+    void faults(const std::vector<scenarios::FaultVariant>& variants, std::uint32_t at_once) {
         const auto strategy =
-            scenarios::enumerate(story_, {.faults = at_once, .seed = 1, .mishaps = mishaps});
+            scenarios::enumerate(story_, {.faults = at_once, .seed = 1, .variants = variants});
         const scenarios::Exploration all = explore(story_, *strategy, {});
         const std::string tried = fmt::format("{} {}", reports::grouped(all.tried),
                                               at_once == 1 ? "single faults" : "faults and pairs");
@@ -209,10 +209,10 @@ private:
 };
 
 /// The kind that is called so. `said_to` is the member function that was given the name.
-scenarios::Mishap mishap_named(const std::string& name, const Scenario& story,
-                               std::string_view said_to) {
+scenarios::FaultVariant variant_named(const std::string& name, const Scenario& story,
+                                      std::string_view said_to) {
     std::vector<std::string_view> names;
-    for (const scenarios::Mishap each : mishaps_of(system_of(story))) {
+    for (const scenarios::FaultVariant each : variants_of(system_of(story))) {
         names.push_back(scenarios::info_of(each).name);
         if (names.back() == name) return each;
     }
@@ -241,21 +241,7 @@ CheckResult replay(const std::string& file) {
 
 }  // namespace
 
-namespace own {
-
-std::string story_name(std::string_view type) {
-    std::string name;
-    for (const char each : type) {
-        const bool is_capital = each >= 'A' && each <= 'Z';
-        const bool is_plain = (each >= 'a' && each <= 'z') || (each >= '0' && each <= '9');
-        if ((is_capital || !is_plain) && !name.empty() && name.back() != '-') name += '-';
-        if (is_capital) name += static_cast<char>(each - 'A' + 'a');
-        if (is_plain) name += each;
-    }
-    return name;
-}
-
-}  // namespace own
+namespace own {}  // namespace own
 
 Check& Check::seeds(std::uint64_t count) {
     seeds_ = count;
@@ -301,8 +287,8 @@ CheckResult Check::run() const try {
     Scenario story = kind_.story().value();
     for (const std::string& setting : settings_) scenarios::apply_setting(story, setting);
     // What is wrong with the call itself is thrown where it was made.
-    for (const std::string& fault : left_out_) mishap_named(fault, story, "without");
-    for (const std::string& fault : pairs_) mishap_named(fault, story, "every_pair_of");
+    for (const std::string& fault : left_out_) variant_named(fault, story, "without");
+    for (const std::string& fault : pairs_) variant_named(fault, story, "every_pair_of");
     if (!own::can_run_apart()) return run_here(story);
 
     constexpr char holds = '+';
@@ -336,18 +322,18 @@ CheckResult Check::run_here(const Scenario& story) const try {
     Trying trying(story, name_.empty() ? name : name_, replay_.empty() ? name : replay_);
     if (const auto trouble = trying.calm()) return fails(name + ": " + *trouble);
     if (!trying.found() && seeds_ > 0) trying.seeds(seeds_);
-    std::vector<scenarios::Mishap> mishaps = mishaps_of(story);
-    std::vector<scenarios::Mishap> in_pairs;
+    std::vector<scenarios::FaultVariant> variants = variants_of(story);
+    std::vector<scenarios::FaultVariant> in_pairs;
     in_pairs.reserve(pairs_.size());
     for (const std::string& fault : pairs_) {
-        in_pairs.push_back(mishap_named(fault, story, "every_pair_of"));
-        if (std::ranges::count(mishaps, in_pairs.back()) == 0)
+        in_pairs.push_back(variant_named(fault, story, "every_pair_of"));
+        if (std::ranges::count(variants, in_pairs.back()) == 0)
             return fails(
                 fmt::format("{}: {} needs a second duration among the settings", name, fault));
     }
     for (const std::string& fault : left_out_)
-        std::erase(mishaps, mishap_named(fault, story, "without"));
-    if (tries_singles_) trying.faults(mishaps, 1);
+        std::erase(variants, variant_named(fault, story, "without"));
+    if (tries_singles_) trying.faults(variants, 1);
     if (!in_pairs.empty()) trying.faults(in_pairs, 2);
     if (const auto trouble = trying.changed_meanwhile(); trouble && !trying.found())
         return fails(name + ": " + *trouble);

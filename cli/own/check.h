@@ -67,16 +67,12 @@ private:
 
 namespace own {
 
-/// `card-payments` of `CardPayments`.
-std::string story_name(std::string_view type);
-
 /// The kind that stands for a class, made known to whoever reads files.
 template <class S>
 OwnKind& kind_for() {
     static OwnKind& kind = [&]() -> OwnKind& {
-        static OwnKind made(story_name(type_name<S>()), [] { return std::make_unique<S>(); });
-        scenarios::add_system(made);
-        return made;
+        scenarios::add_system(kind_of<S>());
+        return kind_of<S>();
     }();
     return kind;
 }

@@ -27,7 +27,7 @@ struct EveryOrderIsMailed final : properties::Promise {
 };
 
 enum class Acknowledge { before_mail, after_mail };
-void run_mailer(sim::Process& self, scenarios::RedisService& redis, Acknowledge when) {
+void run_mailer(sim::Process& self, model::RedisService& redis, Acknowledge when) {
     scenarios::BrokerClient group(self, redis, 1s);
     while (!group.create_group().arrived()) self.sleep_for(100ms);
     while (true) {

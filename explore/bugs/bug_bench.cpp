@@ -3,15 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
-#include <exception>
 #include <limits>
-#include <mutex>
-#include <thread>
 
 #include "explore/bugs/hunt.h"
 #include "explore/search/seeded.h"
 #include "explore/shrink/shrink.h"
+#include "explore/trial/thread_pool.h"
 #include "sim/ensure.h"
 
 namespace redeliver::scenarios {
@@ -29,42 +26,23 @@ using Job = std::function<void(TrialRunner&)>;
 class Jobs {
 public:
     Jobs(std::uint32_t threads, const std::function<void(std::size_t, std::size_t)>& progress)
-        : runners_(threads), progress_(progress) {}
+        : runners_(threads), progress_(progress), pool_(threads) {}
 
     void add(Job job) { jobs_.push_back(std::move(job)); }
 
     void run() {
-        {
-            std::vector<std::jthread> helpers;
-            for (std::size_t thread = 1; thread < runners_.size(); ++thread)
-                helpers.emplace_back([this, thread] { work(runners_[thread], {}); });
-            work(runners_.front(), progress_);
-        }
-        if (failure_) std::rethrow_exception(failure_);
+        pool_.run(jobs_.size(), [this](std::size_t thread, std::size_t at) {
+            if (thread == 0 && progress_) progress_(at, jobs_.size());
+            jobs_[at](runners_[thread]);
+        });
         jobs_.clear();
-        next_ = 0;
     }
 
 private:
-    void work(TrialRunner& runner, const std::function<void(std::size_t, std::size_t)>& progress) {
-        try {
-            for (std::size_t at = next_++; at < jobs_.size(); at = next_++) {
-                if (progress) progress(at, jobs_.size());
-                jobs_[at](runner);
-            }
-        } catch (...) {
-            const std::lock_guard lock(mutex_);
-            failure_ = std::current_exception();
-            next_ = jobs_.size();
-        }
-    }
-
     std::vector<TrialRunner> runners_;
     const std::function<void(std::size_t, std::size_t)>& progress_;
     std::vector<Job> jobs_;
-    std::atomic<std::size_t> next_ = 0;
-    std::mutex mutex_;
-    std::exception_ptr failure_;
+    ThreadPool pool_;
 };
 
 /// The lower one of the two in the middle.

@@ -12,7 +12,7 @@ namespace redeliver::scenarios {
 namespace {
 
 std::unique_ptr<Strategy> singles(const Scenario& scenario, std::uint64_t seed) {
-    return enumerate(scenario, {.faults = 1, .seed = seed, .mishaps = {}});
+    return enumerate(scenario, {.faults = 1, .seed = seed, .variants = {}});
 }
 
 /// Other orders, each with a single fault somewhere: few of the bugs show without one.
@@ -29,8 +29,9 @@ std::unique_ptr<Strategy> mutations(const Scenario& scenario, std::uint64_t seed
 std::unique_ptr<Strategy> pairs(const Scenario& scenario, std::uint64_t seed) {
     return enumerate(scenario, {.faults = 2,
                                 .seed = seed,
-                                .mishaps = {Mishap::crash, Mishap::long_pause, Mishap::lose_request,
-                                            Mishap::lose_reply, Mishap::lose_server}});
+                                .variants = {FaultVariant::crash, FaultVariant::long_pause,
+                                             FaultVariant::lose_request, FaultVariant::lose_reply,
+                                             FaultVariant::lose_server}});
 }
 
 constexpr auto endless = Hunter::Extent::endless;

@@ -6,11 +6,11 @@
 #include <array>
 
 #include "explore/trial/knobs.h"
-#include "scenarios/catalog/embedded.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/reader.h"
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/json/parse.h"
+#include "scenarios/story/embedded.h"
 #include "sim/ensure.h"
 
 namespace redeliver::scenarios {
@@ -66,7 +66,7 @@ void bug_fields(json::Fields& in, PlantedBug& bug, const json::Vocabulary& base_
     in.one_of("base", bug.base, base_names);
     in.texts("given", bug.given, max_setting);
     in.prose("set", bug.planted, max_setting);
-    in.one_of("breaks", bug.breaks, json::promise_names(chat_system()));
+    in.one_of("breaks", bug.breaks, json::promise_names(system_of(Scenario())));
     in.word("needs", bug.needs);
     in.require({"name", "mistake", "base", "set", "breaks", "needs"});
     if (!bug.planted.empty()) build(in, bug, bases);

@@ -254,7 +254,7 @@ private:
         for (const PromiseVerdict& each : result.verdicts) {
             if (each.verdict.holds != Holds::violated) continue;
             if (verdict_of(*before_, each.name).holds == Holds::violated) continue;
-            if (std::ranges::count(to_hold(broken_.scenario.expect), each.name) > 0) return {};
+            if (std::ranges::count(to_hold(broken_.scenario), each.name) > 0) return {};
             how.also_breaks.emplace_back(each.name);
         }
         return how;

@@ -88,7 +88,7 @@ private:
             const CappedTrials capped(runner_, 100'000 + 20 * events_);
             const TrialResult result =
                 runner_.run(without, plan_of(runner_, without, seed), seed, Level::ledger);
-            for (const std::string& promise : to_hold(scenario_.expect))
+            for (const std::string& promise : to_hold(scenario_))
                 if (verdict_of(result, promise).holds == properties::Holds::violated)
                     return promise;
             return {};

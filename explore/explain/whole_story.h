@@ -6,7 +6,7 @@
 
 #include "explore/trial/trial.h"
 #include "explore/trial/trial_budget.h"
-#include "properties/chat/outcomes.h"
+#include "properties/delivery/outcomes.h"
 #include "scenarios/story/scenario.h"
 
 namespace redeliver::scenarios {

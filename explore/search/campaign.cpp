@@ -3,16 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <mutex>
 #include <stdexcept>
-#include <thread>
 #include <utility>
 
 #include "explore/trial/knobs.h"
+#include "explore/trial/thread_pool.h"
 #include "explore/trial/trial_series.h"
-#include "properties/chat/rare_paths.h"
 #include "properties/checking/property.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
@@ -144,76 +142,51 @@ void add(Share& sum, Share&& share) {
     keep_least(sum.inconclusive_seed, share.inconclusive_seed);
 }
 
-/// Threads that take shares of the seeds in turn.
-class Campaign {
-public:
-    Campaign(const Scenario& scenario, const CampaignOptions& options)
-        : scenario_(scenario), options_(options), sum_(empty_share(scenario)) {
-        // Otherwise it is looked for among all messages, for each place of each fault.
-        scenario_.faults.until = faults_until(scenario);
-        TrialRunner runner;
-        runner.attend(options.attend);
-        try {
-            book_ = survey(runner, scenario);
-        } catch (const Interrupted&) {
-            next_ = options.seeds;
-        }
-    }
+/// Runs the seeds in shares. An interruption leaves the sum of those that are done.
+Share run_seeds(const Scenario& story, const CampaignOptions& options) {
+    struct Runner {
+        TrialSeries trials;
+        Planner planner;
+        Runner(const Scenario& scenario, const AddressBook& book, const Attendant& attend)
+            : trials(scenario, attend), planner(scenario, book) {}
+    };
+    Scenario scenario = story;
+    // Otherwise it is looked for among all messages, for each place of each fault.
+    scenario.faults.until = faults_until(story);
+    const std::uint32_t jobs = system_of(scenario).runs_in_threads() ? options.jobs : 1;
+    AddressBook book;
+    std::vector<std::optional<Runner>> runners(jobs);
+    std::mutex mutex;
+    Share sum = empty_share(scenario);
 
-    Share run() {
-        std::vector<std::jthread> helpers;
-        const std::uint32_t jobs = system_of(scenario_).runs_in_threads() ? options_.jobs : 1;
-        for (std::uint32_t job = 1; job < jobs; ++job) helpers.emplace_back([this] { work(); });
-        work(options_.progress);
-        helpers.clear();
-        if (failure_) std::rethrow_exception(failure_);
-        return std::move(sum_);
-    }
-
-private:
-    void work(const std::function<void(std::uint64_t)>& progress = {}) {
+    const auto run_share = [&](std::size_t thread, std::uint64_t number) {
+        if (!runners[thread]) runners[thread].emplace(scenario, book, options.attend);
+        Runner& runner = *runners[thread];
+        const std::uint64_t first = number * seeds_per_share;
+        const std::uint64_t seeds = std::min(seeds_per_share, options.seeds - first);
+        Share share = empty_share(scenario);
+        bool is_interrupted = false;
         try {
-            TrialSeries trials(scenario_, options_.attend);
-            Planner planner(scenario_, book_);
-            while (true) {
-                const std::uint64_t first = next_.fetch_add(seeds_per_share);
-                if (first >= options_.seeds) return;
-                const std::uint64_t count = std::min(seeds_per_share, options_.seeds - first);
-                Share share = run_share(trials, planner, options_.first_seed + first, count);
-                const std::lock_guard lock(mutex_);
-                add(sum_, std::move(share));
-                if (progress) progress(sum_.seeds);
-            }
-        } catch (...) {
-            const std::lock_guard lock(mutex_);
-            failure_ = std::current_exception();
-            next_ = options_.seeds;
-        }
-    }
-
-    Share run_share(TrialSeries& trials, Planner& planner, std::uint64_t first,
-                    std::uint64_t seeds) {
-        Share share = empty_share(scenario_);
-        try {
-            for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-                const Plan plan = planner.draw(seed).plan;
-                redeliver::scenarios::count(share, scenario_, plan,
-                                            trials.run(plan, seed, Level::ledger), seed);
+            for (std::uint64_t seed = options.first_seed + first; share.seeds < seeds; ++seed) {
+                const Plan plan = runner.planner.draw(seed).plan;
+                count(share, scenario, plan, runner.trials.run(plan, seed, Level::ledger), seed);
             }
         } catch (const Interrupted&) {
-            next_ = options_.seeds;
+            is_interrupted = true;
         }
-        return share;
-    }
-
-    Scenario scenario_;
-    const CampaignOptions& options_;
-    AddressBook book_;
-    std::atomic<std::uint64_t> next_ = 0;
-    std::mutex mutex_;
-    Share sum_;
-    std::exception_ptr failure_;
-};
+        const std::lock_guard lock(mutex);
+        add(sum, std::move(share));
+        if (is_interrupted) throw Interrupted();
+        if (thread == 0 && options.progress) options.progress(sum.seeds);
+    };
+    try {
+        TrialRunner surveyor;
+        surveyor.attend(options.attend);
+        book = survey(surveyor, story);
+        ThreadPool(jobs).run((options.seeds - 1) / seeds_per_share + 1, run_share);
+    } catch (const Interrupted&) {}
+    return sum;
+}
 
 bool holds_and_reaches(const TrialResult& result, std::size_t promise, const std::string& window) {
     if (result.verdicts[promise].verdict.holds != properties::Holds::holds) return false;
@@ -238,6 +211,7 @@ void check_repair(StoryResult& story, const Scenario& scenario, const Share& sha
         apply_setting(repaired, *setting);  // And all else as it was set.
     } else {
         repaired.system = twin->system;
+        repaired.settings = twin->settings;
     }
     const std::string window =
         scenario.expect.reaches.empty() ? std::string{} : scenario.expect.reaches.front();
@@ -258,32 +232,19 @@ void check_repair(StoryResult& story, const Scenario& scenario, const Share& sha
     }
 }
 
-/// Whether nobody said that it has to be put to the test: most stories submit nothing twice.
-bool is_left_unsaid(const Scenario& scenario, std::string_view promise) {
-    return scenario.expect.holds.empty() && promise == "one_run_per_intention";
-}
-
 void check_promise(StoryResult& story, const Scenario& scenario, const PromiseResult& promise) {
-    const std::string name{promise.name};
-    if (promise.expected == Expected::holds) {
-        if (promise.violated > 0)
-            story.surprises.push_back(
-                {Surprise::promise_broken, name,
-                 fmt::format("in {} of {} seeds", promise.violated, story.seeds),
-                 promise.first_violating_seed});
-        else if (promise.held == 0 && !is_left_unsaid(scenario, promise.name))
-            story.surprises.push_back(
-                {Surprise::promise_vacuous, name, "no seed put it to the test", {}});
-    }
-    if (promise.expected != Expected::breaks) return;
     const std::uint64_t needed = strikes_always(scenario) ? story.seeds : 1;
-    if (promise.violated < needed)
-        story.surprises.push_back(
-            {Surprise::promise_unbroken,
-             name,
-             fmt::format("broke in {} of {} seeds, expected {}", promise.violated, story.seeds,
-                         needed == 1 ? "one at least" : "all"),
-             {}});
+    const std::optional<Surprise> surprise = surprise_of(promise, scenario, needed);
+    if (!surprise) return;
+    SurpriseReport report{*surprise, std::string(promise.name), "no seed put it to the test"};
+    if (surprise == Surprise::promise_broken) {
+        report.detail = fmt::format("in {} of {} seeds", promise.violated, story.seeds);
+        report.seed = promise.first_violating_seed;
+    } else if (surprise == Surprise::promise_unbroken) {
+        report.detail = fmt::format("broke in {} of {} seeds, expected {}", promise.violated,
+                                    story.seeds, needed == 1 ? "one at least" : "all");
+    }
+    story.surprises.push_back(std::move(report));
 }
 
 /// `; there is no pruner`
@@ -371,7 +332,7 @@ bool StoryResult::is_wrong() const { return std::ranges::any_of(surprises, scena
 StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) {
     sim::ensure(options.seeds > 0 && options.jobs > 0, "a campaign has seeds and a thread");
     const auto start = std::chrono::steady_clock::now();
-    Share share = Campaign(scenario, options).run();
+    Share share = run_seeds(scenario, options);
     StoryResult story{.name = scenario.name,
                       .first_seed = options.first_seed,
                       .seeds = share.seeds,

@@ -8,7 +8,7 @@
 
 #include "explore/trial/judgement.h"
 #include "explore/trial/trial.h"
-#include "properties/chat/outcomes.h"
+#include "properties/delivery/outcomes.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
 
@@ -50,6 +50,19 @@ enum class Surprise : std::uint8_t {
     too_few_behaviours,  ///< the seeds of a randomised story hardly differ
     overloaded           ///< nothing was tried: more messages come than its workers can work on
 };
+
+/// The one rule by which `run` and `explore` check a promise: how the counts differ from what the
+/// story expects, if they do. A promise that is to break must break `needed` times.
+template <class Counts>
+std::optional<Surprise> surprise_of(const Counts& promise, const Scenario& story,
+                                    std::uint64_t needed) {
+    if (promise.expected == Expected::breaks && promise.violated < needed)
+        return Surprise::promise_unbroken;
+    if (promise.expected != Expected::holds) return {};
+    if (promise.violated > 0) return Surprise::promise_broken;
+    if (promise.held == 0 && must_be_tested(story, promise.name)) return Surprise::promise_vacuous;
+    return {};
+}
 
 struct SurpriseReport {
     Surprise what;

@@ -39,18 +39,7 @@ Reach compared(sim::StepNumber step, sim::StepNumber fired) {
     return step > fired ? Reach::after : Reach::before;
 }
 
-bool is_pause(Mishap mishap) {
-    switch (mishap) {
-    case Mishap::under_request:
-    case Mishap::short_pause:
-    case Mishap::under_idle:
-    case Mishap::long_pause:
-    case Mishap::under_lease:
-    case Mishap::over_lease:
-    case Mishap::pause_server: return true;
-    default: return false;
-    }
-}
+bool is_pause(FaultVariant variant) { return info_of(kind_of(variant)).written_as == "pause"; }
 
 /// Of the operation of a site in the trial in which `first` struck at step `fired`. Where the
 /// steps do not tell, it is after.
@@ -67,7 +56,7 @@ Reach reach_of(const Site& site, sim::Point point, const Single& first, sim::Ste
     case sim::Point::after_apply: return compared(site.applied, fired);
     case sim::Point::after_reply:
         // An answer that reached a paused client is taken later.
-        if (site.ended != sim::no_step && is_pause(first.mishap)) return Reach::after;
+        if (site.ended != sim::no_step && is_pause(first.variant)) return Reach::after;
         return compared(site.ended, fired);
     }
     return Reach::after;
@@ -77,14 +66,14 @@ class Enumeration final : public Strategy {
 public:
     Enumeration(const Scenario& scenario, const EnumerationOptions& options)
         : options_(options),
-          mishaps_(options.mishaps.empty() ? mishaps_of(scenario) : options.mishaps),
+          variants_(options.variants.empty() ? variants_of(scenario) : options.variants),
           base_(scenario, options.seed),
           sites_(sites_of(base_.recording())),
-          singles_(singles_at(sites_, mishaps_)) {
+          singles_(singles_at(sites_, variants_)) {
         sim::ensure(options.faults == 1 || options.faults == 2, "one or two faults are enumerated");
         scope_ = {.end = Scope::End::ahead,
                   .faults = options.faults,
-                  .kinds = mishaps_,
+                  .kinds = variants_,
                   .singles = singles_.size()};
         scope_.strikes = Scope::Strikes::of_strategy;
         for (const Site& site : sites_) {
@@ -124,7 +113,7 @@ private:
         const Site& site = sites_[single.site];
         return {.seed = base_.seed(),
                 .plan = {.messages = base_.messages(), .faults = {base_.fault(site, single)}},
-                .tried = Tried{site.address.operation, single.point, single.mishap}};
+                .tried = Tried{site.address.operation, single.point, single.variant}};
     }
 
     /// Whether a single fault is worth following with others.
@@ -147,9 +136,9 @@ private:
         const Single& second = followed_->seconds[followed_->next++];
         const Site& site = followed_->sites[second.site];
         Attempt pair = attempt(followed_->first.single);
-        pair.plan.faults.push_back(fault_at(site, second.point, second.mishap, base_.scenario(),
+        pair.plan.faults.push_back(fault_at(site, second.point, second.variant, base_.scenario(),
                                             *followed_->result.recording));
-        pair.tried = Tried{site.address.operation, second.point, second.mishap};
+        pair.tried = Tried{site.address.operation, second.point, second.variant};
         return pair;
     }
 
@@ -166,7 +155,7 @@ private:
         const Recording& recording = *followed_->result.recording;
         const sim::StepNumber fired = first_fault(recording);
         followed_->sites = prunes() ? sites_of(recording) : all_sites_of(recording);
-        for (const Single& second : singles_at(followed_->sites, mishaps_)) {
+        for (const Single& second : singles_at(followed_->sites, variants_)) {
             const Reach reach =
                 reach_of(followed_->sites[second.site], second.point, first.single, fired);
             if (reach == Reach::before) continue;
@@ -187,7 +176,7 @@ private:
     }
 
     EnumerationOptions options_;
-    std::vector<Mishap> mishaps_;
+    std::vector<FaultVariant> variants_;
     BaseTrial base_;
     std::vector<Site> sites_;
     std::vector<Single> singles_;
@@ -201,12 +190,14 @@ private:
 
 }  // namespace
 
-std::vector<Single> singles_at(const std::vector<Site>& sites, const std::vector<Mishap>& mishaps) {
+std::vector<Single> singles_at(const std::vector<Site>& sites,
+                               const std::vector<FaultVariant>& variants) {
     std::vector<Single> singles;
     for (std::uint32_t index = 0; index < sites.size(); ++index)
         for (const sim::Point point : points_of(sites[index].what))
-            for (const Mishap mishap : mishaps)
-                if (applies(mishap, sites[index], point)) singles.push_back({index, point, mishap});
+            for (const FaultVariant variant : variants)
+                if (applies(variant, sites[index], point))
+                    singles.push_back({index, point, variant});
     return singles;
 }
 
@@ -216,15 +207,15 @@ BaseTrial::BaseTrial(const Scenario& scenario, std::uint64_t seed)
     const Plan plan{.messages = messages_, .faults = {}};
     // A trial that ends for want of progress has no end of its own: then its last progress counts.
     const TrialResult short_one = runner.run(calm_, plan, seed, Level::fingerprint);
-    calm_.faults.until = std::max(faults_until(calm_),
-                                  short_one.end.time_since_epoch() + longest_mishap(scenario) + 1s);
+    calm_.faults.until = std::max(
+        faults_until(calm_), short_one.end.time_since_epoch() + longest_variant(scenario) + 1s);
     result_ = runner.run(calm_, plan, seed, Level::everything);
     std::erase_if(result_.recording->steps,
                   [&](const sim::Step& step) { return step.at > short_one.end; });
 }
 
 sim::Fault BaseTrial::fault(const Site& site, const Single& single) const {
-    return fault_at(site, single.point, single.mishap, calm_, recording());
+    return fault_at(site, single.point, single.variant, calm_, recording());
 }
 
 std::unique_ptr<Strategy> enumerate(const Scenario& scenario, const EnumerationOptions& options) {

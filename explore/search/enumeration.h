@@ -10,16 +10,17 @@
 
 namespace redeliver::scenarios {
 
-/// One fault: a mishap at a point of a site.
+/// One fault: a variant at a point of a site.
 struct Single {
     std::uint32_t site = 0;  ///< Index.
     sim::Point point = sim::Point::before_send;
-    Mishap mishap = Mishap::crash;
+    FaultVariant variant = FaultVariant::crash;
 };
 
 /// Every single fault of these kinds at these sites, in the order of the sites, then of the
-/// points, then of the mishaps.
-std::vector<Single> singles_at(const std::vector<Site>& sites, const std::vector<Mishap>& mishaps);
+/// points, then of the variants.
+std::vector<Single> singles_at(const std::vector<Site>& sites,
+                               const std::vector<FaultVariant>& variants);
 
 /// One trial without any fault of a scenario whose own faults were taken away, pinned and drawn.
 ///
@@ -44,9 +45,9 @@ private:
 };
 
 struct EnumerationOptions {
-    std::uint32_t faults = 1;     ///< 1 or 2: singles, or singles and then pairs.
-    std::uint64_t seed = 1;       ///< Of the workload and of everything that is drawn.
-    std::vector<Mishap> mishaps;  ///< None is all.
+    std::uint32_t faults = 1;            ///< 1 or 2: singles, or singles and then pairs.
+    std::uint64_t seed = 1;              ///< Of the workload and of everything that is drawn.
+    std::vector<FaultVariant> variants;  ///< None is all.
     /// Whether pairs that cannot show anything new are left out.
     enum class Pruning : std::uint8_t { on, off } pruning = Pruning::on;
 };

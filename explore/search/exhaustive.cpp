@@ -57,7 +57,7 @@ class Exhaustive final : public Strategy {
 public:
     Exhaustive(const Scenario& scenario, const ExhaustiveOptions& options)
         : options_(options),
-          mishaps_(options.mishaps.empty() ? cutting_mishaps() : options.mishaps),
+          variants_(options.variants.empty() ? cutting_variants() : options.variants),
           base_(scenario, options.seed) {
         sim::ensure(options.faults <= 1, "at most one fault is tried exhaustively");
         sim::ensure(options.slack > Duration::zero(), "without slack there is one order only");
@@ -150,19 +150,19 @@ private:
 
     void add_faults(const Way& way, const Recording& recording, const Stretch& stretch) {
         const std::vector<Site> sites = sites_of(recording);
-        for (const Single& single : singles_at(sites, mishaps_)) {
+        for (const Single& single : singles_at(sites, variants_)) {
             const Site& site = sites[single.site];
             if (!is_in(stretch, site, single.point)) continue;
             ++scope_.orders.faults;
             ways_.push_back(
                 {.picks = way.picks,
-                 .fault = fault_at(site, single.point, single.mishap, scenario(), recording),
-                 .tried = Tried{site.address.operation, single.point, single.mishap}});
+                 .fault = fault_at(site, single.point, single.variant, scenario(), recording),
+                 .tried = Tried{site.address.operation, single.point, single.variant}});
         }
     }
 
     ExhaustiveOptions options_;
-    std::vector<Mishap> mishaps_;
+    std::vector<FaultVariant> variants_;
     BaseTrial base_;
     std::set<std::uint64_t> states_;
     std::deque<Way> ways_;
@@ -170,41 +170,17 @@ private:
     Scope scope_;
 };
 
-struct Bound {
-    std::string_view what;
-    std::uint64_t found;
-    std::uint64_t most;
-    std::string_view setting;
-};
-
 }  // namespace
 
-const std::vector<Mishap>& cutting_mishaps() {
-    static const std::vector<Mishap> all = {Mishap::crash, Mishap::lose_request, Mishap::lose_reply,
-                                            Mishap::crash_server};
+const std::vector<FaultVariant>& cutting_variants() {
+    static const std::vector<FaultVariant> all = {FaultVariant::crash, FaultVariant::lose_request,
+                                                  FaultVariant::lose_reply,
+                                                  FaultVariant::crash_server};
     return all;
 }
 
 std::optional<std::string> too_large(const Scenario& scenario, std::uint64_t seed) {
-    if (scenario.kind != nullptr)
-        return "every order is tried of the chat back end only: of another system nobody knows "
-               "when two states are the same";
-    const System& system = scenario.system;
-    const bool has_relays = uses_outbox(system.gateway.publish);
-    const std::array<Bound, 5> bounds = {
-        {{"gateways", system.gateway.count, 1, "gateway.count"},
-         {"workers", system.worker.count, 2, "worker.count"},
-         {"users", system.users.count, 2, "users.count"},
-         {"relays", has_relays ? system.relay.count : 0, 1, "relay.count"},
-         {"messages", draw_messages(scenario, seed).size(), 2, "workload.runs"}}};
-    for (const Bound& bound : bounds)
-        if (bound.found > bound.most)
-            return fmt::format(
-                "found {} {}, allowed are {}: every order of more is too much to try; use a "
-                "smaller "
-                "story such as tiny, or --set {}={}",
-                bound.found, bound.what, bound.most, bound.setting, bound.most);
-    return {};
+    return system_of(scenario).why_not_exhaustive(scenario, seed);
 }
 
 std::unique_ptr<Strategy> exhaust(const Scenario& scenario, const ExhaustiveOptions& options) {

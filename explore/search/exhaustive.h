@@ -17,11 +17,11 @@ struct ExhaustiveOptions {
     std::uint64_t seed = 1;    ///< Of the workload and of everything that is drawn.
     std::uint32_t faults = 1;  ///< 0, or 1: without a fault and with each single one.
     Duration slack = simultaneous;
-    std::vector<Mishap> mishaps = {};  ///< None is those that cut the protocol.
+    std::vector<FaultVariant> variants = {};  ///< None is those that cut the protocol.
 };
 
 /// Faults that cut the protocol somewhere: what is tried where all of them would be too many.
-const std::vector<Mishap>& cutting_mishaps();
+const std::vector<FaultVariant>& cutting_variants();
 
 /// Why a system is too large to be tried exhaustively, and how to make it smaller; nothing if it is
 /// not.

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
 #include <unordered_set>
 #include <utility>
 
-#include "explore/search/worker_pool.h"
-#include "properties/chat/rare_paths.h"
+#include "explore/trial/thread_pool.h"
+#include "explore/trial/trial_series.h"
 #include "properties/checking/property.h"
 #include "sim/choices.h"
 #include "sim/ensure.h"
@@ -23,8 +24,8 @@ public:
     Explorer(const Scenario& story, Strategy& strategy, const ExplorationOptions& options)
         : strategy_(strategy),
           options_(options),
-          pool_(strategy.scenario(), system_of(story).runs_in_threads() ? options.jobs : 1,
-                options.attend) {
+          series_(system_of(story).runs_in_threads() ? options.jobs : 1),
+          pool_(static_cast<std::uint32_t>(series_.size())) {
         for (const properties::PromiseInfo& promise : system_of(story).promises())
             sum_.promises.push_back(
                 {.name = promise.name, .expected = expected_of(story, promise.name), .first = {}});
@@ -52,16 +53,41 @@ private:
     bool run_batch() {
         std::vector<Attempt> batch = ahead_.empty() ? next_batch() : std::exchange(ahead_, {});
         if (batch.empty()) return false;
-        results_ = pool_.run(batch, strategy_.level(), [this] {
+        const std::vector<std::size_t> order = order_of(batch);
+        const Level level = strategy_.level();
+        std::vector<TrialResult> results(batch.size());
+        const auto run_one = [&](std::size_t thread, std::uint64_t at) {
+            if (!series_[thread]) series_[thread].emplace(strategy_.scenario(), options_.attend);
+            const Attempt& attempt = batch[order[at]];
+            results[order[at]] = series_[thread]->run(attempt.plan, attempt.seed, level);
+        };
+        pool_.run(batch.size(), run_one, [this] {
             count_last_batch();
             // Only what will be run is taken, and a clock does not tell that beforehand.
             if (!strategy_.adapts() && !options_.seconds) ahead_ = next_batch();
         });
+        results_ = std::move(results);
         for (std::size_t index = 0; index < batch.size(); ++index)
             strategy_.learn(batch[index], results_[index]);
         uncounted_ = std::move(batch);
         if (options_.progress) options_.progress(tried());
         return true;
+    }
+
+    /// Attempts of one checkpoint follow each other, so that it stays in the processor's cache.
+    std::vector<std::size_t> order_of(const std::vector<Attempt>& batch) const {
+        const SystemKind& system = system_of(strategy_.scenario());
+        std::vector<std::size_t> order(batch.size());
+        std::iota(order.begin(), order.end(), 0);
+        const bool has_checkpoints = system.prepares_alike(batch.front().plan, batch.front().plan);
+        if (!has_checkpoints || batch.front().seed != batch.back().seed) return order;
+        for (auto rest = order.begin(); rest != order.end();) {
+            const Plan& first = batch[*rest].plan;
+            rest = std::stable_partition(rest + 1, order.end(), [&](std::size_t at) {
+                return system.prepares_alike(first, batch[at].plan);
+            });
+        }
+        return order;
     }
 
     void count_last_batch() {
@@ -146,7 +172,8 @@ private:
 
     Strategy& strategy_;
     const ExplorationOptions& options_;
-    WorkerPool pool_;
+    std::vector<std::optional<TrialSeries>> series_;  // For each thread.
+    ThreadPool pool_;
     Exploration sum_;
     std::unordered_set<std::uint64_t> behaviours_;
     std::uint64_t taken_ = 0;         // Attempts, from the strategy.

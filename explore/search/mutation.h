@@ -9,9 +9,9 @@
 namespace redeliver::scenarios {
 
 struct MutationOptions {
-    std::uint64_t seed = 1;            ///< The first one, and of all draws.
-    Duration slack = usual_slack;      ///< Of schedules that mutations add.
-    std::vector<Mishap> mishaps = {};  ///< To add faults from; none is all.
+    std::uint64_t seed = 1;                   ///< The first one, and of all draws.
+    Duration slack = usual_slack;             ///< Of schedules that mutations add.
+    std::vector<FaultVariant> variants = {};  ///< To add faults from; none is all.
 };
 
 /// Plans at the beginning that are drawn from seeds; then every `seeds_one_in`-th is.

@@ -34,7 +34,7 @@ public:
         if (options.faults == 0) return;
         sites_ = sites_of(base_.recording());
         singles_ =
-            singles_at(sites_, options.mishaps.empty() ? mishaps_of(scenario) : options.mishaps);
+            singles_at(sites_, options.variants.empty() ? variants_of(scenario) : options.variants);
     }
 
     const Scenario& scenario() const override { return base_.scenario(); }
@@ -60,7 +60,7 @@ private:
             singles_.size(), choices_.bits(sim::Label{"single fault"}, sim::SubjectKey{number}))];
         const Site& site = sites_[single.site];
         attempt.plan.faults.push_back(base_.fault(site, single));
-        attempt.tried = Tried{site.address.operation, single.point, single.mishap};
+        attempt.tried = Tried{site.address.operation, single.point, single.variant};
     }
 
     PriorityOptions options_;

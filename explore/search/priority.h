@@ -14,7 +14,7 @@ struct PriorityOptions {
     std::uint32_t depth = 3;   ///< Changes of priority in each trial, and one.
     std::uint32_t faults = 0;  ///< 0, or 1: a single fault in each trial, drawn from all there are.
     Duration slack = usual_slack;
-    std::vector<Mishap> mishaps = {};  ///< To draw the fault from; none is all.
+    std::vector<FaultVariant> variants = {};  ///< To draw the fault from; none is all.
 };
 
 /// Probabilistic concurrency testing: the workload of one seed without the story's faults, again

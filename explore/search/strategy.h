@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "explore/search/mishap.h"
+#include "explore/search/variants.h"
 #include "explore/trial/trial.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
@@ -19,7 +19,7 @@ namespace redeliver::scenarios {
 struct Tried {
     sim::OperationKind operation = 0;
     sim::Point point = sim::Point::before_send;
-    Mishap mishap = Mishap::crash;
+    FaultVariant variant = FaultVariant::crash;
     auto operator<=>(const Tried&) const = default;
 };
 
@@ -78,7 +78,7 @@ struct Scope {
     /// Of the trial without faults, with the idle polls that others stand for.
     std::uint64_t operations = 0;
     std::uint64_t folded_polls = 0;
-    std::vector<Mishap> kinds = {};  ///< That singles and seconds are of, in their order.
+    std::vector<FaultVariant> kinds = {};  ///< That singles and seconds are of, in their order.
     std::uint64_t singles = 0;
     std::uint64_t singles_tried = 0;
     /// Second faults that were tried with a first.

@@ -50,7 +50,7 @@ std::optional<std::string> first_broken(const Scenario& scenario, const TrialRes
     const auto broke = [&](std::string_view promise) {
         return verdict_of(result, promise).holds == Holds::violated;
     };
-    for (const auto* const listed : {&to_hold(scenario.expect), &scenario.expect.breaks}) {
+    for (const auto* const listed : {&to_hold(scenario), &scenario.expect.breaks}) {
         const auto found = std::ranges::find_if(*listed, broke);
         if (found != listed->end()) return *found;
     }

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "explore/trial/trial.h"
-#include "model/steps.h"
+#include "model/actor_steps.h"
 #include "properties/checking/verdict.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"

@@ -39,40 +39,17 @@ std::set<std::string> named_nodes(const Plan& plan) {
     return names;
 }
 
-struct Actors {
-    std::string name;
-    std::uint32_t& (*count)(System&);
-};
-
-std::vector<Actors> actors_of(const System& system) {
-    return {{system.worker.name, [](System& of) -> std::uint32_t& { return of.worker.count; }},
-            {system.gateway.name, [](System& of) -> std::uint32_t& { return of.gateway.count; }},
-            {system.users.name, [](System& of) -> std::uint32_t& { return of.users.count; }},
-            {system.relay.name, [](System& of) -> std::uint32_t& { return of.relay.count; }}};
-}
-
-/// The last of these actors that is named, at least 1.
-std::uint32_t last_named(const Actors& actors, std::uint32_t count,
-                         const std::set<std::string>& names) {
-    for (std::uint32_t number = count; number > 1; --number)
-        if (names.contains(numbered(actors.name, number))) return number;
-    return 1;
-}
-
 void add_actor_moves(const Case& from, std::vector<Move>& moves) {
-    if (from.scenario.kind != nullptr) return;  // Whom its code makes is there.
-    System system = from.scenario.system;
-    std::set<std::string> names = named_nodes(from.plan);
-    for (const Message& message : from.plan.messages)
-        names.insert(numbered(system.users.name, message.user));
-    for (const Actors& actors : actors_of(system)) {
-        const std::uint32_t count = actors.count(system);
-        const std::uint32_t least = last_named(actors, count, names);
-        std::set<std::uint32_t> fewer = {least, (least + count) / 2, count - 1};
-        for (const std::uint32_t wanted : fewer)
-            if (wanted >= least && wanted < count)
-                moves.push_back({MoveKind::drop_actor, [count_of = actors.count, wanted](Case& of) {
-                                     count_of(of.scenario.system) = wanted;
+    const std::set<std::string> names = named_nodes(from.plan);
+    for (const ActorGroup& group :
+         system_of(from.scenario).actor_groups(from.scenario, from.plan)) {
+        std::uint32_t least = group.count;
+        while (least > group.needed && !names.contains(numbered(group.name, least))) --least;
+        for (const std::uint32_t wanted :
+             std::set{least, (least + group.count) / 2, group.count - 1})
+            if (wanted >= least && wanted < group.count)
+                moves.push_back({MoveKind::drop_actor, [resize = group.resize, wanted](Case& of) {
+                                     resize(of.scenario, wanted);
                                  }});
     }
 }

@@ -23,7 +23,7 @@ bool was_reached(const TrialResult& result, const std::string& path) {
 /// Promises that were to hold and did.
 std::vector<std::string> kept_promises(const Scenario& scenario, const TrialResult& result) {
     std::vector<std::string> kept;
-    std::ranges::copy_if(to_hold(scenario.expect), std::back_inserter(kept),
+    std::ranges::copy_if(to_hold(scenario), std::back_inserter(kept),
                          [&](const std::string& promise) {
                              return verdict_of(result, promise).holds != Holds::violated;
                          });

@@ -76,11 +76,11 @@ void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds, const Wo
     story.faults.until = faults_until(story);
     const CappedTrials capped(runner, most_events(story));
     for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
-        properties::Traffic traffic;
+        const auto meter = system_of(story).make_meter();
         const Plan plan = expand(story, book, seed);
-        const TrialResult result = runner.run_seen_by(traffic, properties::Traffic::kinds, story,
-                                                      plan, seed, Level::outcomes);
-        told(seed, result, traffic.conclude());
+        const TrialResult result =
+            runner.run_seen_by(*meter, meter->observes(), story, plan, seed, Level::outcomes);
+        told(seed, result, meter->conclude());
         if (workforce.progress) workforce.progress();
     }
 }
@@ -140,9 +140,7 @@ Measured measure_all(std::size_t stories, const std::function<Scenario(std::size
 }
 
 std::uint64_t message_count(const Scenario& story) {
-    if (story.kind != nullptr)
-        return std::max<std::uint64_t>(story.kind->messages(story, 1).size(), 1);
-    return std::max<std::uint64_t>(message_count(story.workload), 1);
+    return std::max<std::uint64_t>(system_of(story).message_count(story), 1);
 }
 
 }  // namespace redeliver::scenarios

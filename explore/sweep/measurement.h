@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "explore/sweep/side_by_side.h"
-#include "properties/chat/outcomes.h"
-#include "properties/chat/traffic.h"
+#include "properties/delivery/outcomes.h"
+#include "properties/delivery/strain.h"
 #include "scenarios/story/scenario.h"
 
 namespace redeliver::scenarios {

@@ -78,7 +78,6 @@ bool bears_on_load(std::string_view path) {
 std::map<std::size_t, Overload> overloads_of(const Grid& grid, std::uint64_t seeds,
                                              Sparing sparing) {
     std::map<std::size_t, Overload> all;
-    if (grid.story().kind != nullptr) return all;
     // Of combinations that differ in nothing else there is one load.
     std::map<std::vector<std::string>, Load> known;
     for (std::size_t at = 0; at < grid.size(); ++at) {

@@ -182,7 +182,7 @@ private:
     SingleFaults single_faults(const Scenario& story) {
         if (std::ranges::none_of(options_.wishes, &Wish::forbids)) return {};
         SingleFaults all = try_single_faults(
-            story, options_.wishes, mishaps_without(story, options_.left_out), options_.workforce);
+            story, options_.wishes, variants_without(story, options_.left_out), options_.workforce);
         if (all.broke > 0) suspects_ = all.by;
         return all;
     }
@@ -214,7 +214,7 @@ private:
     const std::vector<Measurement>& table_;
     const RecommendationOptions& options_;
     bool has_many_;
-    std::vector<Mishap> suspects_;
+    std::vector<FaultVariant> suspects_;
 };
 
 }  // namespace

@@ -44,8 +44,8 @@ struct Recommendation {
 
 struct RecommendationOptions {
     std::vector<Wish> wishes;
-    std::vector<Mishap> left_out;  ///< Faults that nobody promises to survive.
-    Seeds seeds;                   ///< Of the table.
+    std::vector<FaultVariant> left_out;  ///< Faults that nobody promises to survive.
+    Seeds seeds;                         ///< Of the table.
     Workforce workforce;
 };
 

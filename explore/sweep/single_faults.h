@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "explore/search/mishap.h"
+#include "explore/search/variants.h"
 #include "explore/sweep/side_by_side.h"
 #include "explore/sweep/wish.h"
 #include "scenarios/story/scenario.h"
@@ -15,16 +15,18 @@ namespace redeliver::scenarios {
 struct SingleFaults {
     std::uint64_t tried = 0;
     std::uint64_t broke = 0;
-    std::vector<Mishap> by = {};  ///< The kinds that did.
+    std::vector<FaultVariant> by = {};  ///< The kinds that did.
     /// With these the story is small enough for every fault at every step.
     std::vector<std::string> settings = {};
 };
 
 /// Every kind of fault that can happen to a story, but those that are left out.
-std::vector<Mishap> mishaps_without(const Scenario& story, const std::vector<Mishap>& left_out);
+std::vector<FaultVariant> variants_without(const Scenario& story,
+                                           const std::vector<FaultVariant>& left_out);
 
 /// Tries these kinds of fault at every step of a few messages of a story. Throws Interrupted.
 SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& wishes,
-                               const std::vector<Mishap>& mishaps, const Workforce& workforce);
+                               const std::vector<FaultVariant>& variants,
+                               const Workforce& workforce);
 
 }  // namespace redeliver::scenarios

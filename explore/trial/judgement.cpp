@@ -41,14 +41,22 @@ std::vector<Objection> objections(const Check& check, const Checked& checked, st
 }  // namespace
 
 Expected expected_of(const Scenario& scenario, std::string_view promise) {
-    if (std::ranges::count(to_hold(scenario.expect), promise) > 0) return Expected::holds;
+    if (std::ranges::count(to_hold(scenario), promise) > 0) return Expected::holds;
     if (std::ranges::count(scenario.expect.breaks, promise) > 0) return Expected::breaks;
     return Expected::nothing;
 }
 
 bool is_a_cost(const Scenario& scenario, std::string_view promise) {
-    return (promise == "work_is_executed_once" || promise == "work_never_overlaps") &&
+    const auto& all = system_of(scenario).promises();
+    const auto info = std::ranges::find(all, promise, &properties::PromiseInfo::name);
+    return info != all.end() && info->is_cost &&
            expected_of(scenario, promise) == Expected::nothing;
+}
+
+bool must_be_tested(const Scenario& scenario, std::string_view promise) {
+    const auto& all = system_of(scenario).promises();
+    return !scenario.expect.holds.empty() ||
+           !std::ranges::find(all, promise, &properties::PromiseInfo::name)->may_be_vacuous;
 }
 
 bool strikes_always(const Scenario& scenario) {

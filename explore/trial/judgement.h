@@ -11,6 +11,12 @@
 /// What a trial shows against its story: the one place where the two are compared.
 namespace redeliver::scenarios {
 
+/// How a trial, a story or an exploration did against what the story expects.
+enum class Conclusion : std::uint8_t { as_expected, wrong, inconclusive };
+
+/// False for a default promise that its system lets stories leave untested.
+bool must_be_tested(const Scenario& scenario, std::string_view promise);
+
 /// What was expected of a promise.
 enum class Expected : std::uint8_t { holds, breaks, nothing };
 

@@ -7,8 +7,6 @@
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/format/writer.h"
 #include "scenarios/json/units.h"
-#include "scenarios/story/policies.h"
-#include "scenarios/story/words.h"
 #include "sim/ensure.h"
 
 namespace redeliver::scenarios {
@@ -17,45 +15,19 @@ namespace {
 
 constexpr std::string_view system_prefix = "/system/";
 
-struct WordKnob {
-    std::string path;
-    std::vector<std::string_view> words;
-};
-
-std::vector<std::string_view> listed(json::Words words) { return {words.begin(), words.end()}; }
-
-/// Policies, and the settings of the servers, which no step names as a decision; of a system that
-/// is not chat, whatever it declares.
-std::vector<WordKnob> word_knobs(const Scenario& scenario) {
-    if (scenario.kind != nullptr) {
-        std::vector<WordKnob> all;
-        for (const Setting& setting : scenario.kind->settings(scenario))
-            all.push_back({setting.path, {setting.words.begin(), setting.words.end()}});
-        return all;
-    }
-    std::vector<WordKnob> all = {
-        {"broker.appendfsync", listed(json::words_of(Appendfsync{}))},
-        {"database.synchronous_commit", listed(json::words_of(SynchronousCommit{}))},
-        {"database.replication", listed(json::words_of(Replication{}))}};
-    for (const PolicyInfo& policy : policy_table())
-        if (policy.values.size() > 1)
-            all.push_back({path_of(policy.path).value(), listed(policy.values)});
-    return all;
-}
-
 bool is_of_the_world(std::string_view path) {
     return path == "worker.work_time" || path == "network.latency";
 }
 
 std::optional<Knob> knob_of(std::string path, const json::Value& value,
-                            const std::vector<WordKnob>& words) {
+                            const std::vector<WordSetting>& words) {
     using Kind = json::Value::Kind;
     if (is_of_the_world(path)) return {};
     if (value.kind == Kind::number) return Knob{Knob::Kind::number, std::move(path), value.text};
     if (value.kind != Kind::text) return {};
     if (json::parse_duration(value.text))
         return Knob{Knob::Kind::duration, std::move(path), value.text};
-    const auto known = std::ranges::find(words, path, &WordKnob::path);
+    const auto known = std::ranges::find(words, path, &WordSetting::path);
     if (known == words.end()) return {};
     return Knob{Knob::Kind::word, std::move(path), value.text, known->words};
 }
@@ -81,7 +53,7 @@ std::vector<Knob> knobs_of(const Scenario& scenario) {
     json::Writer writer;
     json::system_fields(writer, copy);
     const json::Value system = writer.take();
-    const std::vector<WordKnob> words = word_knobs(scenario);
+    const std::vector<WordSetting> words = system_of(scenario).word_settings(scenario);
     std::vector<Knob> knobs;
     const auto add = [&](std::string path, const json::Value& value) {
         if (auto knob = knob_of(std::move(path), value, words)) knobs.push_back(*std::move(knob));

@@ -1,13 +1,13 @@
 #include "explore/trial/site.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string_view>
 #include <tuple>
 #include <utility>
 
-#include "model/operations.h"
-#include "model/steps.h"
+#include "model/actor_steps.h"
 #include "sim/ensure.h"
 #include "sim/happenings.h"
 
@@ -17,14 +17,15 @@ namespace {
 
 /// Steps that a poll which finds nothing leaves behind, or that say nothing about the system.
 constexpr sim::KindMask idle_kinds =
-    sim::kinds_of<sim::Sent, sim::Replied, sim::Arrived, sim::Healed, model::Decided>;
+    sim::kinds_of<sim::Sent, sim::Replied, sim::Arrived, sim::Healed>;
 
 bool is_poll(sim::Subject subject) {
     return subject == sim::Subject::none || sim::series_of(subject) == sim::node_series;
 }
 
-bool is_idle(const sim::Step& step) {
-    return sim::contains(idle_kinds, step.kind) && is_poll(step.subject);
+bool is_idle(const Recording& recording, const sim::Step& step) {
+    return is_poll(step.subject) &&
+           (sim::contains(idle_kinds, step.kind) || info_of(recording, step).decision != nullptr);
 }
 
 /// A site, and what was going on around it.
@@ -43,16 +44,15 @@ struct Surroundings {
 /// Reads the steps of a trial from first to last.
 class SiteReader {
 public:
-    void read(const sim::Step& step) {
-        if (!is_idle(step)) ++events_;
+    void read(const Recording& recording, const sim::Step& step) {
+        if (!is_idle(recording, step)) ++events_;
         if (const auto* const sent = step.as<sim::Sent>()) {
             add(Site::What::request, step, sent->operation, sent->occurrence, sent->server);
         } else if (const auto* const refused = step.as<sim::Refused>()) {
             add(Site::What::refusal, step, refused->operation, refused->occurrence,
                 refused->server);
         } else if (const auto* const work = step.as<model::WorkStarted>()) {
-            add(Site::What::work, step, model::number(model::Operation::work), work->execution,
-                sim::NodeId::none);
+            add(Site::What::work, step, model::work_operation, work->execution, sim::NodeId::none);
         } else {
             follow(step);
         }
@@ -88,8 +88,7 @@ private:
                 find(dropped->operation, step.subject, dropped->occurrence).site.dropped =
                     step.number;
         } else if (const auto* const work = step.as<model::WorkFinished>()) {
-            find(model::number(model::Operation::work), step.subject, work->execution).site.ended =
-                step.number;
+            find(model::work_operation, step.subject, work->execution).site.ended = step.number;
         }
     }
 
@@ -106,11 +105,15 @@ private:
 
 std::vector<Surroundings> read(const Recording& recording) {
     SiteReader reader;
-    for (const sim::Step& step : recording.steps) reader.read(step);
+    for (const sim::Step& step : recording.steps) reader.read(recording, step);
     for (Surroundings& each : reader.found) {
         each.site.role = recording.role(each.site.performer);
         each.site.asked = recording.role(each.site.server);
+        each.site.part = recording.part(each.site.server);
     }
+    std::erase_if(reader.found, [&](const Surroundings& each) {
+        return is_background(recording, each.site.server, each.site.address.operation);
+    });
     return std::move(reader.found);
 }
 
@@ -120,6 +123,11 @@ bool is_like(const Surroundings& poll, const Surroundings& earlier) {
 }
 
 }  // namespace
+
+bool is_background(const Recording& texts, sim::NodeId server, sim::OperationKind operation) {
+    const model::PartInfo* const part = texts.part(server);
+    return part != nullptr && std::ranges::count(part->background, texts.operations[operation]) > 0;
+}
 
 std::vector<Site> all_sites_of(const Recording& recording) {
     std::vector<Site> sites;

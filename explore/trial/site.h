@@ -10,18 +10,15 @@ namespace redeliver::scenarios {
 
 /// One operation that a trial performed: where faults can be placed.
 struct Site {
-    enum class What : std::uint8_t {
-        request,  ///< it was put on the wire
-        refusal,  ///< no connection could be made: nothing was sent
-        work      ///< a process did it by itself
-    };
+    using What = model::InjectionPoint::What;
 
     What what = What::request;
     sim::Address address;
     sim::NodeId performer{};
-    Role role = Role::nobody;   ///< Of the performer.
-    sim::NodeId server{};       ///< None for work.
-    Role asked = Role::nobody;  ///< Of the server.
+    Role role = Role::nobody;               ///< Of the performer.
+    sim::NodeId server{};                   ///< None for work.
+    Role asked = Role::nobody;              ///< Of the server.
+    const model::PartInfo* part = nullptr;  ///< Of the server.
     /// That it was sent, refused or begun; applied (of a request); answered, or finished.
     sim::StepNumber begun = sim::no_step;
     sim::StepNumber applied = sim::no_step;
@@ -33,6 +30,9 @@ struct Site {
     /// anywhere but idle polls.
     std::uint32_t stands_for = 1;
 };
+
+/// Whether the part of this server calls the operation background traffic, which has no sites.
+bool is_background(const Recording& texts, sim::NodeId server, sim::OperationKind operation);
 
 /// Every operation of a recorded trial, in order; of a stretch of identical idle polls the first.
 std::vector<Site> sites_of(const Recording& recording);

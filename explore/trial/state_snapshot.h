@@ -16,8 +16,8 @@ struct StateChange {
     Recording texts;  ///< Without steps.
 };
 
-/// Is shown the tables at one step, with texts that lack steps and names. False: no more of them.
-using StateVisitor = std::function<bool(const StateSnapshot&, const Recording& texts)>;
+/// Is shown the tables at one step. False: no more of them.
+using StateVisitor = std::function<bool(const StateSnapshot&)>;
 
 /// The tables of one trial, which are shown from a first to a last step and never kept: see
 /// TrialRunner::visit_states.

@@ -5,10 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "explore/trial/state_key.h"
-#include "model/operations.h"
+#include "explore/trial/site.h"
+#include "model/actor_steps.h"
 #include "scenarios/build_info.h"
-#include "scenarios/chat/chat_world.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/happenings.h"
 
@@ -39,7 +38,7 @@ private:
 /// Collects where faults can be placed.
 class Surveyor final : public sim::StepSink {
 public:
-    explicit Surveyor(AddressBook& book) : book_(book) {}
+    Surveyor(AddressBook& book, sim::KindMask activity) : book_(book), activity_(activity) {}
 
     void observe(const sim::Step& step) override {
         if (const auto* const sent = step.as<sim::Sent>()) {
@@ -48,17 +47,17 @@ public:
                                      sent->server,
                                      step.at});
         } else if (const auto* const work = step.as<model::WorkStarted>()) {
-            book_.entries.push_back(
-                {{model::number(model::Operation::work), step.subject, work->execution},
-                 step.actor,
-                 sim::NodeId::none,
-                 step.at});
+            book_.entries.push_back({{model::work_operation, step.subject, work->execution},
+                                     step.actor,
+                                     sim::NodeId::none,
+                                     step.at});
         }
-        book_.end = step.at;
+        if (sim::contains(activity_, step.kind)) book_.end = step.at;
     }
 
 private:
     AddressBook& book_;
+    sim::KindMask activity_;
 };
 
 /// Sends a trial into another future after a step.
@@ -78,20 +77,20 @@ private:
 /// Notes after how many changes of the servers each step was recorded.
 class ChangeCounter final : public sim::StepSink {
 public:
-    explicit ChangeCounter(const Deployment& deployment) : deployment_(deployment) {}
+    explicit ChangeCounter(Deployment& deployment) : deployment_(deployment) {}
 
     void observe(const sim::Step&) override { changes.push_back(deployment_.changes()); }
 
     std::vector<std::uint64_t> changes;
 
 private:
-    const Deployment& deployment_;
+    Deployment& deployment_;
 };
 
 /// Copies the tables after a step, and after that whenever the models were called.
 class Filmer final : public sim::StepSink {
 public:
-    Filmer(const Deployment& deployment, sim::StepNumber from, sim::StepNumber last,
+    Filmer(Deployment& deployment, sim::StepNumber from, sim::StepNumber last,
            const std::function<bool(const StateSnapshot&)>& show)
         : deployment_(deployment), from_(from), last_(last), show_(show) {}
 
@@ -104,7 +103,7 @@ public:
     }
 
 private:
-    const Deployment& deployment_;
+    Deployment& deployment_;
     sim::StepNumber from_;
     sim::StepNumber last_;
     const std::function<bool(const StateSnapshot&)>& show_;
@@ -114,7 +113,7 @@ private:
 /// Copies the tables at two steps.
 class Photographer final : public sim::StepSink {
 public:
-    Photographer(const Deployment& deployment, sim::StepNumber before, sim::StepNumber after,
+    Photographer(Deployment& deployment, sim::StepNumber before, sim::StepNumber after,
                  StateChange& change)
         : deployment_(deployment), before_(before), after_(after), change_(change) {}
 
@@ -126,7 +125,7 @@ public:
     }
 
 private:
-    const Deployment& deployment_;
+    Deployment& deployment_;
     sim::StepNumber before_;
     sim::StepNumber after_;
     StateChange& change_;
@@ -148,7 +147,9 @@ Recording texts_of(const Scenario& scenario, const sim::World& world) {
     for (Member& member : system_of(scenario).members(scenario)) {
         texts.nodes.push_back(std::move(member.name));
         texts.roles.push_back(member.role);
+        texts.parts.push_back(member.part);
     }
+    texts.kinds = &system_of(scenario).steps();
     texts.operations = world.operations();
     texts.series = world.series();
     return texts;
@@ -234,19 +235,7 @@ TrialResult TrialRunner::run_branch(const Scenario& scenario, const Plan& plan, 
     return run(*deployment, scenario, plan, level);
 }
 
-TrialResult TrialRunner::run_against(Counterpart& broker, const Scenario& scenario,
-                                     const Plan& plan, std::uint64_t seed) {
-    ChatWorld chat(scenario, plan, seed, kept_->stacks);
-    chat.broker().speak_for(broker);
-    return run(chat, scenario, plan, Level::ledger);
-}
-
-TrialResult TrialRunner::run_before(Witness& witness, const Scenario& scenario, const Plan& plan,
-                                    std::uint64_t seed) {
-    ChatWorld chat(scenario, plan, seed, kept_->stacks);
-    chat.database().tell(witness);
-    return run(chat, scenario, plan, Level::ledger);
-}
+sim::StackPool& TrialRunner::stacks() { return kept_->stacks; }
 
 TrialResult TrialRunner::run(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                              Level level) {
@@ -259,12 +248,14 @@ TrialResult TrialRunner::run(Deployment& deployment, const Scenario& scenario, c
         result.recording = std::make_unique<Recording>();
         world.recorder().add_sink(recorder);
     }
-    StateKey key(deployment);
+    std::unique_ptr<StateKey> key;
     if (level == Level::branchings && world.scheduler() != nullptr) {
-        world.recorder().add_sink(key);
+        key = deployment.make_state_key();
+        sim::ensure(key != nullptr, "a system that is explored in every order has a state key");
+        world.recorder().add_sink(*key);
         const auto& picks = plan.schedule.picks;
         world.scheduler()->watch(picks.empty() ? 1 : picks.back().branching, [&] {
-            return sim::Scheduler::Sight{world.recorder().last(), key.now()};
+            return sim::Scheduler::Sight{world.recorder().last(), key->now()};
         });
     }
     note_end(result, world, run_to_end(world, referee, plan, kept_->attendant));
@@ -321,14 +312,8 @@ void TrialRunner::visit_states(const Scenario& scenario, const Plan& plan, std::
     const sim::StepNumber from =
         first <= 1 ? sim::no_step : before_change(scenario, plan, seed, first).value_or(first);
     const auto deployment = kept_->deploy(scenario, plan, seed);
-    Recording texts;
-    texts.nodes = node_names(scenario);
-    const std::function<bool(const StateSnapshot&)> show = [&](const StateSnapshot& state) {
-        texts.series = deployment->world().series();
-        return visit(state, texts);
-    };
-    if (from == sim::no_step && !show(deployment->snapshot(sim::no_step, {}))) return;
-    Filmer filmer(*deployment, from, last, show);
+    if (from == sim::no_step && !visit(deployment->snapshot(sim::no_step, {}))) return;
+    Filmer filmer(*deployment, from, last, visit);
     watch(*deployment, scenario, plan, filmer);
 }
 
@@ -339,19 +324,6 @@ States TrialRunner::states_of(const Scenario& scenario, const Plan& plan, std::u
     };
 }
 
-FinalState TrialRunner::final_state(const Scenario& scenario, const Plan& plan,
-                                    std::uint64_t seed) {
-    std::vector<sim::Subject> told;
-    ChatWorld chat(scenario, plan, seed, kept_->stacks);
-    chat.note_told(told);
-    Referee& referee = kept_->referee_of(scenario);
-    referee.watch(chat, scenario, plan, Referee::Judges::no);
-    run_to_end(chat.world(), referee, plan, kept_->attendant);
-    return {.broker = chat.broker().snapshot(),
-            .database = chat.database().server().snapshot(),
-            .told = told};
-}
-
 AddressBook TrialRunner::address_book(const Scenario& scenario, std::uint64_t seed) {
     Scenario calm = scenario;
     calm.faults.random.clear();
@@ -360,14 +332,17 @@ AddressBook TrialRunner::address_book(const Scenario& scenario, std::uint64_t se
     AddressBook book;
     const auto deployment = kept_->deploy(calm, plan, seed);
     sim::World& world = deployment->world();
-    Surveyor surveyor(book);
+    Surveyor surveyor(book, system_of(calm).activity());
     Referee& referee = kept_->referee_of(calm);
     referee.watch(*deployment, calm, plan, Referee::Judges::no);
-    world.recorder().add_sink(surveyor,
-                              sim::kinds_of<sim::Sent, model::WorkStarted, model::StatusChanged>);
+    world.recorder().add_sink(surveyor);
     run_to_end(world, referee, plan, kept_->attendant);
     book.operations = world.operations();
     book.series = world.series();
+    const Recording texts = texts_of(calm, world);
+    std::erase_if(book.entries, [&](const AddressEntry& entry) {
+        return is_background(texts, entry.server, entry.address.operation);
+    });
     return book;
 }
 
@@ -375,28 +350,6 @@ TrialResult::TrialResult() = default;
 TrialResult::TrialResult(TrialResult&& other) noexcept = default;
 TrialResult& TrialResult::operator=(TrialResult&& other) noexcept = default;
 TrialResult::~TrialResult() = default;
-
-std::string_view Recording::text(sim::Name name) const {
-    const auto index = static_cast<std::size_t>(name);
-    return index < names.size() ? std::string_view{names[index]} : std::string_view{};
-}
-
-std::string_view Recording::text(sim::NodeId node) const {
-    const auto index = static_cast<std::size_t>(node);
-    return index < nodes.size() ? std::string_view{nodes[index]} : "the world";
-}
-
-Role Recording::role(sim::NodeId node) const {
-    const auto index = static_cast<std::size_t>(node);
-    return index < roles.size() ? roles[index] : Role::nobody;
-}
-
-std::string Recording::text(sim::Subject subject) const {
-    if (subject == sim::Subject::none) return {};
-    if (sim::series_of(subject) == sim::node_series)
-        return std::string{text(sim::NodeId{static_cast<std::uint16_t>(sim::number_of(subject))})};
-    return sim::subject_text(series, subject).value_or("");
-}
 
 Case make_case(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                const TrialResult& result) {

@@ -29,13 +29,6 @@ enum class Level : std::uint8_t {
     branchings    ///< and a digest of the state at each branching point of a schedule
 };
 
-/// What is there when a trial has ended, read from the models and the users and from no step.
-struct FinalState {
-    model::redis::Snapshot broker;
-    model::database::Snapshot database;
-    std::vector<sim::Subject> told;  ///< Ids that users read in gateways' answers, in that order.
-};
-
 /// Where a trial leaves its plan and its seed: after a step it goes on without what is left of the
 /// faults, and with what this seed draws.
 struct Branch {
@@ -63,10 +56,6 @@ sim::Ending run_to_end(sim::World& world, const Referee& referee, const Plan& pl
                        const Attendant& attendant);
 /// What the world itself knows of a trial that has ended.
 void note_end(TrialResult& result, sim::World& world, sim::Ending ending);
-
-class Counterpart;
-class Deployment;
-class Witness;
 
 /// Runs trials one after the other in one thread, and keeps between them what is costly to make:
 /// stacks, tables, folds.
@@ -102,31 +91,23 @@ public:
 
     /// Shows the tables of a trial from step `first` to step `last`: once as they were before the
     /// servers' last doing up to `first`, then after each step with which one of them may have
-    /// changed something; that last doing comes first. `texts` is without steps and names.
+    /// changed something; that last doing comes first.
     /// Shows no more once the visitor has said false.
     void visit_states(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                       sim::StepNumber first, sim::StepNumber last, const StateVisitor& visit);
     /// Does the same whenever it is called; refers to the runner and to the trial.
     States states_of(const Scenario& scenario, const Plan& plan, std::uint64_t seed);
 
-    /// What a trial leaves behind. Throws sim::PlanError as `run` does.
-    FinalState final_state(const Scenario& scenario, const Plan& plan, std::uint64_t seed);
-
-    /// As `run` with every promise judged, but the actors talk to a real broker.
-    TrialResult run_against(Counterpart& broker, const Scenario& scenario, const Plan& plan,
-                            std::uint64_t seed);
-
-    /// As `run` with every promise judged; the witness hears what the database is sent.
-    TrialResult run_before(Witness& witness, const Scenario& scenario, const Plan& plan,
-                           std::uint64_t seed);
+    /// As `run`, for a deployment that the caller has made on these stacks.
+    TrialResult run(Deployment& deployment, const Scenario& scenario, const Plan& plan,
+                    Level level);
+    sim::StackPool& stacks();
 
     /// The operations of a trial without faults.
     AddressBook address_book(const Scenario& scenario, std::uint64_t seed);
 
 private:
     struct Kept;
-    TrialResult run(Deployment& deployment, const Scenario& scenario, const Plan& plan,
-                    Level level);
     /// Shows every step to `sink` and judges nothing.
     void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                sim::StepSink& sink);

@@ -17,23 +17,6 @@
 /// What is known of a trial once it has run. Whoever tells of trials needs no more than this.
 namespace redeliver::scenarios {
 
-/// The steps of a trial and the texts of their numbers.
-struct Recording {
-    properties::History steps;
-    std::vector<std::string> names;       ///< By sim::Name, from 1; [0] is empty.
-    std::vector<std::string> nodes;       ///< By sim::NodeId.
-    std::vector<Role> roles = {};         ///< Of the nodes.
-    std::vector<std::string> operations;  ///< By sim::OperationKind.
-    std::vector<sim::Series> series;
-
-    std::string_view text(sim::Name name) const;
-    /// `worker-1`; `the world` for none.
-    std::string_view text(sim::NodeId node) const;
-    Role role(sim::NodeId node) const;
-    /// `run-6`, or a node's name; empty for none.
-    std::string text(sim::Subject subject) const;
-};
-
 /// What a trial came to.
 struct TrialResult : Judged {
     std::uint64_t fingerprint = 0;

@@ -1,6 +1,8 @@
 #include "explore/trial/trial_series.h"
 
 #include <algorithm>
+#include <atomic>
+#include <cstdio>
 #include <new>
 #include <utility>
 
@@ -44,9 +46,21 @@ void TrialSeries::prepare() {
     try {
         trial_ = system_of(scenario_).prepare(scenario_, stacks_).release();
         if (trial_ != nullptr) prepared_.save(arena_, stacks_, trial_->world());
-    } catch (const std::exception&) {  // As in run_in_arena.
-        trial_ = nullptr;
+    } catch (const std::exception& error) {
+        give_up_arena(error);
     }
+}
+
+void TrialSeries::give_up_arena(const std::exception& error) {
+    trial_ = nullptr;
+    static std::atomic<bool> is_reported = false;
+    if (is_reported.exchange(true)) return;
+    const bool is_full = dynamic_cast<const std::bad_alloc*>(&error) != nullptr;
+    std::fprintf(stderr,
+                 "note: trials of %s run from scratch from now on, which is slower and gives the "
+                 "same results: %s\n",
+                 scenario_.name.c_str(),
+                 is_full ? "one was too large for a checkpoint" : error.what());
 }
 
 TrialResult TrialSeries::run(const Plan& plan, std::uint64_t seed, Level level) {
@@ -89,9 +103,9 @@ std::optional<TrialResult> TrialSeries::run_in_arena(const Plan& plan, std::uint
         return result;
     } catch (const Interrupted&) {
         throw;
-    } catch (const std::exception&) {
+    } catch (const std::exception& error) {
         // Its text lies in the arena. Unless it was want of room, it is thrown again without.
-        trial_ = nullptr;
+        give_up_arena(error);
         return {};
     }
 }

@@ -37,6 +37,8 @@ private:
     };
 
     void prepare();
+    /// Says so on stderr, once in a program.
+    void give_up_arena(const std::exception& error);
     /// Nothing when it has to be run without the arena.
     std::optional<TrialResult> run_in_arena(const Plan& plan, std::uint64_t seed, Level level);
     /// Null when no other trial is likely to begin as this one does.

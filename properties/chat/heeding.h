@@ -2,7 +2,7 @@
 
 #include <tuple>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "sim/happenings.h"
 #include "sim/recorder.h"
 #include "sim/step.h"

@@ -5,11 +5,11 @@
 #include <string_view>
 #include <vector>
 
-#include "model/steps.h"
-#include "properties/chat/outcomes.h"
+#include "model/chat/steps.h"
 #include "properties/chat/streams.h"
 #include "properties/checking/by_number.h"
 #include "properties/checking/run_table.h"
+#include "properties/delivery/outcomes.h"
 #include "sim/happenings.h"
 #include "sim/recorder.h"
 #include "sim/step.h"

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "properties/checking/run_table.h"
 #include "sim/step.h"
 

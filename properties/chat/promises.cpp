@@ -26,7 +26,14 @@ std::vector<PromiseInfo> ask_all() {
     std::vector<PromiseInfo> infos;
     for (const Make make : makers) {
         const auto property = make({});  // Its texts outlive it: they are literals.
-        infos.push_back({property->name(), property->promise(), property->broken_by()});
+        const std::string_view name = property->name();
+        infos.push_back(
+            {.name = name,
+             .promise = property->promise(),
+             .broken_by = property->broken_by(),
+             .is_cost = name == "work_is_executed_once" || name == "work_never_overlaps",
+             // Most stories submit nothing twice.
+             .may_be_vacuous = name == "one_run_per_intention"});
     }
     return infos;
 }

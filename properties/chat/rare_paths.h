@@ -6,11 +6,12 @@
 #include <string_view>
 #include <vector>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "properties/chat/messages.h"
 #include "properties/chat/session_order.h"
 #include "properties/chat/streams.h"
 #include "properties/checking/by_number.h"
+#include "properties/checking/property.h"
 #include "properties/checking/run_table.h"
 #include "sim/happenings.h"
 #include "sim/recorder.h"
@@ -100,11 +101,6 @@ enum class RarePath : std::uint8_t {
 };
 inline constexpr std::size_t rare_path_count =
     static_cast<std::size_t>(RarePath::lock_waited_in_vain) + 1;
-
-struct RarePathInfo {
-    std::string_view name;
-    std::string_view meaning;  ///< One English sentence.
-};
 
 /// Every rare path, in the order of their numbers.
 const std::array<RarePathInfo, rare_path_count>& rare_paths();

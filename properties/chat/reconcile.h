@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "properties/chat/ledger.h"
 #include "sim/names.h"
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "properties/checking/by_number.h"
 #include "properties/checking/property.h"
 #include "properties/checking/run_table.h"

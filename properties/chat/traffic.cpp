@@ -13,14 +13,6 @@ bool ends_a_run(model::Status status) {
 
 }  // namespace
 
-void Strain::add(const Strain& others) {
-    interrupted += others.interrupted;
-    recoveries.add(others.recoveries);
-    given_again += others.given_again;
-    backlog = std::max(backlog, others.backlog);
-    stream_length = std::max(stream_length, others.stream_length);
-}
-
 void Traffic::observe(const sim::Step& step) {
     // An XADD that trims adds first: the stream is as long as its next reader would find it.
     const bool trims_at_once =
@@ -29,15 +21,11 @@ void Traffic::observe(const sim::Step& step) {
     streams_.observe(step);
     last_ = step.number;
     switch (step.kind) {
-    case model::Submitted::kind: tells_of_work_ = true; return;
     case model::Added::kind: grown_ = step.as<model::Added>()->entry.stream; return;
     case model::Delivered::kind:
     case model::Reread::kind:
     case model::Claimed::kind: return handed_to(step.actor, step);
     case model::WorkStarted::kind: return taken_up(step);
-    case model::Acknowledged::kind:
-        if (!tells_of_work_) finished(step);
-        return;
     case model::ReplyStored::kind: return finished(step);
     case model::StatusChanged::kind:
         if (ends_a_run(step.as<model::StatusChanged>()->to)) finished(step);
@@ -58,12 +46,7 @@ void Traffic::handed_to(sim::NodeId worker, const sim::Step& step) {
     const auto node = static_cast<std::size_t>(worker);
     if (node >= held_.size()) held_.resize(node + 1);
     held_[node].push_back(step.subject);
-    Handling& message = messages_[step.subject];
-    message.holder = worker;
-    if (tells_of_work_) return;
-    taken_up(step);
-    message.is_over = false;
-    if (++message.deliveries == 2) ++strain_.given_again;
+    messages_[step.subject].holder = worker;
 }
 
 void Traffic::taken_up(const sim::Step& step) {

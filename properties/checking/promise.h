@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "properties/checking/property.h"
 #include "properties/checking/run_table.h"
 #include "sim/ensure.h"

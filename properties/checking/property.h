@@ -70,8 +70,17 @@ struct PromiseInfo {
     std::string_view name;
     std::string_view promise;
     std::string_view broken_by = {};
+    /// A violation is the price of at-least-once delivery, unless a story says otherwise.
+    bool is_cost = false;
+    /// As a default promise it need not be put to the test.
+    bool may_be_vacuous = false;
 };
 const std::vector<PromiseInfo>& promises();
+
+struct RarePathInfo {
+    std::string_view name;
+    std::string_view meaning;  ///< One English sentence.
+};
 
 /// A fresh fold for the promise of this name; nullptr when there is none.
 std::unique_ptr<Property> make_property(std::string_view name, const Terms& terms);

@@ -5,12 +5,14 @@
 #include <string_view>
 #include <vector>
 
-#include "explore/search/exploration.h"
+#include "explore/search/exploration_judgement.h"
 #include "reports/text/look.h"
 #include "reports/trial/explanation.h"
 #include "scenarios/story/scenario.h"
 
 namespace redeliver::reports {
+
+using scenarios::ExplorationJudgement;
 
 /// An exploration and what it was of. Refers to what it is about.
 struct Explored {
@@ -19,21 +21,8 @@ struct Explored {
     const scenarios::Exploration& result;
     /// Effective hits that every kind of fault has to have at every phase.
     std::uint64_t minimum_hits = 0;
+    scenarios::ExplorationJudgement judgement = judge(story, result, minimum_hits);
 };
-
-/// How an exploration did against its story.
-///
-/// A strategy that uses the story's own faults is judged as `run` judges. One that tries other
-/// faults says nothing about what a story that is meant to break `holds`: those faults are not the
-/// story's, so what else they break is shown and not judged. A story that is not meant to break has
-/// to stand them all.
-struct ExplorationJudgement {
-    using Outcome = Judgement::Outcome;
-    Outcome outcome;
-    /// One sentence each.
-    std::vector<std::string> sentences;
-};
-ExplorationJudgement judge(const Explored& explored);
 
 /// A promise that broke, and the commands that show its first breach again; of some also why.
 struct ReplayableBreach {

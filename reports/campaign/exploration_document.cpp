@@ -1,4 +1,4 @@
-#include "explore/search/mishap.h"
+#include "explore/search/variants.h"
 #include "reports/campaign/exploration.h"
 #include "reports/campaign/finding_json.h"
 #include "reports/campaign/hits.h"
@@ -16,7 +16,7 @@ using scenarios::Scope;
 using scenarios::Tally;
 using scenarios::Tried;
 
-Json kind_json(scenarios::Mishap kind) { return scenarios::info_of(kind).name; }
+Json kind_json(scenarios::FaultVariant kind) { return scenarios::info_of(kind).name; }
 
 Json scope_json(const Scope& scope) {
     if (scope.end == Scope::End::none || scope.orders.slack.count() > 0) return Json();
@@ -68,7 +68,7 @@ Json corpus_json(const scenarios::Corpus& corpus) {
 Json tally_json(const std::string& operation, const Tried& tried, const Tally& tally) {
     return {{"operation", operation},
             {"point", scenarios::text(tried.point)},
-            {"fault", scenarios::info_of(tried.mishap).name},
+            {"fault", scenarios::info_of(tried.variant).name},
             {"tried", tally.tried},
             {"struck", tally.struck},
             {"changed", tally.changed},
@@ -101,7 +101,7 @@ Json breach_json(const ReplayableBreach& breach) {
 std::string exploration_document(const Explored& explored,
                                  const std::vector<ReplayableBreach>& breaches) {
     const scenarios::Exploration& result = explored.result;
-    const ExplorationJudgement judgement = judge(explored);
+    const ExplorationJudgement judgement = explored.judgement;
     Json document = {{"story", explored.story.name},
                      {"strategy", explored.strategy},
                      {"outcome", document_word(judgement.outcome)},

@@ -103,7 +103,7 @@ std::string exploration_page(const Explored& explored,
                              const std::vector<ReplayableBreach>& breaches,
                              std::string_view command) {
     const scenarios::Exploration& result = explored.result;
-    const ExplorationJudgement judgement = judge(explored);
+    const ExplorationJudgement judgement = explored.judgement;
     const Headline headline{
         .outcome = judgement.outcome,
         .sentence = fmt::format("{} {}", explored.story.name, did(judgement.outcome)),

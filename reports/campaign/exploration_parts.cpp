@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "explore/search/mishap.h"
+#include "explore/search/variants.h"
 #include "reports/campaign/hits.h"
 #include "reports/text/words.h"
 #include "scenarios/json/units.h"
@@ -25,11 +25,11 @@ using scenarios::Victim;
 
 /// Nothing where all kinds were tried that mean something to the system.
 std::string kinds_text(const Explored& explored) {
-    const std::vector<scenarios::Mishap>& kinds = explored.result.scope.kinds;
-    const std::size_t all = scenarios::mishaps_of(explored.story).size();
+    const std::vector<scenarios::FaultVariant>& kinds = explored.result.scope.kinds;
+    const std::size_t all = scenarios::variants_of(explored.story).size();
     if (kinds.size() == all) return {};
     std::vector<std::string_view> names;
-    for (const scenarios::Mishap kind : kinds) names.push_back(scenarios::info_of(kind).name);
+    for (const scenarios::FaultVariant kind : kinds) names.push_back(scenarios::info_of(kind).name);
     return fmt::format(" of {} of {} ({})", kinds.size(), counted(all, "kind"),
                        fmt::join(names, ", "));
 }
@@ -142,11 +142,11 @@ Cell tally_cell(const Exploration& result, const Tried& tried) {
 /// Columns of a table, of the kinds that were tried: `lose_request` and `lose_reply` share one,
 /// since no point has both.
 std::vector<std::string_view> headings(Victim victim, const Exploration& result) {
-    std::set<scenarios::Mishap> tried;
-    for (const auto& [what, tally] : result.tallies) tried.insert(what.mishap);
+    std::set<scenarios::FaultVariant> tried;
+    for (const auto& [what, tally] : result.tallies) tried.insert(what.variant);
     std::vector<std::string_view> found;
-    for (const auto& info : scenarios::mishaps())
-        if (info.victim == victim && tried.contains(info.mishap) &&
+    for (const auto& info : scenarios::fault_variants())
+        if (info.victim == victim && tried.contains(info.variant) &&
             std::ranges::count(found, info.heading) == 0)
             found.push_back(info.heading);
     return found;
@@ -154,9 +154,9 @@ std::vector<std::string_view> headings(Victim victim, const Exploration& result)
 
 Cell cell_under(std::string_view heading, Victim victim, const Exploration& result, Tried tried) {
     Cell cell{".", Tone::faint};
-    for (const auto& info : scenarios::mishaps()) {
+    for (const auto& info : scenarios::fault_variants()) {
         if (info.victim != victim || info.heading != heading) continue;
-        tried.mishap = info.mishap;
+        tried.variant = info.variant;
         if (result.tallies.contains(tried)) cell = tally_cell(result, tried);
     }
     return cell;
@@ -175,7 +175,7 @@ void add_tallies(std::string_view title, Victim victim, const Exploration& resul
     table.add(heading);
     std::set<std::pair<sim::OperationKind, sim::Point>> rows;
     for (const auto& [tried, tally] : result.tallies)
-        if (scenarios::info_of(tried.mishap).victim == victim)
+        if (scenarios::info_of(tried.variant).victim == victim)
             rows.insert({tried.operation, tried.point});
     for (const auto& [operation, point] : rows) {
         std::vector<Cell> row = {{result.operations.at(operation)},

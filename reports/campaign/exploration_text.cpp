@@ -57,7 +57,7 @@ std::string exploration_text(const Explored& explored,
     text += breaches_text(breaches, look);
     text += fmt::format("{} of {} in {:.1f} s, fingerprint {}\n", counted(result.tried, "attempt"),
                         explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
-    return text + judgement_text(judge(explored), look);
+    return text + judgement_text(explored.judgement, look);
 }
 
 }  // namespace redeliver::reports

@@ -60,7 +60,7 @@ Objection objection_of(const SurpriseReport& surprise, const StoryResult& result
 
 std::vector<std::string> expectations_of(const scenarios::Scenario& story) {
     std::vector<std::string> names;
-    for (const std::string& promise : scenarios::to_hold(story.expect))
+    for (const std::string& promise : scenarios::to_hold(story))
         names.push_back(promise + " holds");
     for (const std::string& promise : story.expect.breaks) {
         names.push_back(promise + " breaks");

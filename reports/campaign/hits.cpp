@@ -9,7 +9,7 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::FaultKindInfo;
+using scenarios::FaultInfo;
 using scenarios::Hits;
 using scenarios::Phase;
 
@@ -35,7 +35,7 @@ std::optional<TitledTable> hits_table(const scenarios::Exploration& result) {
     for (const Phase phase : scenarios::all_phases())
         heading.push_back({std::string(scenarios::text(phase)), Tone::faint});
     table.add(heading);
-    for (const FaultKindInfo& info : scenarios::fault_kinds()) {
+    for (const FaultInfo& info : scenarios::fault_kinds()) {
         if (!is_drawn(result, info.kind)) continue;
         std::vector<Cell> row = {{std::string(info.name)}};
         for (const Phase phase : scenarios::all_phases()) {
@@ -60,19 +60,6 @@ Json hits_json(const scenarios::Exploration& result) {
                  {"struck", hits.struck},
                  {"effective", hits.effective}});
     return all;
-}
-
-std::vector<std::string> too_few_hits(const scenarios::Exploration& result, std::uint64_t least) {
-    if (result.hits.empty())
-        return {"the story has no random faults, so there are no hits to count"};
-    std::vector<std::string> sentences;
-    for (const auto& [what, hits] : result.hits)
-        if (hits.effective < least)
-            sentences.push_back(
-                fmt::format("{} {} {} had {}, fewer than {}", scenarios::info_of(what.first).name,
-                            what.second ? "at" : "at an", scenarios::text(what.second),
-                            counted(hits.effective, "effective hit"), grouped(least)));
-    return sentences;
 }
 
 }  // namespace redeliver::reports

@@ -16,8 +16,4 @@ std::optional<TitledTable> hits_table(const scenarios::Exploration& result);
 
 Json hits_json(const scenarios::Exploration& result);
 
-/// A sentence for each kind and phase that had fewer effective hits, or that there were none to
-/// count.
-std::vector<std::string> too_few_hits(const scenarios::Exploration& result, std::uint64_t least);
-
 }  // namespace redeliver::reports

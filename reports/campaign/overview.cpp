@@ -10,7 +10,7 @@
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
 #include "scenarios/build_info.h"
-#include "scenarios/catalog/embedded.h"
+#include "scenarios/story/embedded.h"
 
 namespace redeliver::reports {
 

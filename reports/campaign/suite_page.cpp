@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "properties/chat/rare_paths.h"
 #include "reports/campaign/bug_bench.h"
 #include "reports/campaign/overview.h"
 #include "reports/campaign/suite.h"
@@ -69,7 +68,7 @@ Headline headline_of(const Suite& suite, const std::vector<const StoryReport*>& 
                   {"seconds", fmt::format("{:.1f}", totals.seconds)},
                   {"trials a second", "-"},
                   {"rare paths",
-                   fmt::format("{} of {}", reached_paths(suite), properties::rare_path_count)},
+                   fmt::format("{} of {}", reached_paths(suite), paths_of(suite).size())},
                   {"fingerprint", fingerprint_text(totals.fingerprint)}},
         .command = suite.command};
     for (const StoryReport* const story : stories)

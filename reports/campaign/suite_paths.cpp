@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "properties/chat/rare_paths.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
 
@@ -14,14 +13,14 @@ namespace {
 
 /// How the whole suite did at one rare path.
 struct PathTotals {
-    const properties::RarePathInfo* path = nullptr;
+    properties::RarePathInfo path;
     std::uint64_t seeds = 0;
     std::vector<std::string> stories = {};    ///< That came through it.
     std::vector<std::string> insisting = {};  ///< That must.
 };
 
 PathTotals totals_of(const properties::RarePathInfo& path, const Suite& suite) {
-    PathTotals totals{.path = &path};
+    PathTotals totals{.path = path};
     for (const StoryReport& story : suite.stories) {
         const auto& reached = story.result.reached;
         const auto found = std::ranges::find(reached, path.name, &scenarios::ReachedPath::name);
@@ -50,7 +49,7 @@ std::string row(const PathTotals& totals) {
     return fmt::format(
         "<tr><td><code>{}</code></td><td>{}</td><td class=\"right\">{}</td>"
         "<td class=\"right\">{}</td><td>{}</td></tr>\n",
-        totals.path->name, markup_text(totals.path->meaning), grouped(totals.stories.size()),
+        totals.path.name, markup_text(totals.path.meaning), grouped(totals.stories.size()),
         grouped(totals.seeds), links(totals.insisting));
 }
 
@@ -65,16 +64,25 @@ std::string paths_table(const std::vector<PathTotals>& paths) {
 
 }  // namespace
 
+std::vector<properties::RarePathInfo> paths_of(const Suite& suite) {
+    std::vector<properties::RarePathInfo> all;
+    for (const StoryReport& story : suite.stories)
+        for (const properties::RarePathInfo& path : system_of(story.story).rare_paths())
+            if (std::ranges::count(all, path.name, &properties::RarePathInfo::name) == 0)
+                all.push_back(path);
+    return all;
+}
+
 std::size_t reached_paths(const Suite& suite) {
     return static_cast<std::size_t>(std::ranges::count_if(
-        properties::rare_paths(),
+        paths_of(suite),
         [&](const properties::RarePathInfo& path) { return totals_of(path, suite).seeds > 0; }));
 }
 
 std::string paths_section(const Suite& suite) {
     std::vector<PathTotals> reached;
     std::vector<PathTotals> never;
-    for (const properties::RarePathInfo& path : properties::rare_paths()) {
+    for (const properties::RarePathInfo& path : paths_of(suite)) {
         PathTotals totals = totals_of(path, suite);
         (totals.seeds > 0 ? reached : never).push_back(std::move(totals));
     }
@@ -84,7 +92,7 @@ std::string paths_section(const Suite& suite) {
     std::string html = fmt::format(
         "<section id=\"paths\">\n<h2>Rare paths</h2>\n<p>{} of {} were reached by some story. A "
         "path that no trial reaches is untested.</p>\n",
-        reached.size(), properties::rare_path_count);
+        reached.size(), reached.size() + never.size());
     if (!never.empty())
         html += fmt::format("<details{}>\n<summary>never reached: {}</summary>\n{}</details>\n",
                             never.size() <= 10 ? " open" : "", never.size(), paths_table(never));

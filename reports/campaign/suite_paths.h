@@ -7,6 +7,9 @@
 
 namespace redeliver::reports {
 
+/// The rare paths of the systems of its stories.
+std::vector<properties::RarePathInfo> paths_of(const Suite& suite);
+
 /// How many rare paths some story came through.
 std::size_t reached_paths(const Suite& suite);
 

@@ -80,11 +80,11 @@ std::string checks_of(const Candidate& candidate) {
 /// More kinds than these say that it is no matter of kinds.
 constexpr std::size_t few_kinds = 4;
 
-std::string kinds_text(const std::vector<scenarios::Mishap>& kinds) {
+std::string kinds_text(const std::vector<scenarios::FaultVariant>& kinds) {
     if (kinds.size() > few_kinds) return fmt::format("{} kinds of fault", kinds.size());
     std::string text;
-    for (const scenarios::Mishap each : kinds)
-        text += fmt::format("{}{}", text.empty() ? "" : ", ", info_of(each).name);
+    for (const scenarios::FaultVariant each : kinds)
+        text += fmt::format("{}{}", text.empty() ? "" : ", ", scenarios::info_of(each).name);
     return text;
 }
 
@@ -122,8 +122,8 @@ void add_command(std::vector<ChoiceLine>& lines, const Swept& swept, const Candi
     std::string command =
         fmt::format("{} explore {}{}", swept.program, swept.story, set_options(settings));
     if (candidate.singles.by.size() <= few_kinds)
-        for (const scenarios::Mishap each : candidate.singles.by)
-            command += fmt::format(" --only {}", info_of(each).name);
+        for (const scenarios::FaultVariant each : candidate.singles.by)
+            command += fmt::format(" --only {}", scenarios::info_of(each).name);
     lines.push_back({"", std::move(command), true});
 }
 

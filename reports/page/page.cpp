@@ -5,7 +5,7 @@
 #include "reports/exports/exports.h"
 #include "reports/page/page_files.h"
 #include "reports/page/page_static.h"
-#include "scenarios/catalog/embedded.h"
+#include "scenarios/story/embedded.h"
 
 namespace redeliver::reports {
 

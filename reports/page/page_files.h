@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "scenarios/catalog/embedded.h"
+#include "scenarios/story/embedded.h"
 
 /// Only for the .cpp files of this folder that fill in the template of a page.
 namespace redeliver::reports {

@@ -10,30 +10,16 @@
 
 namespace redeliver::reports {
 
-/// A step in words. Nothing in it is made printable yet, and arrows are written `->`.
-struct Line {
-    Mark mark = Mark::none;
-    std::string who;     ///< `worker-1`; empty for the world.
-    std::string what;    ///< The command of the protocol, or a verb: `XACK`, `crash`.
-    std::string about;   ///< `run-6`; empty when it is about nobody but its actor.
-    std::string detail;  ///< `990-0 of worker-1, delivery 2`.
-};
+using model::Interest;
+using model::Line;
 
 /// Says what happened, in the words of the protocol. Throws HarnessError for a number that is no
 /// kind of step. With an ellipsis, ids of entries are cut to their last digits: `…622-0`.
 Line describe(const scenarios::Recording& recording, const sim::Step& step,
               std::string_view ellipsis = {});
 
-/// How much a reader wants to see a kind of step.
-enum class Interest : std::uint8_t {
-    none,      ///< plumbing: requests and answers that went well
-    of_runs,   ///< only when it is about a run, not about a poll
-    everybody  ///< part of a run's biography, or a fault
-};
-Interest interest_in(sim::StepKind kind);
-
 /// How much a step explains of what went wrong later; 0 is nothing.
-std::uint32_t weight_of(const sim::Step& step);
+std::uint32_t weight_of(const scenarios::Recording& recording, const sim::Step& step);
 
 /// Whether a timeline shows the step unless told to show all.
 bool is_shown(const scenarios::Recording& recording, const sim::Step& step);

@@ -64,10 +64,12 @@ struct WhatText {
                            length(slow.lasts));
     }
     std::string operator()(const Partition& partition) const {
+        const std::string far_end =
+            partition.to == all_other_nodes ? "any other node" : partition.to;
         if (partition.ways == Ways::both)
-            return fmt::format("let nothing get through between {} and {} for {}", whom,
-                               partition.to, length(partition.lasts));
-        return fmt::format("let nothing from {} reach {} for {}", whom, partition.to,
+            return fmt::format("let nothing get through between {} and {} for {}", whom, far_end,
+                               length(partition.lasts));
+        return fmt::format("let nothing from {} reach {} for {}", whom, far_end,
                            length(partition.lasts));
     }
     std::string operator()(const ClockStep& step) const {

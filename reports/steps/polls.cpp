@@ -2,21 +2,18 @@
 
 #include <utility>
 
-#include "model/steps.h"
 #include "reports/steps/describe.h"
 #include "sim/happenings.h"
 
 namespace redeliver::reports {
 
-void IdlePolls::observe(const sim::Step& step) {
+void IdlePolls::observe(const model::Recording& recording, const sim::Step& step) {
     if (step.as<sim::Sent>() != nullptr && is_poll(step)) {
         idle_.insert(step.number);
         latest_[step.actor] = step.number;
         return;
     }
-    const bool brings_a_run = step.as<model::Delivered>() != nullptr ||
-                              step.as<model::Reread>() != nullptr ||
-                              step.as<model::Claimed>() != nullptr;
+    const bool brings_a_run = info_of(recording, step).meaning == model::Meaning::delivered;
     const auto poll = latest_.find(step.actor);
     if (brings_a_run && poll != latest_.end()) idle_.erase(poll->second);
 }

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "sim/step.h"
+#include "model/recording.h"
 
 namespace redeliver::reports {
 
@@ -13,7 +13,7 @@ namespace redeliver::reports {
 class IdlePolls {
 public:
     /// Steps in their order, all of them.
-    void observe(const sim::Step& step);
+    void observe(const model::Recording& recording, const sim::Step& step);
 
     /// Those sent since the last call that have brought nothing so far.
     std::uint64_t take_idle();

@@ -29,9 +29,7 @@ struct StateTable {
     std::vector<StateRow> rows;
 };
 
-/// Every stream with its groups, pending lists and consumers, every other key, every table of the
-/// database and what its open transactions hold, in that order. Rows that the step removed keep
-/// their place. Idle times, which change with every instant, count as no change.
+/// The tables of all parts. Rows that the step removed keep their place.
 ///
 /// Instants are since the beginning of the trial by the clock of the server that shows them.
 std::vector<StateTable> state_tables(const scenarios::StateChange& change);

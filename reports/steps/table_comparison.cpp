@@ -11,12 +11,13 @@ namespace {
 
 using Row = std::vector<std::string>;
 
-const PlainTable* table_titled(const std::vector<PlainTable>& tables, const std::string& title) {
-    const auto found = std::ranges::find(tables, title, &PlainTable::title);
+const model::Table* table_titled(const std::vector<model::Table>& tables,
+                                 const std::string& title) {
+    const auto found = std::ranges::find(tables, title, &model::Table::title);
     return found == tables.end() ? nullptr : &*found;
 }
 
-std::vector<Row>::const_iterator find_row(const PlainTable& table, const std::string& key) {
+std::vector<Row>::const_iterator find_row(const model::Table& table, const std::string& key) {
     return std::ranges::find(table.rows, key, [](const Row& row) { return row.front(); });
 }
 
@@ -26,17 +27,17 @@ StateRow whole_row(const Row& row, Change change) {
     return result;
 }
 
-StateRow compared_row(const PlainTable& table, const Row& was, const Row& is) {
+StateRow compared_row(const model::Table& table, const Row& was, const Row& is) {
     StateRow result = whole_row(is, Change::same);
     for (std::size_t i = 0; i < is.size(); ++i) {
-        if (table.columns[i].counts == PlainTable::Counts::no || was[i] == is[i]) continue;
+        if (!table.columns[i].is_compared || was[i] == is[i]) continue;
         result.change = Change::changed;
         result.cells[i].was = was[i];
     }
     return result;
 }
 
-StateTable compare(const PlainTable& before, const PlainTable& after) {
+StateTable compare(const model::Table& before, const model::Table& after) {
     StateTable result{.title = after.title, .columns = {}, .rows = {}};
     for (const auto& column : after.columns) result.columns.push_back(column.name);
     auto old = before.rows.begin();
@@ -61,15 +62,15 @@ StateTable compare(const PlainTable& before, const PlainTable& after) {
 
 }  // namespace
 
-std::vector<StateTable> compare_tables(const std::vector<PlainTable>& before,
-                                       const std::vector<PlainTable>& after) {
+std::vector<StateTable> compare_tables(const std::vector<model::Table>& before,
+                                       const std::vector<model::Table>& after) {
     std::vector<StateTable> result;
-    for (const PlainTable& table : after) {
-        const PlainTable* const was = table_titled(before, table.title);
+    for (const model::Table& table : after) {
+        const model::Table* const was = table_titled(before, table.title);
         result.push_back(
-            compare(was == nullptr ? PlainTable{table.title, table.columns} : *was, table));
+            compare(was == nullptr ? model::Table{table.title, table.columns} : *was, table));
     }
-    for (const PlainTable& table : before)
+    for (const model::Table& table : before)
         if (table_titled(after, table.title) == nullptr)
             result.push_back(compare(table, {table.title, table.columns}));
     return result;

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "model/steps.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/polls.h"
 #include "reports/steps/why.h"
@@ -50,7 +49,7 @@ public:
     std::string render() {
         add_heading();
         for (const sim::Step& step : recording_.steps) {
-            polls_.observe(step);
+            polls_.observe(recording_, step);
             if (!shows(step)) continue;
             if (detail_ == Detail::biography) add_wait(step);
             add(step);

@@ -7,10 +7,9 @@
 #include <string_view>
 #include <tuple>
 
-#include "model/steps.h"
+#include "model/actor_steps.h"
 #include "model/subjects.h"
 #include "reports/steps/describe.h"
-#include "reports/steps/policy_defaults.h"
 #include "sim/happenings.h"
 
 namespace redeliver::reports {
@@ -21,8 +20,10 @@ using scenarios::Recording;
 using sim::Step;
 using sim::StepNumber;
 
-sim::Subject message_of(sim::Subject subject) {
-    return model::is_run(subject) ? model::intention_of(subject) : subject;
+std::optional<model::Decision> decision_at(const Recording& recording, const Step& step) {
+    const auto decision = info_of(recording, step).decision;
+    if (decision == nullptr) return {};
+    return decision({recording, step});
 }
 
 /// What last befell the server that a request could not reach, or the way to it. No edge leads
@@ -49,15 +50,15 @@ std::set<StepNumber> ancestry(const Recording& recording, const properties::Verd
     std::vector<StepNumber> next = {verdict.step};
     const Step* const breach = find_step(recording, verdict.step);
     if (breach == nullptr) return met;
-    const sim::Subject message =
-        message_of(verdict.subject == sim::Subject::none ? breach->subject : verdict.subject);
+    const sim::Subject message = recording.message_of(
+        verdict.subject == sim::Subject::none ? breach->subject : verdict.subject);
     while (!next.empty()) {
         const Step* const step = find_step(recording, next.back());
         next.pop_back();
         if (step == nullptr || !met.insert(step->number).second) continue;
         next.push_back(step->cause);
         next.push_back(obstacle_to(recording, *step));
-        if (model::is_run(step->subject) && message_of(step->subject) == message)
+        if (model::is_run(step->subject) && recording.message_of(step->subject) == message)
             next.push_back(step->previous);
     }
     return met;
@@ -117,12 +118,11 @@ private:
     /// The latest decision of each policy that the breach goes back to, the latest first.
     std::vector<const Step*> decisions() const {
         std::vector<const Step*> latest;
-        std::set<std::uint16_t> policies;
+        std::set<std::string> settings;
         for (auto number = ancestry_.rbegin(); number != ancestry_.rend(); ++number) {
             const Step* const step = find_step(recording_, *number);
-            const auto* const decided = step->as<model::Decided>();
-            if (decided != nullptr && policies.insert(decided->policy).second)
-                latest.push_back(step);
+            const auto decision = decision_at(recording_, *step);
+            if (decision && settings.insert(decision->setting).second) latest.push_back(step);
         }
         return latest;
     }
@@ -132,9 +132,8 @@ private:
     void tell_decisions() {
         const std::vector<const Step*> taken = decisions();
         std::vector<const Step*> suspects;
-        std::ranges::copy_if(taken, std::back_inserter(suspects), [](const Step* step) {
-            const auto* const decided = step->as<model::Decided>();
-            return departs_from_default(decided->policy, decided->value);
+        std::ranges::copy_if(taken, std::back_inserter(suspects), [this](const Step* step) {
+            return !decision_at(recording_, *step)->is_default;
         });
         for (const Step* const suspect : suspects | std::views::take(2))
             told_.insert(suspect->number);
@@ -148,12 +147,12 @@ private:
         std::vector<StepNumber> candidates;
         for (const StepNumber number : ancestry_) {
             const Step& step = *find_step(recording_, number);
-            const bool is_candidate = weight_of(step) > 0 && is_shown(recording_, step);
+            const bool is_candidate = weight_of(recording_, step) > 0 && is_shown(recording_, step);
             if (is_candidate && !told_.contains(number)) candidates.push_back(number);
         }
         std::ranges::sort(candidates, [this](StepNumber one, StepNumber other) {
-            const auto weight = weight_of(*find_step(recording_, one));
-            const auto other_weight = weight_of(*find_step(recording_, other));
+            const auto weight = weight_of(recording_, *find_step(recording_, one));
+            const auto other_weight = weight_of(recording_, *find_step(recording_, other));
             return weight != other_weight ? weight > other_weight : one > other;
         });
         for (const StepNumber number : candidates) {
@@ -168,17 +167,17 @@ private:
     std::set<StepNumber> told_;
 };
 
-/// Runs that the evidence names: `was answered after run-5, which came later`.
-std::set<sim::Subject> runs_named_in(std::string_view evidence) {
-    std::set<sim::Subject> runs;
-    constexpr std::string_view letters = "-0123456789abcdefghijklmnopqrstuvwxyz";
-    for (std::size_t at = 0; (at = evidence.find("run-", at)) != std::string_view::npos;) {
-        const std::size_t end = std::min(evidence.find_first_not_of(letters, at), evidence.size());
-        const auto run = sim::parse_subject(model::run_series(), evidence.substr(at, end - at));
-        if (run) runs.insert(*run);
-        at = end;
+/// Messages that the evidence names: `was answered after run-5, which came later`.
+std::set<sim::Subject> messages_named_in(const Recording& recording, std::string_view evidence) {
+    std::set<sim::Subject> named;
+    for (std::size_t at = 0; at < evidence.size();) {
+        const std::size_t end = std::min(evidence.find_first_of(" ,;:.'()", at), evidence.size());
+        if (const auto message =
+                sim::parse_subject(recording.series, evidence.substr(at, end - at)))
+            named.insert(*message);
+        at = end + 1;
     }
-    return runs;
+    return named;
 }
 
 /// Collects the steps to tell when it is known what it takes to break the promise.
@@ -189,7 +188,7 @@ public:
           verdict_(verdict),
           clues_(clues),
           ancestry_(ancestry(recording, verdict)),
-          others_(runs_named_in(verdict.evidence)) {}
+          others_(messages_named_in(recording, verdict.evidence)) {}
 
     std::vector<StepNumber> steps() {
         if (ancestry_.empty()) return {};
@@ -209,28 +208,34 @@ private:
         if (number != sim::no_step && told_.size() + 1 < most_reasons) told_.insert(number);
     }
 
-    template <class Payload>
-    StepNumber last_of(sim::Subject run) const {
+    template <class Wanted>
+    StepNumber last_of(sim::Subject message, Wanted is_wanted) const {
         for (StepNumber number = verdict_.step; number != sim::no_step; --number) {
             const Step& step = *find_step(recording_, number);
-            if (step.subject == run && step.as<Payload>() != nullptr) return number;
+            if (step.subject == message && is_wanted(info_of(recording_, step))) return number;
         }
         return sim::no_step;
     }
 
-    // Which came first, and which was answered first.
+    // Which came first, and which had its effect first.
     void tell_other_runs() {
-        for (const sim::Subject run : others_) tell(last_of<model::ReplyStored>(run));
-        for (const sim::Subject run : others_) tell(last_of<model::Accepted>(run));
-        if (!others_.empty()) tell(last_of<model::Accepted>(verdict_.subject));
+        const auto is_effect = [](const model::StepInfo& info) {
+            return info.mark == Mark::stored || info.kind == model::Noted::kind ||
+                   info.kind == model::Stored::kind;
+        };
+        const auto is_accepted = [](const model::StepInfo& info) {
+            return info.meaning == model::Meaning::accepted;
+        };
+        for (const sim::Subject other : others_) tell(last_of(other, is_effect));
+        for (const sim::Subject other : others_) tell(last_of(other, is_accepted));
+        if (!others_.empty()) tell(last_of(verdict_.subject, is_accepted));
     }
 
     void tell_decision() {
-        if (!clues_.policy) return;
+        if (clues_.setting.empty()) return;
         for (const StepNumber number : ancestry_ | std::views::reverse) {
-            const auto* const decided = find_step(recording_, number)->as<model::Decided>();
-            if (decided != nullptr && decided->policy == static_cast<std::uint16_t>(*clues_.policy))
-                return tell(number);
+            const auto decision = decision_at(recording_, *find_step(recording_, number));
+            if (decision && decision->setting == clues_.setting) return tell(number);
         }
     }
 
@@ -248,7 +253,8 @@ private:
         const Step& breach = *find_step(recording_, verdict_.step);
         const sim::Subject own =
             verdict_.subject == sim::Subject::none ? breach.subject : verdict_.subject;
-        return model::is_run(step.subject) && message_of(step.subject) != message_of(own) &&
+        return model::is_run(step.subject) &&
+               recording_.message_of(step.subject) != recording_.message_of(own) &&
                !others_.contains(step.subject);
     }
 
@@ -257,14 +263,14 @@ private:
         std::vector<StepNumber> candidates;
         std::ranges::copy_if(ancestry_, std::back_inserter(candidates), [this](StepNumber number) {
             const Step& step = *find_step(recording_, number);
-            const bool says_nothing = step.as<model::Decided>() != nullptr ||
-                                      step.as<sim::Concluded>() != nullptr ||
-                                      (step.as<model::BrokerForgot>() != nullptr && is_poll(step));
-            return weight_of(step) > 0 && is_shown(recording_, step) && !says_nothing;
+            const bool says_nothing =
+                decision_at(recording_, step) || step.as<sim::Concluded>() != nullptr ||
+                (info_of(recording_, step).mark == Mark::forgot && is_poll(step));
+            return weight_of(recording_, step) > 0 && is_shown(recording_, step) && !says_nothing;
         });
         const auto rank = [this](StepNumber number) {
             const Step& step = *find_step(recording_, number);
-            return std::tuple(!is_about_another_message(step), weight_of(step), number);
+            return std::tuple(!is_about_another_message(step), weight_of(recording_, step), number);
         };
         std::ranges::sort(candidates, std::ranges::greater{}, rank);
         return candidates;
@@ -308,8 +314,7 @@ StepNumber root_of(const Recording& recording, const properties::Verdict& verdic
         const Step* const cause = find_step(recording, step.cause);
         const bool is_own_crash = step.as<sim::Crashed>() != nullptr &&
                                   (cause == nullptr || cause->as<sim::FaultFired>() == nullptr);
-        if (step.as<sim::FaultFired>() != nullptr || step.as<model::Decided>() != nullptr ||
-            is_own_crash)
+        if (step.as<sim::FaultFired>() != nullptr || decision_at(recording, step) || is_own_crash)
             root = number;
     }
     return root;

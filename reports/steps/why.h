@@ -1,12 +1,11 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <string>
 #include <vector>
 
 #include "explore/trial/trial_result.h"
 #include "properties/checking/verdict.h"
-#include "scenarios/story/policies.h"
 #include "sim/step.h"
 
 namespace redeliver::reports {
@@ -29,8 +28,8 @@ std::vector<sim::StepNumber> why(const scenarios::Recording& recording,
 struct Clues {
     /// Positions in the plan of the faults without which it does not break so.
     std::vector<std::uint32_t> faults = {};
-    /// The policy of which another value keeps it with the least ado.
-    std::optional<scenarios::Policy> policy = {};
+    /// The setting of which another value keeps it with the least change: `worker.claim`.
+    std::string setting = {};
 };
 
 /// The same where more is known than edges tell, for a text that ends in a sentence about the

@@ -4,6 +4,7 @@
 #include <limits>
 #include <string>
 #include <string_view>
+#include "model/step_info.h"
 
 /// How text may look where it is read: a value, so that the same report can be made for a terminal,
 /// a pipe and a test.
@@ -36,23 +37,7 @@ enum class Tone : std::uint8_t {
 /// The text in the colour of its tone; unchanged where there is no colour.
 std::string painted(Tone tone, std::string_view text, const Look& look);
 
-/// What catches the eye at the edge of a line.
-enum class Mark : std::uint8_t {
-    none,
-    crash,
-    restart,
-    pause,
-    resume,
-    lost,       ///< a message, or the knowledge of its answer
-    partition,  ///< of the network; also a reset and a slow node
-    heal,
-    claim,      ///< a pending entry changed its owner
-    stored,     ///< an effect that lasts
-    absorbed,   ///< an effect that was there already
-    forgot,     ///< a server lost what it had answered for
-    set_aside,  ///< a dead letter
-    broken      ///< a promise broke here
-};
+using model::Mark;
 inline constexpr std::size_t mark_count = static_cast<std::size_t>(Mark::broken) + 1;
 
 /// One character, of one column.

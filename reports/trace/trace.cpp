@@ -5,13 +5,11 @@
 #include <algorithm>
 
 #include "explore/trial/knobs.h"
-#include "model/subjects.h"
-#include "properties/chat/ledger.h"
-#include "properties/chat/rare_paths.h"
+#include "model/actor_steps.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
-#include "reports/steps/plain_tables.h"
 #include "reports/text/words.h"
+#include "reports/trace/table_changes.h"
 #include "reports/trial/document_words.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/build_info.h"
@@ -46,23 +44,15 @@ std::string_view word(Mark mark) {
     return "";
 }
 
-std::string_view word(model::Content content) {
-    switch (content) {
-    case model::Content::healthy: return "healthy";
-    case model::Content::poison: return "poison";
-    case model::Content::killer: return "killer";
-    case model::Content::flaky: return "flaky";
-    }
-    return "";
-}
-
-std::string_view word(model::Status status) {
-    switch (status) {
-    case model::Status::none: return "none";
-    case model::Status::pending: return "pending";
-    case model::Status::running: return "running";
-    case model::Status::done: return "done";
-    case model::Status::failed: return "failed";
+std::string_view word(model::Meaning meaning) {
+    switch (meaning) {
+    case model::Meaning::none:
+    case model::Meaning::accepted: return "";
+    case model::Meaning::published: return "published";
+    case model::Meaning::delivered: return "delivered";
+    case model::Meaning::settled: return "settled";
+    case model::Meaning::dead_lettered: return "dead_lettered";
+    case model::Meaning::dropped: return "dropped";
     }
     return "";
 }
@@ -84,24 +74,19 @@ std::string peer_of(const Recording& recording, const Step& step) {
     return {};
 }
 
-std::string entry_text(const model::EntryKey& entry) {
-    return std::to_string(entry.ms) + "-" + std::to_string(entry.seq);
+std::optional<TraceDelivery> delivery_of(const Recording& recording, const Step& step) {
+    const auto delivery = info_of(recording, step).delivery;
+    if (delivery == nullptr) return {};
+    model::Delivery found = delivery({recording, step});
+    return TraceDelivery{std::move(found.id), std::move(found.consumer), std::move(found.from),
+                         found.count, found.idle_ms};
 }
 
-std::optional<TraceDelivery> delivery_of(const Recording& recording, const Step& step) {
-    const auto text = [&](sim::Name name) { return std::string(recording.text(name)); };
-    if (const auto* const given = step.as<model::Delivered>())
-        return TraceDelivery{entry_text(given->entry), text(given->consumer), "",
-                             given->delivery_count};
-    if (const auto* const read = step.as<model::Reread>())
-        return TraceDelivery{entry_text(read->entry), text(read->consumer), "",
-                             read->delivery_count};
-    if (const auto* const claimed = step.as<model::Claimed>())
-        return TraceDelivery{entry_text(claimed->entry), text(claimed->to), text(claimed->from),
-                             claimed->delivery_count, claimed->idle_time_ms};
-    if (const auto* const done = step.as<model::Acknowledged>())
-        return TraceDelivery{entry_text(done->entry), text(done->owner), "", done->delivery_count};
-    return {};
+/// Empty if the step happens at its actor.
+std::string node_of(const Recording& recording, const Step& step) {
+    const auto where = info_of(recording, step).node;
+    const sim::NodeId node = where == nullptr ? sim::NodeId::none : where({recording, step});
+    return node == sim::NodeId::none || node == step.actor ? "" : std::string(recording.text(node));
 }
 
 std::uint32_t execution_of(const Step& step) {
@@ -112,68 +97,9 @@ std::uint32_t execution_of(const Step& step) {
 
 // ------------------------------------------------------------------ tables
 
-const PlainTable* find_table(const std::vector<PlainTable>& tables, const std::string& title) {
-    const auto found = std::ranges::find(tables, title, &PlainTable::title);
-    return found == tables.end() ? nullptr : &*found;
-}
-
-/// Both are sorted in the same way, by a first cell that is unique.
-std::vector<RowChange> row_changes(const PlainTable& before, const PlainTable& after) {
-    using Kind = RowChange::Kind;
-    const auto is_gone = [&](const std::vector<std::string>& row) {
-        return std::ranges::none_of(after.rows,
-                                    [&](const auto& each) { return each.front() == row.front(); });
-    };
-    std::vector<RowChange> changes;
-    std::uint32_t place = 0;
-    auto old = before.rows.begin();
-    for (const auto& row : after.rows) {
-        // Most rows stay where they are, so nobody is looked for among all the others.
-        const auto is_next = [&] {
-            return old != before.rows.end() && old->front() == row.front();
-        };
-        for (; !is_next() && old != before.rows.end() && is_gone(*old); ++old)
-            changes.push_back({Kind::erase, place, {}});
-        if (is_next()) {
-            if (*old != row) changes.push_back({Kind::replace, place, row});
-            ++old;
-        } else {
-            changes.push_back({Kind::insert, place, row});
-        }
-        ++place;
-    }
-    for (; old != before.rows.end(); ++old) changes.push_back({Kind::erase, place, {}});
-    return changes;
-}
-
-std::vector<TableChange> changes_of_tables(const std::vector<PlainTable>& before,
-                                           const std::vector<PlainTable>& after) {
-    using Kind = TableChange::Kind;
-    std::vector<TableChange> changes;
-    for (const PlainTable& table : before)
-        if (find_table(after, table.title) == nullptr)
-            changes.push_back(
-                {.kind = Kind::drop, .title = table.title, .columns = {}, .rows = {}});
-    for (std::uint32_t place = 0; place < after.size(); ++place) {
-        const PlainTable& table = after[place];
-        const PlainTable* const was = find_table(before, table.title);
-        TableChange change{
-            .kind = was == nullptr ? Kind::create : Kind::change,
-            .title = table.title,
-            .place = was == nullptr ? place : 0,
-            .columns = {},
-            .rows =
-                row_changes(was == nullptr ? PlainTable{table.title, table.columns} : *was, table)};
-        if (was == nullptr)
-            for (const auto& column : table.columns) change.columns.push_back(column.name);
-        if (was == nullptr || !change.rows.empty()) changes.push_back(std::move(change));
-    }
-    return changes;
-}
-
-std::uint64_t rows_in(const std::vector<PlainTable>& tables) {
+std::uint64_t rows_in(const std::vector<model::Table>& tables) {
     std::uint64_t rows = 0;
-    for (const PlainTable& table : tables) rows += table.rows.size();
+    for (const model::Table& table : tables) rows += table.rows.size();
     return rows;
 }
 
@@ -181,20 +107,20 @@ std::uint64_t rows_in(const std::vector<PlainTable>& tables) {
 constexpr std::uint64_t most_rows = 20'000;
 
 void add_tables(const scenarios::States& states, Trace& trace) {
-    std::optional<std::vector<PlainTable>> before;
+    std::optional<std::vector<model::Table>> before;
     const sim::StepNumber first = trace.steps.front().number;
-    const auto visit = [&](const scenarios::StateSnapshot& state, const Recording& texts) {
-        std::vector<PlainTable> after = plain_tables(state, texts, Idle::since);
+    const auto visit = [&](const scenarios::StateSnapshot& state) {
+        const std::vector<model::Table>& after = state.tables;
         trace.rows_left_out = rows_in(after);
         if (trace.rows_left_out > most_rows) return false;
         if (!before) {
-            trace.tables = changes_of_tables({}, after);
+            trace.tables = table_changes({}, after);
         } else {
             TraceStep& step = trace.steps.at(std::max(state.after, first) - first);
             step.served = true;
-            step.tables = changes_of_tables(*before, after);
+            step.tables = table_changes(*before, after);
         }
-        before = std::move(after);
+        before = after;
         return true;
     };
     states(first, trace.steps.back().number, visit);
@@ -233,15 +159,15 @@ void add_steps(const Recording& recording, const TraceWindow& window, Trace& tra
         trace.steps.push_back(trace_step(recording, steps[i]));
 }
 
-/// How the broker's clock goes, from what was done to it.
-std::vector<TraceClock> clock_of_broker(const Recording& recording) {
+/// Appends how the clock of a node goes, from what was done to it.
+void add_clock(const Recording& recording, sim::NodeId node, std::vector<TraceClock>& clock) {
     const auto drifted = [](std::int64_t at, std::int64_t ppm) {
         const std::int64_t scaled = at * ppm;
         return scaled >= 0 ? scaled / 1'000'000 : -((999'999 - scaled) / 1'000'000);
     };
-    std::vector<TraceClock> clock = {{}};
+    clock.push_back({.node = std::string(recording.text(node))});
     for (const Step& step : recording.steps) {
-        if (recording.role(step.actor) != scenarios::Role::broker) continue;
+        if (step.actor != node) continue;
         TraceClock next = clock.back();
         next.from = step.number;
         const std::int64_t at = microseconds(step.at);
@@ -263,7 +189,17 @@ std::vector<TraceClock> clock_of_broker(const Recording& recording) {
         }
         clock.push_back(next);
     }
-    return clock;
+}
+
+/// Those of all broker nodes.
+
+std::vector<TraceClock> clocks_of(const Recording& recording) {
+    std::vector<TraceClock> clocks;
+    for (std::uint16_t node = 0; node < recording.nodes.size(); ++node)
+        if (recording.roles[node] == scenarios::Role::broker)
+            add_clock(recording, sim::NodeId{node}, clocks);
+    if (clocks.empty()) clocks.emplace_back();
+    return clocks;
 }
 
 // ------------------------------------------------------------------ what came of it
@@ -296,47 +232,6 @@ TracePromise promise_of(const Trial& trial, const scenarios::PromiseVerdict& eac
          sentences(trial, each, is_explained ? why->explanation : nothing))
         promise.why.push_back({sentence.step, microseconds(sentence.at), sentence.text});
     return promise;
-}
-
-TraceRun run_of(const Recording& recording, const properties::Ledger& ledger, sim::Subject run,
-                const properties::Biography& life) {
-    const properties::Intention* const intention = ledger.find_intention(run);
-    TraceRun result{.run = recording.text(run),
-                    .intention = recording.text(life.intention),
-                    .session = life.session,
-                    .content = intention == nullptr ? "" : std::string(word(intention->content)),
-                    .status = std::string(word(life.status)),
-                    .reason = std::string(recording.text(life.reason)),
-                    .accepted = life.was_accepted,
-                    .told = life.was_told,
-                    .forgotten = life.was_forgotten,
-                    .counts = {}};
-    result.counts = {{"attempts", intention == nullptr ? 0 : intention->attempts},
-                     {"replies", life.replies},
-                     {"effects", life.effects},
-                     {"absorbed", life.absorbed},
-                     {"executions", life.executions},
-                     {"failures", life.failures},
-                     {"publications", life.publications},
-                     {"deliveries", life.deliveries},
-                     {"claims", life.claims},
-                     {"acknowledgements", life.acknowledgements},
-                     {"dead_letters", life.dead_letters},
-                     {"removals", life.removals},
-                     {"dropped", life.dropped}};
-    return result;
-}
-
-void add_runs(const Recording& recording, Trace& trace) {
-    properties::Ledger ledger;
-    for (const Step& step : recording.steps) ledger.observe(step);
-    ledger.for_each([&](sim::Subject run, const properties::Biography& life) {
-        // Numbers that no run has are blank.
-        const properties::Intention* const intention = ledger.find_intention(run);
-        const bool is_blank = !life.was_accepted && life.publications + life.deliveries == 0 &&
-                              (intention == nullptr || intention->attempts == 0);
-        if (!is_blank) trace.runs.push_back(run_of(recording, ledger, run, life));
-    });
 }
 
 /// A story with nothing left to draw but what a trial draws on its way.
@@ -386,7 +281,7 @@ TraceStep trace_step(const Recording& recording, const Step& step) {
     const auto* const fired = step.as<sim::FaultFired>();
     return {.number = step.number,
             .at_us = microseconds(step.at),
-            .kind = std::string(model::kind_text(step.kind)),
+            .kind = std::string(info_of(recording, step).name),
             .actor = step.actor == sim::NodeId::none ? "" : std::string(recording.text(step.actor)),
             .incarnation = step.incarnation,
             .subject = recording.text(step.subject),
@@ -401,7 +296,9 @@ TraceStep trace_step(const Recording& recording, const Step& step) {
             .execution = execution_of(step),
             .is_shown = is_shown(recording, step),
             .delivery = delivery_of(recording, step),
-            .tables = {}};
+            .tables = {},
+            .node = node_of(recording, step),
+            .meaning = std::string(word(info_of(recording, step).meaning))};
 }
 
 std::string Trace::extent() const {
@@ -443,9 +340,9 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
                 .end_us = microseconds(trial.result.end),
                 .heal_us = scenarios::faults_until(trial.scenario).count(),
                 .idle_us = system.thresholds(trial.scenario).idle.count(),
-                .deliveries = system.most_deliveries(trial.scenario),
+                .deliveries = system.thresholds(trial.scenario).deliveries,
                 .nodes = {},
-                .broker_clock = clock_of_broker(recording),
+                .broker_clock = clocks_of(recording),
                 .faults = {},
                 .promises = {},
                 .totals = {},
@@ -483,9 +380,12 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
     add_steps(recording, window, trace);
     if (const TracePromise* const broken = trace.first_broken())
         trace.test = test_of(trial, *broken);
-    add_runs(recording, trace);
+    for (scenarios::MessageLife& life : system.lives(recording))
+        trace.runs.push_back({std::move(life.name), std::move(life.first_name), life.key,
+                              std::move(life.content), std::move(life.status),
+                              std::move(life.reason), life.accepted, life.told, life.forgotten,
+                              std::move(life.counts)});
     add_tables(states, trace);
-    derive_version_4(trace);
     return trace;
 }
 

@@ -38,7 +38,7 @@ std::string entries_document(std::string_view key, const std::vector<Entry>& ent
 std::string promises_document(const std::vector<properties::PromiseInfo>& promises);
 
 /// `list --faults --json`; docs/schemas/fault-list.schema.json describes it.
-std::string faults_document(std::span<const scenarios::FaultKindInfo> faults);
+std::string faults_document(std::span<const scenarios::FaultInfo> faults);
 
 /// `list --settings --json`.
 std::string settings_document(const std::vector<scenarios::Setting>& settings);

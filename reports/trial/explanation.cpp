@@ -75,12 +75,13 @@ std::vector<Size> sizes_of(const Explained& explained) {
     std::vector<Size> sizes = {
         {"fault", before.plan.faults.size(), after.plan.faults.size()},
         {"message", before.plan.messages.size(), after.plan.messages.size()}};
-    if (before.scenario.kind != nullptr) return sizes;
-    const scenarios::System& had = before.scenario.system;
-    const scenarios::System& has = after.scenario.system;
-    sizes.push_back({"user", had.users.count, has.users.count});
-    sizes.push_back({"gateway", had.gateway.count, has.gateway.count});
-    sizes.push_back({"worker", had.worker.count, has.worker.count});
+    const scenarios::SystemKind& system = system_of(before.scenario);
+    const auto had = system.actor_groups(before.scenario, before.plan);
+    const auto has = system.actor_groups(after.scenario, after.plan);
+    const std::vector<std::string> nodes = node_names(before.scenario);
+    for (std::size_t i = had.size(); i-- > 0;)
+        if (std::ranges::count(nodes, scenarios::numbered(had[i].name, 1)) > 0)
+            sizes.push_back({had[i].noun, had[i].count, has[i].count});
     return sizes;
 }
 
@@ -95,8 +96,8 @@ std::string sizes(const Explained& explained, const Look& look) {
 std::string choices_text(const Explained& explained) {
     const std::uint64_t choices = explained.shrunk.choices;
     if (choices == 0) return "";
-    return fmt::format(", nor do any two of its messages{} ({} choices tried)",
-                       explained.original.plan.faults.empty() ? "" : " with any two of its faults",
+    return fmt::format("; keeping only two messages{} does not help either ({} choices tried)",
+                       explained.original.plan.faults.empty() ? "" : " and two faults",
                        grouped(choices));
 }
 
@@ -104,7 +105,7 @@ std::string minimality_text(const Explained& explained) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
     const std::string trials = counted(shrunk.trials, "trial");
     if (shrunk.minimality == Minimality::budget_ended)
-        return fmt::format("the budget ended after {}; there may be a smaller case", trials);
+        return fmt::format("the budget ran out after {}; there may be a smaller case", trials);
     return fmt::format(
         "after {}, no single move ({} tried) makes it smaller and keeps it broken "
         "(1-minimal){}",
@@ -116,8 +117,8 @@ std::string minimality_text(const Explained& explained) {
 std::string without_text(Holds without) {
     switch (without) {
     case Holds::holds: return "without it the promise holds";
-    case Holds::vacuous: return "without it the promise is not put to the test";
-    case Holds::inconclusive: return "without it the trial does not come to rest";
+    case Holds::vacuous: return "without it the promise is not tested";
+    case Holds::inconclusive: return "without it the trial never becomes idle";
     case Holds::violated: return "without it the promise breaks in another way";
     }
     return "";
@@ -152,8 +153,7 @@ std::string variation_text(const Variation& variation) {
         text += fmt::format(", still breaks with {}", *variation.still_breaks);
     text += ")";
     if (variation.origin == Variation::Origin::repair) text += ": the repair that the story names";
-    if (variation.faults == Variation::Faults::miss)
-        text += "; a fault then finds nothing to strike";
+    if (variation.faults == Variation::Faults::miss) text += "; one of the faults then never fires";
     text += "; the whole story";
     if (variation.price.seeds < scenarios::Price::most_seeds)
         text += fmt::format(", on {} only", counted(variation.price.seeds, "seed"));
@@ -175,7 +175,7 @@ std::string variation_lines(const Explained& explained, const Look& look) {
     const bool has_ended = explanation.extent == Explanation::Extent::budget_ended;
     if (shown == 0 && !has_ended) tried += ", and none keeps the promise in the whole story";
     if (more > 0) tried += fmt::format("; {} more keep the promise (--json lists them)", more);
-    if (has_ended) tried += "; the budget ended before all were";
+    if (has_ended) tried += "; the budget ran out before all were tried";
     return with_arrows(text, look.charset) + labelled("", Tone::faint, tried, look);
 }
 
@@ -190,18 +190,17 @@ std::string chance_text(const Explained& explained) {
         "step {}, {}: {} From there on, without further faults, {} of {} futures {} the promise; "
         "after it, none does{}",
         step.number, moment(step.at), sentence_of(recording, step), chance.keeping, chance.futures,
-        chance.keeping == 1 ? "keeps" : "keep", is_halved ? " (found by halving the way)" : "");
+        chance.keeping == 1 ? "keeps" : "keep", is_halved ? " (found by bisection)" : "");
 }
 
 std::string no_chance_text(const scenarios::LastChance& chance) {
-    if (chance.back_to == 0) return "the budget ended before any future was tried";
+    if (chance.back_to == 0) return "the budget ran out before any future was tried";
     const std::string futures = fmt::format("in each of {} futures", chance.futures);
     if (chance.back_to == 1)
         return fmt::format("none: it breaks {} after every step, from the first on", futures);
     return fmt::format(
-        "none found: it breaks {} after every step back to {}, where the budget "
-        "ended",
-        futures, chance.back_to);
+        "none found: it breaks {} after every step back to {}, where the budget ran out", futures,
+        chance.back_to);
 }
 
 std::string chance_lines(const Explained& explained, const Look& look) {
@@ -217,10 +216,10 @@ std::string how_to_keep(const Explained& explained, const Look& look) {
     Look narrower = look;
     narrower.width = std::min(look.width, readable_width);
     return "\n" +
-           labelled("to see it", Tone::plain,
-                    "--out FILE keeps the shrunk case, and gives under each line the command "
-                    "that shows it",
-                    narrower);
+           labelled(
+               "to see it", Tone::plain,
+               "pass --out FILE to save the shrunk case and get a replay command for each result",
+               narrower);
 }
 
 std::string lines_at_margin(const Explained& explained, const Look& look) {

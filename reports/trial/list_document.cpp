@@ -1,4 +1,4 @@
-#include "explore/search/mishap.h"
+#include "explore/search/variants.h"
 #include "reports/text/json_text.h"
 #include "reports/trial/documents.h"
 #include "scenarios/build_info.h"
@@ -11,6 +11,7 @@ std::string stories_document(const std::vector<scenarios::Scenario>& stories) {
     Json list = Json::list();
     for (const scenarios::Scenario& story : stories) {
         list.add({{"name", story.name},
+                  {"system", system_of(story).name()},
                   {"story", story.story},
                   {"seeds", story.seeds},
                   {"holds", story.expect.holds},
@@ -49,9 +50,9 @@ std::string settings_document(const std::vector<scenarios::Setting>& settings) {
     return json_text({{"settings", list}});
 }
 
-std::string faults_document(std::span<const scenarios::FaultKindInfo> faults) {
+std::string faults_document(std::span<const scenarios::FaultInfo> faults) {
     Json list = Json::list();
-    for (const scenarios::FaultKindInfo& info : faults) {
+    for (const scenarios::FaultInfo& info : faults) {
         Json phases = Json::list();
         for (const scenarios::Phase phase : info.phases) phases.add(scenarios::text(phase));
         list.add({{"name", info.name},
@@ -62,8 +63,10 @@ std::string faults_document(std::span<const scenarios::FaultKindInfo> faults) {
                   {"story", info.story}});
     }
     Json singles = Json::list();
-    for (const scenarios::MishapInfo& info : scenarios::mishaps())
-        singles.add({{"name", info.name}, {"strikes", text(info.victim)}, {"sentence", info.says}});
+    for (const scenarios::VariantInfo& info : scenarios::fault_variants())
+        singles.add({{"name", info.name},
+                     {"strikes", scenarios::text(info.victim)},
+                     {"sentence", info.says}});
     return json_text({{"faults", list}, {"singles", singles}});
 }
 

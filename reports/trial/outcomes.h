@@ -4,7 +4,7 @@
 #include <string>
 
 #include "explore/explain/whole_story.h"
-#include "properties/chat/outcomes.h"
+#include "properties/delivery/outcomes.h"
 #include "reports/text/json_text.h"
 
 /// What became of messages, in words and numbers.

@@ -1,6 +1,5 @@
 #include <algorithm>
 
-#include "model/steps.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
 #include "reports/steps/state_tables.h"
@@ -23,7 +22,7 @@ Json step_json(const Recording& recording, const sim::Step& step) {
     const Line line = describe(recording, step);
     return {{"number", step.number},
             {"at_us", microseconds(step.at)},
-            {"kind", model::kind_text(step.kind)},
+            {"kind", info_of(recording, step).name},
             {"actor", line.who},
             {"incarnation", step.incarnation},
             {"subject", recording.text(step.subject)},

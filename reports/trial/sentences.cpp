@@ -6,14 +6,11 @@
 #include <optional>
 #include <string_view>
 
-#include "explore/trial/knobs.h"
-#include "model/steps.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
 #include "reports/steps/why.h"
 #include "reports/text/paragraph.h"
 #include "reports/trial/explanation.h"
-#include "scenarios/story/policies.h"
 #include "sim/happenings.h"
 
 namespace redeliver::reports {
@@ -27,12 +24,6 @@ using sim::StepNumber;
 /// `worker.claim` of `worker.claim=never`.
 std::string_view path_in(const scenarios::Variation& variation) {
     return std::string_view(variation.setting).substr(0, variation.setting.find('='));
-}
-
-std::string path_of(scenarios::Policy policy) {
-    const auto path =
-        scenarios::path_of(scenarios::policy_table()[static_cast<std::size_t>(policy)].path);
-    return path.value_or("");
 }
 
 /// The nearest value that keeps the promise, where that is the repair or the usual value and all
@@ -52,9 +43,7 @@ Clues clues_in(const scenarios::Explanation& explanation) {
     for (std::uint32_t fault = 0; fault < explanation.faults.size(); ++fault)
         if (explanation.faults[fault].need == scenarios::FaultNeed::Need::needed)
             clues.faults.push_back(fault);
-    if (const auto variation = nearest(explanation))
-        for (const scenarios::PolicyInfo& policy : scenarios::policy_table())
-            if (path_of(policy.policy) == path_in(*variation)) clues.policy = policy.policy;
+    if (const auto variation = nearest(explanation)) clues.setting = path_in(*variation);
     return clues;
 }
 
@@ -85,6 +74,10 @@ std::string last_sentence(const Recording& recording, const scenarios::PromiseVe
 
 }  // namespace
 
+std::string sentence_of(const Recording& recording, const Step& step) {
+    return model::StepContext{recording, step}.sentence() + ".";
+}
+
 Json sentence_json(const Sentence& sentence) {
     return {{"step", sentence.step}, {"at_us", microseconds(sentence.at)}, {"text", sentence.text}};
 }
@@ -113,7 +106,7 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
     for (const StepNumber number : why(recording, verdict, clues)) {
         const Step& step = *find_step(recording, number);
         std::string text = sentence_of(recording, step);
-        if (step.as<model::Decided>() != nullptr)
+        if (info_of(recording, step).decision != nullptr && nearest(explanation))
             text.insert(text.size() - 1, with_other_value(*nearest(explanation)));
         for (const std::uint32_t fault : clues.faults)
             if (first_effect(recording, fault) == number)

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "explore/search/campaign.h"
+#include "explore/trial/judgement.h"
 #include "explore/trial/trial_result.h"
 #include "reports/steps/timeline.h"
 #include "reports/text/look.h"
@@ -28,7 +29,8 @@ struct Trial {
 /// trial only when all faults are pinned; a `reaches` or a vacuous `holds` never counts here, since
 /// they are for all seeds together.
 struct Judgement {
-    enum class Outcome : std::uint8_t { as_expected, wrong, inconclusive } outcome;
+    using Outcome = scenarios::Conclusion;
+    Outcome outcome;
     /// One sentence each, of what is not as expected.
     std::vector<std::string> complaints;
 };

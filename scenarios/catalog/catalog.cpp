@@ -1,9 +1,10 @@
 #include "scenarios/catalog/catalog.h"
 
 #include <algorithm>
+#include <iterator>
 
-#include "scenarios/catalog/embedded.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/story/embedded.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/ensure.h"
 
@@ -20,23 +21,28 @@ Scenario read(const EmbeddedFile& file) {
 
 }  // namespace
 
-const std::vector<std::string_view>& story_names() {
-    static const std::vector<std::string_view> names = [] {
-        std::vector<std::string_view> all;
-        for (const SystemKind* const kind : added_systems()) all.push_back(kind->name());
-        if (!all.empty()) return all;
-        for (const EmbeddedFile& file : embedded_catalog()) all.push_back(file.name);
-        return all;
-    }();
-    return names;
+std::vector<std::string_view> story_names(const SystemKind& system) {
+    std::vector<std::string_view> all;
+    if (system.story()) all.push_back(system.name());
+    for (const EmbeddedFile& file : system.stories()) all.push_back(file.name);
+    return all;
+}
+
+std::vector<std::string_view> story_names() {
+    std::vector<std::string_view> all;
+    for (const SystemKind* const system : listed_systems())
+        std::ranges::copy(story_names(*system), std::back_inserter(all));
+    return all;
 }
 
 std::optional<Scenario> find_story(std::string_view name) {
     if (const SystemKind* const kind = find_system(name)) return kind->story();
-    const auto files = embedded_catalog();
-    const auto found = std::ranges::find(files, name, &EmbeddedFile::name);
-    if (found == files.end()) return {};
-    return read(*found);
+    std::vector<const SystemKind*> systems = listed_systems();
+    systems.insert(systems.end(), built_in_systems().begin(), built_in_systems().end());
+    for (const SystemKind* const system : systems)
+        for (const EmbeddedFile& file : system->stories())
+            if (file.name == name) return read(file);
+    return {};
 }
 
 std::optional<Scenario> find_repair(const Twin& twin) {
@@ -46,9 +52,7 @@ std::optional<Scenario> find_repair(const Twin& twin) {
 
 std::vector<Scenario> all_stories() {
     std::vector<Scenario> stories;
-    for (const SystemKind* const kind : added_systems()) stories.push_back(kind->story().value());
-    if (!stories.empty()) return stories;
-    for (const EmbeddedFile& file : embedded_catalog()) stories.push_back(read(file));
+    for (const std::string_view name : story_names()) stories.push_back(find_story(name).value());
     return stories;
 }
 

@@ -8,10 +8,12 @@
 
 namespace redeliver::scenarios {
 
-/// The stories that redeliver comes with, in the order in which they are shown. Each is a JSON file
-/// beside this one, embedded in the binary; the file's name is the story's. A program with systems
-/// of its own shows these instead.
-const std::vector<std::string_view>& story_names();
+/// The stories of a system, in the order in which they are shown. Each is a JSON file in the
+/// system's folder, embedded in the program. A redeliver::System also has one story of its own
+/// name.
+std::vector<std::string_view> story_names(const SystemKind& system);
+/// Those of all listed systems.
+std::vector<std::string_view> story_names();
 
 /// Nothing when there is no story of this name.
 std::optional<Scenario> find_story(std::string_view name);

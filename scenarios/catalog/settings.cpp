@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "scenarios/catalog/embedded.h"
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/format/writer.h"
 #include "scenarios/json/parse.h"
 #include "scenarios/json/pointer.h"
+#include "scenarios/story/embedded.h"
 #include "scenarios/story/scenario.h"
 #include "sim/ensure.h"
 

@@ -185,7 +185,7 @@ std::string starter_story(const std::string& name, const SystemKind& system) {
         "docs/stories.md has the settings that are not here.",
         0);
     text += fmt::format("{{\n  \"name\": \"{}\",\n  \"story\": \"Our system as it is.\",\n", name);
-    if (&system == &chat_system()) {
+    if (&system == built_in_systems().front()) {
         for (const InCode& each : in_code) {
             const Setting* const setting = find_setting(usual, each.path);
             writer.add(std::string(each.path), each.stands_for,
@@ -209,7 +209,7 @@ std::string starter_story(const std::string& name, const SystemKind& system) {
                     "kinds: {} list --faults",
                     system.program()),
         "");
-    writer.add("expect.holds", "What you promise; without this line nothing is judged.", "");
+    writer.add("expect.holds", "The promises that must hold; without this line, all of them.", "");
     return text + writer.finish() + "}\n";
 }
 

@@ -37,7 +37,7 @@ Command& reuse(SharedCommand& kept, Make make) {
 
 }  // namespace
 
-BrokerClient::BrokerClient(sim::Process& self, RedisService& service, sim::Duration timeout)
+BrokerClient::BrokerClient(sim::Process& self, model::RedisService& service, sim::Duration timeout)
     : self_(self),
       service_(service),
       connection_(self.world().network().connect(self.node(), service.node())),
@@ -53,7 +53,7 @@ sim::RequestTo BrokerClient::addressed(const Sending& how) const {
 
 template <class Make, class... Read>
 auto BrokerClient::send(const Sending& how, Make make, Read... read) {
-    const auto write = [&](RedisRequest& slot) {
+    const auto write = [&](model::RedisRequest& slot) {
         slot.commands.clear();
         slot.commands.emplace_back(std::in_place, make);
     };
@@ -62,7 +62,7 @@ auto BrokerClient::send(const Sending& how, Make make, Read... read) {
 
 template <class Prepare, class... Read>
 auto BrokerClient::send_shared(const Sending& how, Prepare prepare, Read... read) {
-    const auto write = [&](RedisRequest& slot) {
+    const auto write = [&](model::RedisRequest& slot) {
         if (!slot.commands.empty()) [[unlikely]]
             slot.commands.clear();
         slot.shared = *prepare();
@@ -83,11 +83,13 @@ auto BrokerClient::ask_for_groups(Read read) {
 }
 
 sim::Outcome<Reply> BrokerClient::send_all(const Sending& how, std::span<redis::Command> commands) {
-    return sim::request(self_, service_.exchanges(), addressed(how), [&](RedisRequest& slot) {
-        slot.commands.clear();
-        slot.commands.reserve(commands.size());
-        for (redis::Command& command : commands) slot.commands.push_back(std::move(command));
-    });
+    return sim::request(self_, service_.exchanges(), addressed(how),
+                        [&](model::RedisRequest& slot) {
+                            slot.commands.clear();
+                            slot.commands.reserve(commands.size());
+                            for (redis::Command& command : commands)
+                                slot.commands.push_back(std::move(command));
+                        });
 }
 
 sim::Outcome<Reply> BrokerClient::create_group() {
@@ -106,7 +108,7 @@ sim::Outcome<Reply> BrokerClient::publish(sim::Subject run, std::uint32_t sessio
         redis::Xadd& add = reuse(addition_, [] { return redis::Xadd{.key = keys::runs}; });
         add.body = {{"runId", run_text}, {"sessionId", {session_text.data(), session_text.size()}}};
         add.trim = trim;
-        add.label = label_of(run);
+        add.label = model::label_of(run);
         return &addition_;
     });
 }
@@ -214,7 +216,7 @@ redis::Xadd BrokerClient::dead_letter_command(const DeadLetter& letter) const {
                      {"originalId", original},
                      {"deliveries", {deliveries.data(), deliveries.size()}},
                      {"reason", letter.reason}},
-            .label = dead_letter_label_of(letter.run)};
+            .label = model::dead_letter_label_of(letter.run)};
 }
 
 sim::Outcome<Reply> BrokerClient::add_dead_letter(const DeadLetter& letter) {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "model/operations.h"
+#include "model/redis/part/service.h"
 #include "model/redis/protocol/replies.h"
-#include "scenarios/services/redis_service.h"
-#include "scenarios/story/keys.h"
+#include "scenarios/chat/keys.h"
 #include "sim/exchange.h"
 #include "sim/process.h"
 
@@ -28,7 +28,7 @@ public:
     template <class T>
     using Outcome = sim::Outcome<T>;
 
-    BrokerClient(sim::Process& self, RedisService& service, sim::Duration timeout);
+    BrokerClient(sim::Process& self, model::RedisService& service, sim::Duration timeout);
 
     struct Batch {
         std::vector<Entry> entries;
@@ -112,7 +112,7 @@ private:
     model::redis::Xadd dead_letter_command(const DeadLetter& letter) const;
 
     sim::Process& self_;
-    RedisService& service_;
+    model::RedisService& service_;
     sim::ConnectionId connection_;
     sim::Duration timeout_;
     // The last of each kind, which the next is made of.

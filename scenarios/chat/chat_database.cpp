@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "model/chat/steps.h"
 #include "model/database/rows/chat_schema.h"
 #include "model/subjects.h"
 #include "sim/overloaded.h"
@@ -113,6 +114,24 @@ void ChatDatabase::report_forgotten(const database::Forgotten& event) {
         is_run && !event.kept.empty() ? status_of(event.kept) : model::Status::none;
     world().record(node(), run_in(row, is_run ? chat::run::run_id : chat::message::run_id),
                    model::DatabaseForgot{.what = what, .now = now});
+}
+
+/// Runs by their names, statuses as words, and instants as times since the trial began.
+std::string ChatDatabase::cell_text(std::size_t table, std::size_t column,
+                                    const model::database::Value& value) const {
+    static const std::vector<sim::Series> runs = model::run_series();
+    if (value.is_null()) return "null";
+    if (value.is_text()) return std::string(value.text());
+    const std::string& heading = server().schema().tables[table].columns[column].name;
+    const std::int64_t number = value.integer();
+    if (heading == "run_id")
+        return sim::subject_text(runs, sim::Subject{static_cast<std::uint32_t>(number)})
+            .value_or("");
+    if (heading == "status")
+        return std::string(name(static_cast<model::database::chat::RunStatus>(number)));
+    if (heading.ends_with("_at"))
+        return model::postgres_instant_text(sim::WallTime{sim::Duration{number}});
+    return std::to_string(number);
 }
 
 }  // namespace redeliver::scenarios

@@ -1,13 +1,13 @@
 #pragma once
 
+#include "model/database/part/service.h"
 #include "model/database/rows/chat_schema.h"
 #include "scenarios/chat/chat_statements.h"
-#include "scenarios/services/database_service.h"
 
 namespace redeliver::scenarios {
 
 /// The database of the chat back end: committed changes of its tables are what becomes of runs.
-class ChatDatabase final : public DatabaseService {
+class ChatDatabase final : public model::DatabaseService {
 public:
     ChatDatabase(sim::World& world, model::database::Schema schema,
                  const model::database::Configuration& configuration, Replica replica);
@@ -18,6 +18,8 @@ public:
 
 private:
     void report(const model::database::Event& event) override;
+    std::string cell_text(std::size_t table, std::size_t column,
+                          const model::database::Value& value) const override;
     void report_insert(const model::database::RowInserted& event);
     void report_update(const model::database::RowUpdated& event);
     void report_lease(model::database::SessionId owner, model::database::RowView row);

@@ -10,8 +10,15 @@
 #include "model/subjects.h"
 #include "properties/chat/panel.h"
 #include "properties/chat/rare_paths.h"
+#include "properties/chat/traffic.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/chat/chat_world.h"
+#include "scenarios/chat/keys.h"
+#include "scenarios/chat/lives.h"
+#include "scenarios/chat/orders.h"
+#include "scenarios/chat/sizes.h"
+#include "scenarios/chat/step_texts.h"
+#include "scenarios/format/scenario_fields.h"
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/made.h"
@@ -153,13 +160,43 @@ private:
 
 class ChatSystem final : public SystemKind {
 public:
+    ChatSystem() {
+        steps_.add(step_texts::all());
+        for (const model::PartInfo* const part : parts_) steps_.add(part->steps, part->replies);
+    }
+
     std::string_view name() const override { return "chat"; }
+
+    std::string summary() const override {
+        return "A chat back end: gateways store messages in PostgreSQL and publish them to a Redis "
+               "stream, and workers answer them.";
+    }
+    std::span<const EmbeddedFile> stories() const override { return embedded_catalog(); }
+
+    std::span<const model::PartInfo* const> parts() const override { return parts_; }
+    const model::StepTable& steps() const override { return steps_; }
+    sim::KindMask activity() const override {
+        return SystemKind::activity() | sim::kinds_of<model::StatusChanged>;
+    }
+    std::span<const FaultInfo> faults() const override { return orders::faults(); }
+    model::AdminTargets admin_targets() const override {
+        return {.stream = keys::runs,
+                .group = keys::workers,
+                .table = keys::runs_table,
+                .consumer = {}};
+    }
+    bool survives_admin_commands() const override { return true; }
 
     std::vector<Member> members(const Scenario& scenario) const override {
         std::vector<Member> all;
-        for (std::string& node : node_names(scenario)) {
+        for (std::string& node : node_names(scenario.system)) {
             const Role role = role_of(scenario.system, node);
-            all.push_back({std::move(node), role});
+            Member& member = all.emplace_back(Member{std::move(node), role});
+            if (role == Role::user) member.orders = &orders::of_users;
+            if (role == Role::worker) member.orders = &orders::of_workers;
+            if (!model::is_server(role)) continue;
+            member.part = parts_[role == Role::broker ? 0 : 1];
+            member.orders = member.part->orders;
         }
         return all;
     }
@@ -172,23 +209,43 @@ public:
         Thresholds thresholds{.worker_request = worker.timeout,
                               .shortest_request = std::min(gateway, worker.timeout),
                               .longest_request = std::max(gateway, worker.timeout),
-                              .idle = worker.idle_threshold};
+                              .idle = worker.idle_threshold,
+                              .deliveries = worker.poison_threshold};
         if (uses_leases(worker.deduplicate)) thresholds.lease = worker.lease_time;
         return thresholds;
     }
-    void fields(json::Fields&, std::map<std::string, std::string>&) const override {
-        sim::ensure(false, "what is set of chat is a struct: see json::system_fields");
+    void fields(json::Fields& in, Scenario& scenario) const override {
+        json::system_fields(in, scenario.system);
     }
     const std::vector<Setting>& settings(const Scenario&) const override {
         return scenarios::settings();
     }
-    std::uint32_t most_deliveries(const Scenario& scenario) const override {
-        return scenario.system.worker.poison_threshold;
+    std::vector<WordSetting> word_settings(const Scenario&) const override {
+        return words_of_chat();
     }
-    Operated operated() const override { return {}; }
+    std::vector<std::string> smaller(const Scenario& scenario) const override {
+        return small_chat(scenario);
+    }
+    std::vector<ActorGroup> actor_groups(const Scenario& scenario,
+                                         const Plan& plan) const override {
+        return actors_of_chat(scenario.system, plan);
+    }
+    std::optional<std::string> why_not_exhaustive(const Scenario& scenario,
+                                                  std::uint64_t seed) const override {
+        return why_chat_is_too_large(scenario, seed);
+    }
 
     std::vector<Message> messages(const Scenario& scenario, std::uint64_t seed) const override {
-        return draw_messages(scenario, seed);
+        return draw_workload(scenario, seed);
+    }
+    std::uint64_t message_count(const Scenario& scenario) const override {
+        return scenarios::message_count(scenario.workload);
+    }
+    std::vector<MessageLife> lives(const Recording& recording) const override {
+        return lives_of_runs(recording);
+    }
+    std::unique_ptr<properties::StrainMeter> make_meter() const override {
+        return std::make_unique<properties::Traffic>();
     }
     std::optional<std::uint32_t> message_about(const Scenario&,
                                                std::string_view subject) const override {
@@ -202,6 +259,23 @@ public:
     }
     std::span<const properties::RarePathInfo> rare_paths() const override {
         return properties::rare_paths();
+    }
+    const std::vector<std::string>& default_promises() const override {
+        static const std::vector<std::string> all = {"exactly_one_reply", "no_run_lost",
+                                                     "one_run_per_intention"};
+        return all;
+    }
+    std::vector<std::string> totals() const override {
+        return {"intentions",   "attempted",     "accepted",  "told",     "published",
+                "delivered",    "executions",    "effects",   "absorbed", "refused",
+                "acknowledged", "recovered",     "forgotten", "lost",     "duplicated",
+                "unexpected",   "dead_lettered", "pending",   "unread"};
+    }
+    std::vector<std::string> check_totals() const override {
+        return {"attempted",    "accepted",   "told",       "published",     "delivered",
+                "claimed",      "executions", "failures",   "effects",       "absorbed",
+                "acknowledged", "recovered",  "forgotten",  "done",          "failed",
+                "replies",      "lost",       "duplicated", "dead_lettered", "pending"};
     }
 
     std::unique_ptr<Deployment> deploy(const Scenario& scenario, const Plan& plan,
@@ -219,6 +293,10 @@ public:
     bool prepares_alike(const Plan& one, const Plan& other) const override {
         return ChatWorld::losses_in(one) == ChatWorld::losses_in(other);
     }
+
+private:
+    std::array<const model::PartInfo*, 2> parts_ = {&model::redis_part(), &model::postgres_part()};
+    model::StepTable steps_;
 };
 
 }  // namespace

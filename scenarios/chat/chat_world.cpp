@@ -72,10 +72,11 @@ database::Configuration database_of(const Database& policy) {
 }
 
 /// A commit that waits for nothing does not wait for the replica either.
-DatabaseService::Replica replica_of(const Database& policy) {
+model::DatabaseService::Replica replica_of(const Database& policy) {
     const bool waits = policy.replication == Replication::synchronous &&
                        policy.synchronous_commit == SynchronousCommit::on;
-    return waits ? DatabaseService::Replica::keeps_up : DatabaseService::Replica::lags;
+    return waits ? model::DatabaseService::Replica::keeps_up
+                 : model::DatabaseService::Replica::lags;
 }
 
 /// What a node's draws go by whatever it is called.

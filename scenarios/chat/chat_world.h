@@ -1,15 +1,16 @@
 #pragma once
 
+#include <array>
 #include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/redis/part/service.h"
 #include "scenarios/chat/chat_database.h"
 #include "scenarios/chat/stage.h"
 #include "scenarios/chat/told.h"
-#include "scenarios/services/redis_service.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
 #include "scenarios/story/system_kind.h"
@@ -34,15 +35,9 @@ public:
     ChatWorld& operator=(const ChatWorld&) = delete;
 
     sim::World& world() override { return world_; }
-    StateSnapshot snapshot(sim::StepNumber after, sim::Instant at) const override {
-        return {.after = after,
-                .at = at,
-                .broker = broker_.snapshot(),
-                .database = database_.server().snapshot()};
-    }
-    std::uint64_t changes() const override { return broker_.changes() + database_.changes(); }
-    std::vector<sim::NodeId> waiting() const override { return broker_.waiting(); }
-    RedisService& broker() { return broker_; }
+    std::span<const model::Part* const> parts() const override { return parts_; }
+    std::unique_ptr<StateKey> make_state_key() override;
+    model::RedisService& broker() { return broker_; }
     ChatDatabase& database() { return database_; }
     /// The ids that users are told are appended there.
     void note_told(std::vector<sim::Subject>& told) { stage_.told = &told; }
@@ -66,8 +61,9 @@ private:
     void add_relays();
 
     sim::World world_;
-    RedisService broker_;
+    model::RedisService broker_;
     ChatDatabase database_;
+    std::array<const model::Part*, 2> parts_ = {&broker_, &database_};
     Stage stage_;
     std::vector<std::vector<std::uint32_t>> messages_of_user_;
     std::deque<ToldUser> told_users_;

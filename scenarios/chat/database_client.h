@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "model/chat/steps.h"
 #include "model/database/rows/results.h"
 #include "model/database/statements/statements.h"
 #include "model/operations.h"
-#include "model/steps.h"
 #include "scenarios/chat/chat_database.h"
 #include "scenarios/chat/connection_pool.h"
 #include "scenarios/story/policies.h"
@@ -112,15 +112,16 @@ private:
     /// The statement that `make` returns, which is built where the server will read it.
     template <class Make>
     Outcome<Result> send(model::Operation operation, sim::Subject about, const Make& make) {
-        return send_written(operation, about, [&make](DatabaseRequest& slot) {
+        return send_written(operation, about, [&make](model::DatabaseRequest& slot) {
             slot.unprepared().emplace<std::invoke_result_t<Make>>(sim::Made{make});
         });
     }
     template <class... Values>
     Outcome<Result> send_prepared(model::Operation operation, sim::Subject about,
                                   model::database::Prepared& prepared, const Values&... values) {
-        return send_written(operation, about,
-                            [&](DatabaseRequest& slot) { slot.execute(prepared, values...); });
+        return send_written(operation, about, [&](model::DatabaseRequest& slot) {
+            slot.execute(prepared, values...);
+        });
     }
     template <class Write>
     Outcome<Result> send_written(model::Operation operation, sim::Subject about,

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "scenarios/chat/broker_client.h"
 #include "scenarios/chat/database_client.h"
 #include "scenarios/story/scenario.h"

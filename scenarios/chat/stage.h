@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
+#include "model/redis/part/service.h"
 #include "model/subjects.h"
 #include "scenarios/chat/chat_database.h"
 #include "scenarios/chat/connection_pool.h"
 #include "scenarios/chat/idempotency_key.h"
-#include "scenarios/services/redis_service.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/policies.h"
 #include "scenarios/story/scenario.h"
@@ -39,7 +39,7 @@ using GatewayInbox = sim::Inbox<Submission, SubmissionAnswer>;
 /// What the actors of one trial share: the system they are part of, and the servers they know.
 struct Stage {
     const Scenario& scenario;
-    RedisService& broker;
+    model::RedisService& broker;
     ChatDatabase& database;
     std::vector<std::unique_ptr<GatewayInbox>> inboxes = {};
     std::vector<sim::NodeId> gateways = {};

@@ -1,6 +1,6 @@
 #include "scenarios/chat/told.h"
 
-#include "scenarios/story/orders.h"
+#include "scenarios/chat/orders.h"
 
 namespace redeliver::scenarios {
 

@@ -12,9 +12,7 @@ namespace {
 Vocabulary servers_of(const Scenario& scenario) {
     std::vector<std::string> servers;
     for (Member& member : system_of(scenario).members(scenario))
-        if (member.role == Role::broker || member.role == Role::database ||
-            member.role == Role::service)
-            servers.push_back(std::move(member.name));
+        if (model::is_server(member.role)) servers.push_back(std::move(member.name));
     return {"server", std::move(servers)};
 }
 
@@ -24,12 +22,21 @@ Vocabulary operations_of(const Scenario& scenario) {
     return {"operation", std::move(texts)};
 }
 
+Vocabulary with(const Vocabulary& nodes, const std::vector<std::string>& more) {
+    std::vector<std::string> all = nodes.words();
+    all.insert(all.end(), more.begin(), more.end());
+    return {"node", std::move(all)};
+}
+
 }  // namespace
 
 CastNames::CastNames(const Scenario& scenario, std::uint64_t last_message)
     : kind_(scenario.kind),
-      system_(scenario.system),
+      members_(system_of(scenario).members(scenario)),
+      selectors_(system_of(scenario).selectors(scenario)),
       nodes_("node", node_names(scenario)),
+      targets_(with(nodes_, selectors_)),
+      far_ends_(with(nodes_, {std::string(sim::all_other_nodes)})),
       servers_(servers_of(scenario)),
       operations_(operations_of(scenario)),
       last_message_(last_message) {}
@@ -40,6 +47,21 @@ void CastNames::add_absent(const std::vector<std::string>& nodes) {
     std::ranges::copy_if(nodes, std::back_inserter(all),
                          [&](const std::string& node) { return !nodes_.contains(node); });
     nodes_ = Vocabulary("node", std::move(all));
+    targets_ = with(nodes_, selectors_);
+    far_ends_ = with(nodes_, {std::string(sim::all_other_nodes)});
+}
+
+const model::OrderInfo* CastNames::orders_of(std::string_view target) const {
+    const bool is_selector = std::ranges::count(selectors_, target) > 0;
+    // A node that a setting has removed takes the orders of the others of its name.
+    const auto stem = [](std::string_view node) { return node.substr(0, node.rfind('-')); };
+    for (const Member& member : members_)
+        if (member.name == target) return member.orders;
+    for (const Member& member : members_)
+        if (member.orders != nullptr &&
+            (is_selector ? member.role == Role::broker : stem(member.name) == stem(target)))
+            return member.orders;
+    return nullptr;
 }
 
 bool CastNames::is_subject(std::string_view text) const {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "scenarios/json/vocabulary.h"
-#include "scenarios/story/scenario.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::scenarios::json {
 
@@ -17,7 +17,12 @@ public:
     /// Lets faults name these nodes too, which the system does without.
     void add_absent(const std::vector<std::string>& nodes);
 
-    const System& system() const { return system_; }
+    /// The orders that a node, or the part that a selector chooses from, takes; or null.
+    const model::OrderInfo* orders_of(std::string_view target) const;
+    /// Nodes and selectors.
+    const Vocabulary& targets() const { return targets_; }
+    /// Nodes and `*`.
+    const Vocabulary& far_ends() const { return far_ends_; }
     const Vocabulary& nodes() const { return nodes_; }
     /// Nodes that can fail over.
     const Vocabulary& servers() const { return servers_; }
@@ -29,8 +34,11 @@ public:
 
 private:
     const SystemKind* kind_;
-    System system_;
+    std::vector<Member> members_;
+    std::vector<std::string> selectors_;
     Vocabulary nodes_;
+    Vocabulary targets_;
+    Vocabulary far_ends_;
     Vocabulary servers_;
     Vocabulary operations_;
     std::uint64_t last_message_;

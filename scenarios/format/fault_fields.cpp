@@ -2,11 +2,9 @@
 
 #include <array>
 
-#include "model/operations.h"
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
-#include "scenarios/story/orders.h"
 
 namespace redeliver::scenarios::json {
 
@@ -37,7 +35,7 @@ void fields_of(Fields& in, sim::Slow& slow, const CastNames&) {
     in.require({"lasts"});
 }
 void fields_of(Fields& in, sim::Partition& partition, const CastNames& names) {
-    in.one_of("to", partition.to, names.nodes());
+    in.one_of("to", partition.to, names.far_ends());
     in.duration("lasts", partition.lasts);
     in.word("ways", partition.ways);
     in.require({"to", "lasts"});
@@ -110,7 +108,7 @@ bool is_work_point(sim::Point point) { return point >= sim::Point::start; }
 
 void step_fields(Fields& in, sim::AtStep& step, const CastNames& names) {
     in.one_of("operation", step.operation, names.operations());
-    const bool is_work = step.operation == model::text(model::Operation::work);
+    const bool is_work = step.operation == "work";
     in.prose("subject", step.subject, max_name);
     if (!step.subject.empty()) reject_unknown_subject(in, step.subject, names);
     in.number("occurrence", step.occurrence, {1, max_messages});
@@ -141,27 +139,27 @@ void when_fields(Fields& in, sim::When& when, const CastNames& names) {
 // ------------------------------------------------------------------ both
 
 void reject_misunderstood(Fields& in, const std::string& target, const sim::Order& order,
-                          const System& system) {
+                          const CastNames& names) {
     if (target.empty()) in.reject("order", "an order names the \"target\" that is told");
-    const std::string allowed = orders::vocabulary_of(system, target);
-    if (allowed.empty())
-        in.reject("order", fmt::format("\"{}\" takes no orders: redis, postgres, users and "
-                                       "workers do",
-                                       printable(target, 60)));
-    if (!orders::understood_by(system, target, order.words))
+    const model::OrderInfo* const orders = names.orders_of(target);
+    if (orders == nullptr)
+        return in.reject("order", fmt::format("\"{}\" takes no orders: redis, postgres, users and "
+                                              "workers do",
+                                              printable(target, 60)));
+    if (!orders->understands(order.words))
         in.reject("order", fmt::format("found \"{}\", which {} does not understand; allowed: {}",
-                                       printable(order.words, 60), target, allowed));
-    if (orders::take_time(order.words) != (order.lasts > sim::Duration::zero()))
+                                       printable(order.words, 60), target, orders->allowed));
+    const bool lasts = orders->lasts(order.words);
+    if (lasts != (order.lasts > sim::Duration::zero()))
         in.reject("order",
-                  orders::take_time(order.words)
-                      ? fmt::format("\"{}\" needs \"lasts\", how long", order.words)
-                      : fmt::format("\"{}\" is done at once: without \"lasts\"", order.words));
+                  lasts ? fmt::format("\"{}\" needs \"lasts\", how long", order.words)
+                        : fmt::format("\"{}\" is done at once: without \"lasts\"", order.words));
 }
 
 void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& names) {
     const auto* const step = std::get_if<sim::AtStep>(&fault.when);
     if (std::holds_alternative<sim::Drop>(fault.what) &&
-        (step == nullptr || step->operation == model::text(model::Operation::work)))
+        (step == nullptr || step->operation == "work"))
         in.reject("drop",
                   "a message is dropped at a step of a request, not at an instant or in "
                   "the middle of work");
@@ -169,7 +167,9 @@ void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& nam
         if (partition->to == fault.target)
             in.reject("partition", "a partition lies between two different nodes");
     if (const auto* const order = std::get_if<sim::Order>(&fault.what))
-        reject_misunderstood(in, fault.target, *order, names.system());
+        reject_misunderstood(in, fault.target, *order, names);
+    if (std::holds_alternative<sim::Failover>(fault.what) && names.servers().words().empty())
+        in.reject("failover", "only a server fails over, and this system has none");
     if (std::holds_alternative<sim::Failover>(fault.what) &&
         !names.servers().contains(fault.target))
         in.reject("failover",
@@ -182,20 +182,19 @@ void fault_fields(Fields& in, sim::Fault& fault, const CastNames& names) {
     if (in.has("target",
                fault.target.empty() ? Fields::Presence::absent : Fields::Presence::present) ==
         Fields::Presence::present)
-        in.one_of("target", fault.target, names.nodes());
+        in.one_of("target", fault.target, names.targets());
     what_fields(in, fault.what, names);
     reject_impossible(in, fault, names);
 }
 
 void random_fields(Fields& in, std::map<FaultKind, Intensity>& random) {
-    const Words words = words_of(FaultKind{});
-    for (std::size_t number = 0; number < words.size(); ++number) {
-        const auto kind = static_cast<FaultKind>(number);
+    for (const FaultInfo& info : fault_kinds()) {
+        const FaultKind kind = info.kind;
         const auto current =
             random.contains(kind) ? Fields::Presence::present : Fields::Presence::absent;
-        if (in.has(words[number], current) == Fields::Presence::absent) continue;
+        if (in.has(info.name, current) == Fields::Presence::absent) continue;
         Intensity& intensity = random[kind];
-        in.span(words[number], intensity.least, intensity.most, intensities);
+        in.span(info.name, intensity.least, intensity.most, intensities);
     }
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "properties/chat/rare_paths.h"
 #include "properties/checking/property.h"
 #include "scenarios/format/writer.h"
 #include "scenarios/json/printable.h"
@@ -20,37 +19,24 @@ Vocabulary promise_names(const SystemKind& system) {
     return {"promise", std::move(words)};
 }
 
-const Vocabulary& rare_path_names() {
-    static const Vocabulary names = [] {
-        std::vector<std::string> words;
-        for (const auto& each : properties::rare_paths()) words.emplace_back(each.name);
-        return Vocabulary{"rare path", std::move(words)};
-    }();
-    return names;
+Vocabulary rare_path_names(const SystemKind& system) {
+    std::vector<std::string> words;
+    for (const auto& each : system.rare_paths()) words.emplace_back(each.name);
+    return {"rare path", std::move(words)};
 }
 
-const Vocabulary& total_names() {
-    static const Vocabulary names = {
-        "total",
-        {"intentions", "attempted", "accepted", "told", "published", "delivered", "executions",
-         "effects", "absorbed", "refused", "acknowledged", "recovered", "forgotten", "lost",
-         "duplicated", "unexpected", "dead_lettered", "pending", "unread"}};
-    return names;
-}
-
-const Vocabulary& system_pointers() {
-    static const Vocabulary pointers = [] {
-        System defaults;
-        Writer writer;
-        system_fields(writer, defaults);
-        std::vector<std::string> words;
-        const Value system = writer.take();
-        for (const Value& part : system.children)
-            for (const Value& member : part.children)
-                words.push_back(fmt::format("/system/{}/{}", part.key, member.key));
-        return Vocabulary{"value of the system", std::move(words)};
-    }();
-    return pointers;
+Vocabulary system_pointers(const SystemKind& system) {
+    Scenario defaults;
+    Writer writer;
+    system.fields(writer, defaults);
+    std::vector<std::string> words;
+    const Value written = writer.take();
+    for (const Value& part : written.children) {
+        if (part.kind != Value::Kind::object) words.push_back("/system/" + part.key);
+        for (const Value& member : part.children)
+            words.push_back(fmt::format("/system/{}/{}", part.key, member.key));
+    }
+    return {"value of the system", std::move(words)};
 }
 
 CastNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
@@ -84,12 +70,7 @@ void totals_fields(Fields& in, std::map<std::string, std::uint64_t>& totals,
     });
 }
 
-void check_fields(Fields& in, Check& check) {
-    static const std::vector<std::string> names = {
-        "attempted",    "accepted",   "told",       "published",     "delivered",
-        "claimed",      "executions", "failures",   "effects",       "absorbed",
-        "acknowledged", "recovered",  "forgotten",  "done",          "failed",
-        "replies",      "lost",       "duplicated", "dead_lettered", "pending"};
+void check_fields(Fields& in, Check& check, const std::vector<std::string>& names) {
     in.span("messages", check.first, check.last, {1, max_messages});
     const auto is_shared =
         check.shared.empty() ? Fields::Presence::absent : Fields::Presence::present;
@@ -110,37 +91,54 @@ void expectation_fields(Fields& in, Expectations& expect, const SystemKind& syst
     for (const std::string& each : expect.breaks)
         if (std::ranges::find(expect.holds, each) != expect.holds.end())
             in.reject("breaks", fmt::format("found \"{}\", which \"holds\" names as well", each));
-    in.several_of("reaches", expect.reaches, rare_path_names());
-    totals_fields(in, expect.totals, total_names().words());
+    if (system.rare_paths().empty()) {
+        in.texts("reaches", expect.reaches, max_name);
+        if (!expect.reaches.empty())
+            in.reject(
+                "reaches",
+                fmt::format("found \"{}\", but {} declares no rare paths; add one with rare_path()",
+                            printable(expect.reaches.front(), 60), system.name()));
+    } else {
+        in.several_of("reaches", expect.reaches, rare_path_names(system));
+    }
+    totals_fields(in, expect.totals, system.totals());
     const auto has_checks =
         expect.checks.empty() ? Fields::Presence::absent : Fields::Presence::present;
-    if (in.has("checks", has_checks) == Fields::Presence::present)
-        in.objects("checks", expect.checks, most_checks, check_fields);
+    if (in.has("checks", has_checks) == Fields::Presence::present) {
+        const std::vector<std::string> names = system.check_totals();
+        in.objects("checks", expect.checks, most_checks, [&](Fields& inner, Check& check) {
+            if (names.empty())
+                inner.reject("", fmt::format("{} cannot evaluate checks; declare a total() and "
+                                             "expect it under \"totals\"",
+                                             system.name()));
+            check_fields(inner, check, names);
+        });
+    }
     in.word("excuse", expect.excuse);
 }
 
 namespace {
 
-void twin_fields(Fields& in, std::optional<Twin>& twin) {
+void twin_fields(Fields& in, std::optional<Twin>& twin, const SystemKind& system) {
     const auto current = twin ? Fields::Presence::present : Fields::Presence::absent;
     if (in.has("repaired_by", current) == Fields::Presence::absent) return;
     if (!twin) twin.emplace();
     in.object("repaired_by", [&](Fields& inner) {
         inner.name("scenario", twin->scenario);
-        inner.one_of("differs", twin->differs, system_pointers());
+        inner.one_of("differs", twin->differs, system_pointers(system));
         inner.require({"scenario", "differs"});
     });
 }
 
 /// Drawn, they would strike nobody, and the story would stay green.
 void reject_faults_of_nobody(Fields& in, const Scenario& scenario) {
-    std::vector<Role> roles;
-    for (const Member& member : system_of(scenario).members(scenario)) roles.push_back(member.role);
+    if (scenario.faults.random.empty()) return;
+    const std::vector<Member> members = system_of(scenario).members(scenario);
     std::vector<std::string_view> possible;
-    for (const FaultKindInfo& info : fault_kinds())
-        if (can_strike(info.kind, roles)) possible.push_back(info.name);
+    for (const FaultInfo& info : fault_kinds())
+        if (can_strike(info.kind, members)) possible.push_back(info.name);
     for (const auto& [kind, intensity] : scenario.faults.random)
-        if (intensity.most > 0 && !can_strike(kind, roles))
+        if (intensity.most > 0 && !can_strike(kind, members))
             in.reject("random",
                       fmt::format("found \"{}\", which can strike nobody in {}; allowed: {}",
                                   info_of(kind).name, system_of(scenario).name(),
@@ -156,15 +154,14 @@ void system_fields(Fields& in, Scenario& scenario) {
         std::string name{system_of(scenario).name()};
         in.prose("kind", name, max_name);
         const SystemKind* const found = find_system(name);
-        if (found == nullptr && name != chat_system().name())
+        if (found == nullptr)
             in.reject("kind",
                       fmt::format("found \"{}\", a system that is not part of this program: "
                                   "the program that wrote the file knows it",
                                   printable(name, 60)));
-        scenario.kind = found;
+        scenario.kind = found == built_in_systems().front() ? nullptr : found;
     }
-    if (scenario.kind == nullptr) return system_fields(in, scenario.system);
-    scenario.kind->fields(in, scenario.settings);
+    system_of(scenario).fields(in, scenario);
 }
 
 void scenario_fields(Fields& in, Scenario& scenario) {
@@ -176,14 +173,14 @@ void scenario_fields(Fields& in, Scenario& scenario) {
     CastNames names = names_in(scenario);
     in.object("faults", [&](Fields& inner) {
         faults_fields(inner, scenario.faults, names);
-        if (scenario.kind != nullptr) reject_faults_of_nobody(inner, scenario);
+        reject_faults_of_nobody(inner, scenario);
     });
     schedule_fields(in, scenario.schedule, names);
     in.object("expect", [&](Fields& inner) {
         expectation_fields(inner, scenario.expect, system_of(scenario));
     });
     in.number("seeds", scenario.seeds, {1, max_seeds});
-    twin_fields(in, scenario.repaired_by);
+    twin_fields(in, scenario.repaired_by, system_of(scenario));
     in.duration("quiet", scenario.quiet, {.least = std::chrono::seconds{1}});
     in.number("stream_bound", scenario.stream_bound, {0, 1'000'000'000});
     in.require({"name", "story"});

@@ -36,10 +36,9 @@ CastNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
                    std::uint64_t generated);
 
 /// JSON pointers of all values under `/system`.
-const Vocabulary& system_pointers();
-/// Names of the promises, the rare paths and the totals that a scenario can expect something of.
+Vocabulary system_pointers(const SystemKind& system);
+/// Names of the promises and the rare paths that a scenario can expect something of.
 Vocabulary promise_names(const SystemKind& system);
-const Vocabulary& rare_path_names();
-const Vocabulary& total_names();
+Vocabulary rare_path_names(const SystemKind& system);
 
 }  // namespace redeliver::scenarios::json

@@ -53,7 +53,7 @@ public:
              .timeout = timeout_,
              .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
                                               : sim::Network::Continuity::any_session},
-            [&](scenarios::DatabaseRequest& slot) { slot.unprepared() = query.statement; });
+            [&](model::DatabaseRequest& slot) { slot.unprepared() = query.statement; });
         if (!outcome.arrived()) is_cut_off_ = (begins || is_in_transaction_) && !ends;
         is_in_transaction_ = outcome.arrived() && !ends && (begins || is_in_transaction_);
         if (!is_in_transaction_) about_ = sim::Subject::none;
@@ -104,12 +104,15 @@ Outcome<SqlAnswer> DatabaseClient::query(std::string_view sql,
 
 Database::Database(System& system, std::string_view tables)
     : server_(std::make_unique<own::DatabaseServer>(system.backstage(), own::read_tables(tables))) {
-    own::Backstage& backstage = system.backstage();
-    server_->attach(backstage.add_node({.name = std::string(scenarios::database_name),
-                                        .service = server_.get(),
-                                        .obedient = server_.get()},
-                                       scenarios::Role::database));
-    backstage.add_database(*server_);
+    if (system.world().find_node(model::postgres_node_name))
+        throw std::logic_error("a system has one database at most");
+    server_->attach(system.add_node(*server_,
+                                    {.name = std::string(model::postgres_node_name),
+                                     .service = server_.get(),
+                                     .obedient = server_.get()},
+                                    scenarios::Role::database));
+    for (const database::Table& table : server_->tables().schema.tables)
+        system.backstage().add_table(table.name);
 }
 
 Database::~Database() = default;

@@ -83,22 +83,9 @@ std::optional<sim::Subject> DatabaseServer::message_in(database::RowView values)
     return {};
 }
 
-database::Snapshot DatabaseServer::snapshot() const {
-    database::Snapshot all = server().snapshot();
-    const auto read = [&](std::size_t table, database::Snapshot::Row& row) {
-        for (std::size_t column = 0; column < row.size(); ++column)
-            if (!row[column].is_null())
-                row[column] = column_text(row[column], tables_.traits[table][column]);
-    };
-    for (std::size_t table = 0; table < all.tables.size(); ++table)
-        for (database::Snapshot::Row& row : all.tables[table].rows) read(table, row);
-    for (auto& transaction : all.transactions)
-        for (auto& change : transaction.changes) {
-            read(index(change.table), change.before);
-            read(index(change.table), change.after);
-        }
-    for (auto& lock : all.locks) read(index(lock.table), lock.row);
-    return all;
+std::string DatabaseServer::cell_text(std::size_t table, std::size_t column,
+                                      const database::Value& value) const {
+    return column_text(value, tables_.traits[table][column]);
 }
 
 void DatabaseServer::report(const database::Event& event) {

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
+#include "model/database/part/service.h"
 #include "model/database/server/snapshot.h"
 #include "scenarios/own/sql.h"
-#include "scenarios/services/database_service.h"
 #include "sim/operation.h"
 
 namespace redeliver::own {
@@ -15,7 +15,7 @@ class Backstage;
 
 /// The database of a system of one's own. Whatever is committed to its tables is told as steps, and
 /// counts for promises about rows.
-class DatabaseServer final : public scenarios::DatabaseService {
+class DatabaseServer final : public model::DatabaseService {
 public:
     DatabaseServer(Backstage& backstage, Tables tables);
 
@@ -26,11 +26,9 @@ public:
     /// The message that one of these values is the key of.
     std::optional<sim::Subject> message_in(model::database::RowView values) const;
 
-    /// As people read it: reports take numbers in some columns for what they are in the chat back
-    /// end, so here all is text.
-    model::database::Snapshot snapshot() const;
-
 private:
+    std::string cell_text(std::size_t table, std::size_t column,
+                          const model::database::Value& value) const override;
     void report(const model::database::Event& event) override;
     void forget(const model::database::Forgotten& forgotten);
     /// `more`: by how many rows there are more than before.

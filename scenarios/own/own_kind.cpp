@@ -6,15 +6,17 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <utility>
 
-#include "properties/chat/streams.h"
 #include "scenarios/format/fields.h"
 #include "scenarios/json/units.h"
+#include "scenarios/own/own_referee.h"
 
 namespace redeliver::own {
 
 using namespace std::chrono_literals;
+using model::is_server;
 using scenarios::Duration;
 using scenarios::FaultKind;
 using scenarios::Role;
@@ -25,18 +27,7 @@ namespace {
 /// A trial of a small system has a few thousand events; whoever needs so many goes round in
 /// circles.
 constexpr std::uint64_t most_events = 2'000'000;
-
-/// So many processes that end with an exception tell enough: each starts anew and meets the same.
-constexpr std::uint64_t enough_throws = 100;
-
-bool is_server(Role role) {
-    return role == Role::broker || role == Role::database || role == Role::service;
-}
-
-/// After so long without anything new a system is looked at: perhaps nothing is left to do.
-constexpr Duration breather = 3s;
-/// Who polls sleeps for no longer.
-constexpr Duration nap = 1s;
+constexpr std::uint64_t events_each = 200;
 
 /// `payer-1, payer-2 with redis, card.`
 std::string members_text(const std::vector<scenarios::Member>& members) {
@@ -50,74 +41,50 @@ std::string members_text(const std::vector<scenarios::Member>& members) {
                        actors.empty() || servers.empty() ? "" : " with ", fmt::join(servers, ", "));
 }
 
+TrialListener trial_listener;
+
+/// Reports are made for the parts, promises, totals and paths of the default settings.
+bool has_same_shape(const Declared& one, const Declared& other) {
+    const auto name = [](const auto& each) { return each.name; };
+    return one.parts == other.parts && one.totals == other.totals &&
+           std::ranges::equal(one.paths, other.paths, {}, name, name) &&
+           one.promises.size() == other.promises.size();
+}
+
+}  // namespace
+
 Duration longest_of(const std::set<Duration>& waits) {
     return waits.empty() ? Duration{60s} : *waits.rbegin();
 }
 
-TrialListener trial_listener;
-
-/// Ends a trial when nothing is left to do, or when nothing has come about for longer than the
-/// system waits for anything.
-class OwnReferee final : public scenarios::Referee, private sim::StepSink {
-public:
-    explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
-
-    void watch(scenarios::Deployment& deployment, const Scenario& scenario,
-               const scenarios::Plan& plan, Judges) override {
-        backstage_ = &dynamic_cast<Backstage&>(deployment);
-        messages_ = plan.messages.size();
-        faults_until_ = sim::at(faults_until(scenario));
-        quiet_ = std::max(scenario.quiet, 2 * longest_of(kind_.durations(scenario)));
-        next_look_ = {};
-        looked_restful_.reset();
-        streams_.clear();
-        deployment.world().recorder().add_sink(*this, properties::Streams::kinds);
+std::string story_name(std::string_view type) {
+    std::string name;
+    for (const char each : type) {
+        const bool is_capital = each >= 'A' && each <= 'Z';
+        const bool is_plain = (each >= 'a' && each <= 'z') || (each >= '0' && each <= '9');
+        if ((is_capital || !is_plain) && !name.empty() && name.back() != '-') name += '-';
+        if (is_capital) name += static_cast<char>(each - 'A' + 'a');
+        if (is_plain) name += each;
     }
-    std::optional<sim::Ending> ending(sim::Instant now) const override {
-        if (backstage_->throws() >= enough_throws) return sim::Ending::quiet;
-        if (backstage_->sent() < messages_) return {};
-        if (now >= std::max(backstage_->last_progress() + breather, next_look_)) {
-            next_look_ = now + nap;
-            const bool is_at_rest = streams_.unread() + streams_.pending_rows() == 0 &&
-                                    backstage_->world().is_at_rest(next_look_);
-            // Whoever sleeps for less than that may poll, or be at work: the next look will tell.
-            if (is_at_rest && looked_restful_ && *looked_restful_ > backstage_->last_progress())
-                return sim::Ending::settled;
-            looked_restful_ = is_at_rest ? std::optional(now) : std::nullopt;
-        }
-        // It may be the worker alone that knows for how long it leaves a message to others.
-        const Duration quiet = std::max(quiet_, 2 * backstage_->longest_patience());
-        if (now < std::max(backstage_->last_progress(), faults_until_) + quiet) return {};
-        return sim::Ending::quiet;
-    }
-    std::uint64_t submitted() const override { return backstage_->sent(); }
-    scenarios::Judged judge(const Scenario&, sim::Ending ending) override {
-        return backstage_->judge(ending);
-    }
-
-private:
-    void observe(const sim::Step& step) override { streams_.observe(step); }
-
-    const OwnKind& kind_;
-    Backstage* backstage_ = nullptr;
-    properties::Streams streams_;
-    mutable sim::Instant next_look_{};
-    mutable std::optional<sim::Instant> looked_restful_;
-    std::size_t messages_ = 0;
-    sim::Instant faults_until_{};
-    Duration quiet_{};
-};
-
-}  // namespace
+    return name;
+}
 
 void listen_to_trials(TrialListener listener) { trial_listener = std::move(listener); }
 
-OwnKind::OwnKind(std::string name, Backstage::Make make)
-    : name_(std::move(name)), make_(std::move(make)), usual_(declared({})) {
+OwnKind::OwnKind(std::string name, Backstage::Make make, const Traits& traits)
+    : name_(std::move(name)), make_(std::move(make)), traits_(traits), usual_(declared({})) {
     for (const DeclaredSetting& each : usual_.settings) settings_.push_back(each.setting);
+    for (const properties::PromiseInfo& each : usual_.promises)
+        promise_names_.emplace_back(each.name);
+    for (const model::PartInfo* const part : usual_.parts) steps_.add(part->steps, part->replies);
+}
+
+std::string OwnKind::summary() const {
+    return traits_.summary.empty() ? members_text(usual_.members) : std::string(traits_.summary);
 }
 
 const Declared& OwnKind::declared(const std::map<std::string, std::string>& settings) const {
+    const std::lock_guard lock(mutex_);
     const auto known = known_.find(settings);
     if (known != known_.end()) return known->second;
     Scenario scenario;
@@ -126,6 +93,9 @@ const Declared& OwnKind::declared(const std::map<std::string, std::string>& sett
     const scenarios::Plan nothing{.messages = {}, .faults = {}};
     sim::StackPool stacks;
     const Backstage backstage(make_, scenario, nothing, 1, stacks, {});
+    if (!settings.empty() && !has_same_shape(backstage.declared(), usual_))
+        throw std::logic_error(fmt::format(
+            "the settings of {} must not change its parts, promises, totals or rare paths", name_));
     return known_.emplace(settings, backstage.declared()).first->second;
 }
 
@@ -150,6 +120,7 @@ std::set<Duration> OwnKind::durations(const Scenario& scenario) const {
 }
 
 Duration OwnKind::claimed_after(const Scenario& scenario) const {
+    const std::lock_guard lock(mutex_);
     if (const auto known = claimed_after_.find(scenario.settings); known != claimed_after_.end())
         return known->second;
     Scenario calm = story().value();
@@ -178,8 +149,8 @@ scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
     return thresholds;
 }
 
-void OwnKind::fields(scenarios::json::Fields& in,
-                     std::map<std::string, std::string>& settings) const {
+void OwnKind::fields(scenarios::json::Fields& in, Scenario& scenario) const {
+    std::map<std::string, std::string>& settings = scenario.settings;
     for (const DeclaredSetting& each : usual_.settings) {
         const std::string& path = each.setting.path;
         const auto set = settings.find(path);
@@ -215,7 +186,9 @@ void OwnKind::fields(scenarios::json::Fields& in,
     }
 }
 
-std::vector<scenarios::Message> OwnKind::messages(const Scenario& scenario, std::uint64_t) const {
+std::vector<scenarios::Message> OwnKind::messages(const Scenario& scenario,
+                                                  std::uint64_t seed) const {
+    if (usual_.workload) return draw_workload(scenario, seed);
     if (!scenario.workload.messages.empty()) return scenario.workload.messages;
     std::vector<scenarios::Message> all;
     const std::size_t count = declared(scenario.settings).messages.size();
@@ -223,8 +196,23 @@ std::vector<scenarios::Message> OwnKind::messages(const Scenario& scenario, std:
     return all;
 }
 
+std::uint64_t OwnKind::message_count(const Scenario& scenario) const {
+    return usual_.workload ? scenarios::message_count(scenario.workload)
+                           : messages(scenario, 1).size();
+}
+
+std::vector<std::string> OwnKind::smaller(const Scenario& scenario) const {
+    constexpr std::uint32_t few = 3;
+    if (!usual_.workload) return {};
+    return {"faults.pinned=[]", small_workload(scenario.workload, few)};
+}
+
 std::optional<std::uint32_t> OwnKind::message_about(const Scenario& scenario,
                                                     std::string_view subject) const {
+    if (usual_.workload) {
+        const std::uint32_t number = sim::number_in({.prefix = *usual_.workload}, subject);
+        return number == 0 ? std::nullopt : std::optional(number);
+    }
     const std::vector<std::string>& messages = declared(scenario.settings).messages;
     const auto found = std::ranges::find(messages, subject);
     if (found == messages.end()) return {};
@@ -235,7 +223,8 @@ std::unique_ptr<scenarios::Deployment> OwnKind::deploy(const Scenario& scenario,
                                                        const scenarios::Plan& plan,
                                                        std::uint64_t seed, sim::StackPool& stacks,
                                                        sim::World::Budget budget) const {
-    budget.events = std::min(budget.events, most_events);
+    budget.events =
+        std::min(budget.events, std::max(most_events, events_each * plan.messages.size()));
     if (trial_listener) trial_listener(scenario, plan, seed);
     return std::make_unique<Backstage>(make_, scenario, plan, seed, stacks, budget);
 }
@@ -247,9 +236,9 @@ std::unique_ptr<scenarios::Referee> OwnKind::make_referee() const {
 std::optional<Scenario> OwnKind::story() const {
     Scenario story;
     story.name = name_;
-    story.story = members_text(usual_.members);
+    story.story = summary();
     story.kind = this;
-    story.workload.runs = 0;
+    if (!usual_.workload) story.workload.runs = 0;
     story.seeds = 100;
     const auto has = [&](auto is_wanted) {
         return std::ranges::any_of(usual_.members, is_wanted, &scenarios::Member::role);
@@ -260,15 +249,14 @@ std::optional<Scenario> OwnKind::story() const {
                                {FaultKind::pause_worker, {0, 1}},
                                {FaultKind::pause_near, {0, 1}}};
     // Whoever sends messages can call servers too.
-    if (has(is_server) && (has_actors || !usual_.messages.empty())) {
+    if (has(is_server) && (has_actors || !usual_.messages.empty() || usual_.workload)) {
         story.faults.random[FaultKind::lose_request] = {0, 1};
         story.faults.random[FaultKind::lose_reply] = {0, 1};
         if (has_actors)
             for (const FaultKind kind : {FaultKind::reset, FaultKind::cut_off})
                 story.faults.random[kind] = {0, 1};
     }
-    for (const properties::PromiseInfo& promise : usual_.promises)
-        story.expect.holds.emplace_back(promise.name);
+    story.expect.holds = promise_names_;
     return story;
 }
 

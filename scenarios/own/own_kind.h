@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "scenarios/own/backstage.h"
-#include "scenarios/story/orders.h"
 #include "scenarios/story/system_kind.h"
 
 namespace redeliver::own {
@@ -19,36 +18,51 @@ using TrialListener =
     std::function<void(const scenarios::Scenario&, const scenarios::Plan&, std::uint64_t seed)>;
 void listen_to_trials(TrialListener listener);
 
+/// What a class that derives from System may say of itself, in static members of these names.
+struct Traits {
+    std::string_view summary = {};
+    std::span<const scenarios::EmbeddedFile> stories = {};
+    /// It keeps no global state, so its trials can run side by side.
+    bool runs_in_threads = false;
+};
+
+/// The longest of a system's durations, or a minute if it has none.
+Duration longest_of(const std::set<Duration>& waits);
+
+/// `card-payments` of `CardPayments`.
+std::string story_name(std::string_view type);
+
 /// A class that derives from System, as search, explanation and reports know it.
 class OwnKind final : public scenarios::SystemKind {
 public:
     /// `name` is what files and commands call it. Throws what the constructor of the system throws.
-    OwnKind(std::string name, Backstage::Make make);
+    OwnKind(std::string name, Backstage::Make make, const Traits& traits = {});
 
     std::string_view name() const override { return name_; }
     std::string program() const override { return program_; }
     /// What commands that show its trials begin with.
     void set_program(std::string program) { program_ = std::move(program); }
 
+    std::string summary() const override;
+    std::span<const scenarios::EmbeddedFile> stories() const override { return traits_.stories; }
+    std::span<const model::PartInfo* const> parts() const override { return usual_.parts; }
+    const model::StepTable& steps() const override { return steps_; }
+    std::vector<std::string> selectors(const scenarios::Scenario& scenario) const override {
+        return declared(scenario.settings).selectors;
+    }
     std::vector<scenarios::Member> members(const scenarios::Scenario& scenario) const override;
     std::vector<std::string> operations(const scenarios::Scenario& scenario) const override;
     /// Its settings that are durations.
     std::set<Duration> durations(const scenarios::Scenario& scenario) const;
     /// Runs the system once without faults, for a threshold may be a constant in its code.
     scenarios::Thresholds thresholds(const scenarios::Scenario& scenario) const override;
-    void fields(scenarios::json::Fields& in,
-                std::map<std::string, std::string>& settings) const override;
+    void fields(scenarios::json::Fields& in, scenarios::Scenario& scenario) const override;
     const std::vector<scenarios::Setting>& settings(const scenarios::Scenario&) const override {
         return settings_;
     }
-    std::uint32_t most_deliveries(const scenarios::Scenario&) const override { return 0; }
-    scenarios::Operated operated() const override {
-        using scenarios::orders::anything;
-        return {.stream = anything, .group = anything, .table = anything, .consumer = anything};
-    }
-    bool runs_in_threads() const override { return false; }
-    /// No system is expected to survive what is deleted from under it.
-    bool is_meddled_with() const override { return false; }
+    std::vector<std::string> smaller(const scenarios::Scenario& scenario) const override;
+    bool runs_in_threads() const override { return traits_.runs_in_threads; }
+    std::uint64_t message_count(const scenarios::Scenario& scenario) const override;
     std::vector<scenarios::Message> messages(const scenarios::Scenario& scenario,
                                              std::uint64_t seed) const override;
     std::optional<std::uint32_t> message_about(const scenarios::Scenario& scenario,
@@ -56,7 +70,11 @@ public:
     const std::vector<properties::PromiseInfo>& promises() const override {
         return usual_.promises;
     }
-    std::span<const properties::RarePathInfo> rare_paths() const override { return {}; }
+    std::span<const properties::RarePathInfo> rare_paths() const override { return usual_.paths; }
+    const std::vector<std::string>& default_promises() const override { return promise_names_; }
+    std::vector<std::string> totals() const override {
+        return {usual_.totals.begin(), usual_.totals.end()};
+    }
     std::unique_ptr<scenarios::Deployment> deploy(const scenarios::Scenario& scenario,
                                                   const scenarios::Plan& plan, std::uint64_t seed,
                                                   sim::StackPool& stacks,
@@ -73,10 +91,31 @@ private:
     std::string name_;
     std::string program_ = "redeliver";
     Backstage::Make make_;
+    Traits traits_;
+    mutable std::recursive_mutex mutex_;  // Of the next two.
     mutable std::map<std::map<std::string, std::string>, Declared> known_;
     mutable std::map<std::map<std::string, std::string>, Duration> claimed_after_;
     Declared usual_;
     std::vector<scenarios::Setting> settings_;
+    std::vector<std::string> promise_names_;
+    model::StepTable steps_;
 };
+
+/// The one kind that stands for a class. It is not yet known to the program: see add_system.
+template <class S>
+OwnKind& kind_of() {
+    static OwnKind kind(
+        story_name(type_name<S>()), [] { return std::make_unique<S>(); },
+        [] {
+            Traits traits;
+            if constexpr (requires { traits.summary = S::summary; }) traits.summary = S::summary;
+            if constexpr (requires { traits.stories = S::stories(); })
+                traits.stories = S::stories();
+            if constexpr (requires { traits.runs_in_threads = S::runs_in_threads; })
+                traits.runs_in_threads = S::runs_in_threads;
+            return traits;
+        }());
+    return kind;
+}
 
 }  // namespace redeliver::own

@@ -6,10 +6,10 @@
 #include <stdexcept>
 
 #include "model/operations.h"
+#include "model/redis/part/service.h"
 #include "model/redis/protocol/replies.h"
 #include "scenarios/own/backstage.h"
 #include "scenarios/own/waiting_line.h"
-#include "scenarios/services/redis_service.h"
 
 namespace redeliver {
 
@@ -67,13 +67,13 @@ std::string_view Entry::operator[](std::string_view field) const {
 
 struct Redis::Server {
     explicit Server(sim::World& world) : service(world, recording_server()) {}
-    scenarios::RedisService service;
+    model::RedisService service;
 };
 
 /// What a client shares with its copies. Processes of one node may share it too.
 class RedisConnection {
 public:
-    RedisConnection(sim::Process& self, own::Backstage& backstage, scenarios::RedisService& service,
+    RedisConnection(sim::Process& self, own::Backstage& backstage, model::RedisService& service,
                     Duration timeout)
         : world_(self.world()),
           backstage_(backstage),
@@ -90,13 +90,13 @@ public:
                              .operation = model::number(operation),
                              .subject = subject,
                              .timeout = timeout_ + patience},
-                            [&](scenarios::RedisRequest& slot) {
+                            [&](model::RedisRequest& slot) {
                                 slot.commands.clear();
                                 slot.commands.push_back(std::move(command));
                             });
     }
     std::uint64_t label_of(const std::string& about) const {
-        return scenarios::label_of(world_.subject(about));
+        return model::label_of(world_.subject(about));
     }
     own::Backstage& backstage() { return backstage_; }
 
@@ -104,7 +104,7 @@ private:
     sim::World& world_;
     own::Backstage& backstage_;
     own::OneAtATime turns_;
-    scenarios::RedisService& service_;
+    model::RedisService& service_;
     sim::ConnectionId connection_;
     Duration timeout_;
 };
@@ -193,6 +193,16 @@ Outcome<bool> RedisClient::acknowledge(const Group& group, const Entry& entry) {
         });
 }
 
+Outcome<bool> RedisClient::dead_letter(const std::string& stream, const Entry& entry) {
+    const MessageId message = connection_->backstage().subject(entry.about());
+    return outcome_of<bool>(
+        connection_->send(Operation::xadd_dead, entry.about(),
+                          redis::Xadd{.key = stream,
+                                      .body = body_of(entry.fields),
+                                      .label = model::dead_letter_label_of(message)}),
+        [](const Reply& reply) { return std::holds_alternative<redis::EntryId>(reply); });
+}
+
 Outcome<std::string> RedisClient::add(const std::string& stream, const Fields& fields) {
     const std::string about = fields.empty() ? std::string() : fields.front().second;
     return outcome_of<std::string>(
@@ -229,10 +239,12 @@ Outcome<std::optional<std::string>> RedisClient::get(const std::string& key) {
 
 Redis::Redis(System& system)
     : server_(std::make_unique<Server>(system.backstage().world())), system_(system) {
-    scenarios::RedisService& service = server_->service;
-    service.attach(system.backstage().add_node(
-        {.name = "redis", .service = &service, .obedient = &service}, scenarios::Role::broker));
-    system.backstage().add_broker(service);
+    model::RedisService& service = server_->service;
+    if (system.world().find_node(model::redis_node_name))
+        throw std::logic_error("a system has one Redis at most");
+    service.attach(system.add_node(
+        service,
+        {.name = std::string(model::redis_node_name), .service = &service, .obedient = &service}));
 }
 
 Redis::~Redis() = default;
@@ -245,14 +257,14 @@ void Redis::publish(std::string stream, Fields fields) {
     system_.backstage().add_message(
         about,
         [this, about, stream = std::move(stream), fields = std::move(fields)] {
-            scenarios::RedisService& service = server_->service;
+            model::RedisService& service = server_->service;
             sim::Process& self = caller();
             while (!self.world().node(service.node()).is_alive)
                 self.sleep_for(std::chrono::milliseconds{10});
             service.submit_from_outside(
                 redis::Xadd{.key = stream,
                             .body = body_of(fields),
-                            .label = scenarios::label_of(self.world().subject(about))});
+                            .label = model::label_of(self.world().subject(about))});
         },
         std::move(says));
 }

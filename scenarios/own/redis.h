@@ -62,6 +62,9 @@ public:
     Outcome<bool> acknowledge(const Group& group, const Entry& entry);
     /// XADD; the id.
     Outcome<std::string> add(const std::string& stream, const Fields& fields);
+    /// XADD of a copy to this stream, which promises count as a dead letter. Acknowledge it
+    /// afterwards.
+    Outcome<bool> dead_letter(const std::string& stream, const Entry& entry);
     /// SET NX PX: true when the key was not there.
     Outcome<bool> set_if_absent(const std::string& key, const std::string& value, Duration expiry);
     /// GET

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <functional>
 #include <initializer_list>
 #include <memory>
@@ -10,15 +11,47 @@
 #include <type_traits>
 #include <vector>
 
+#include "model/actor_steps.h"
+#include "model/role.h"
 #include "scenarios/own/fields.h"
 #include "sim/names.h"
 #include "sim/step.h"
 #include "sim/time.h"
 
+namespace redeliver::model {
+class Part;
+}
+namespace redeliver::sim {
+class World;
+struct NodeSpec;
+}  // namespace redeliver::sim
+
 /// A system of one's own: what a C++ program derives from to have its workers tried.
 namespace redeliver {
 
 using sim::Duration;
+
+/// Identifies a message of a trial, at the cost of a number.
+using MessageId = sim::Subject;
+
+/// A message of the story's workload.
+struct Arrival {
+    MessageId id = MessageId::none;
+    std::uint32_t number = 0;  ///< From 1.
+    std::uint32_t key = 0;     ///< From 1 to the story's `workload.sessions`.
+    model::Content content = model::Content::healthy;
+    std::uint8_t failures = 0;  ///< Of flaky content: how often the work on it must fail.
+};
+
+/// A total or a rare path of a System.
+class Counter {
+public:
+    explicit Counter(std::uint64_t& count) : count_(&count) {}
+    void add(std::uint64_t amount = 1) const { *count_ += amount; }
+
+private:
+    std::uint64_t* count_;
+};
 
 namespace own {
 
@@ -33,13 +66,22 @@ struct Moment {
     enum class Known : std::uint8_t { by_text, unknown, said } known = Known::said;
 };
 
-/// What is promised of some kind of event, or of the end.
+/// What is promised of some kind of event.
 struct PromiseTerms {
-    std::string name;
-    std::string sentence;
-    enum class Wants : std::uint8_t { at_most_one, at_least_one, exactly_one, none } wants;
-    std::string event;       ///< `Charged`
+    enum class Wants : std::uint8_t {
+        at_most_one,
+        at_least_one,
+        exactly_one,
+        none_lost,
+        in_order,
+        in_time,
+        before_settling,
+        deserved_dead_letters
+    };
+    Wants wants{};
+    std::string event = {};  ///< `Charged`
     std::string table = {};  ///< Of a promise about its rows, which are its events.
+    Duration limit = {};
 };
 
 }  // namespace own
@@ -90,8 +132,54 @@ public:
         // An event without fields is about the whole system.
         if constexpr (!own::SaysAbout<Event> && !std::is_empty_v<Event>)
             moment.known = about ? Known::by_text : Known::unknown;
-        tell(own::type_name<Event>(), moment);
+        tell(own::type_name<Event>(), moment, &event);
     }
+
+    /// The same for millions of messages. The event is a small struct of whole numbers without
+    /// padding. It is kept as it is, and formatted only when somebody reads the trial.
+    template <class Event>
+    void record(MessageId about, const Event& event) {
+        model::Stored stored{};
+        static_assert(
+            std::is_trivially_copyable_v<Event> && sizeof(Event) <= sizeof stored.bytes &&
+                (std::is_empty_v<Event> || std::has_unique_object_representations_v<Event>),
+            "this event needs record(event): it is too large, or has padding or text");
+        [[maybe_unused]] static const bool is_known = [] {
+            const auto fields = [](const model::Stored& bytes) {
+                Event kept{};
+                std::memcpy(static_cast<void*>(&kept), bytes.bytes.data(), sizeof kept);
+                return own::fields_text(kept);
+            };
+            model::add_event_type(own::full_type_name<Event>(), {own::type_name<Event>(), fields});
+            return true;
+        }();
+        if constexpr (!std::is_empty_v<Event>)
+            std::memcpy(stored.bytes.data(), &event, sizeof event);
+        meet(own::type_name<Event>(), own::full_type_name<Event>());
+        const own::Moment moment =
+            note(own::type_name<Event>(), own::full_type_name<Event>(), about, stored);
+        if (moment.step != sim::no_step) tell(own::type_name<Event>(), moment, &event);
+    }
+
+    /// An actor has just acted on this setting. An explanation then shows that step.
+    void decided(std::string_view setting, MessageId about = MessageId::none);
+    /// `order-6`
+    std::string name_of(MessageId message) const;
+
+    /// The clock of the node that calls this, which faults can change.
+    static sim::WallTime now();
+    static void sleep_for(Duration time);
+
+    // In the constructor of the system or of one of its parts.
+
+    /// A number that reports show, and that stories can expect under `totals`.
+    Counter total(std::string name);
+    /// Something that a trial may come through, and that stories can expect under `reaches`.
+    Counter rare_path(std::string name, std::string meaning);
+    /// Adds a node of a broker or a store. See <redeliver/part.h>.
+    sim::NodeId add_node(const model::Part& part, sim::NodeSpec node,
+                         model::Role role = model::Role::broker);
+    sim::World& world();
 
     own::Backstage& backstage() { return backstage_; }
 
@@ -103,6 +191,8 @@ protected:
     /// Somebody who runs `body` on a node of this name, from the beginning and anew after every
     /// crash. What it holds then is gone. Names must differ.
     void actor(std::string name, std::function<void()> body);
+    /// So many of them, called `name-1` and so on. The body is given that number.
+    void actors(const std::string& name, int count, const std::function<void(int)>& body);
 
     // ------------------------------------------------------------------ what can be set
 
@@ -118,8 +208,11 @@ protected:
     // ------------------------------------------------------------------ what comes in
 
     /// A message from outside, which trials can leave out: `send` is called when its turn comes, in
-    /// an actor that nothing befalls. `about` is how its events call it.
+    /// an actor called `outside`. `about` is how its events call it.
     void message(const std::string& about, std::function<void()> send);
+    /// Instead: the messages that the story's `workload` describes, called `prefix` and a number.
+    /// `send` is called for each at its time, or as soon as the previous call has returned.
+    void workload(std::string prefix, std::function<void(const Arrival&)> send);
 
     // ------------------------------------------------------------------ what is promised
 
@@ -137,6 +230,32 @@ protected:
     void exactly_once() {
         promise<Event>(own::PromiseTerms::Wants::exactly_one);
     }
+    /// Every message that a broker has accepted has such an event or is dead-lettered in the end.
+    template <class Event>
+    void none_lost() {
+        promise<Event>(own::PromiseTerms::Wants::none_lost);
+    }
+    /// Messages with the same key have their first such event in the order of their publication.
+    /// Messages that the system names itself all have the same key.
+    template <class Event>
+    void in_order() {
+        promise<Event>(own::PromiseTerms::Wants::in_order);
+    }
+    /// Every message has such an event or is dead-lettered within this time after it was sent.
+    template <class Event>
+    void done_within(Duration limit) {
+        promise<Event>(own::PromiseTerms::Wants::in_time, limit);
+    }
+    /// No message is acknowledged or committed before it has such an event or is dead-lettered.
+    template <class Event>
+    void settled_after() {
+        promise<Event>(own::PromiseTerms::Wants::before_settling);
+    }
+    /// Only poison messages of the workload, and those that kill their worker, are dead-lettered.
+    void dead_letters_are_deserved() {
+        promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters});
+    }
+
     /// The same of the rows that a table of the database holds.
     void at_most_once(std::string_view table) {
         promise_rows(own::PromiseTerms::Wants::at_most_one, table);
@@ -147,23 +266,53 @@ protected:
     void exactly_once(std::string_view table) {
         promise_rows(own::PromiseTerms::Wants::exactly_one, table);
     }
+    void none_lost(std::string_view table) {
+        promise_rows(own::PromiseTerms::Wants::none_lost, table);
+    }
+    void in_order(std::string_view table) {
+        promise_rows(own::PromiseTerms::Wants::in_order, table);
+    }
+    void done_within(std::string_view table, Duration limit) {
+        promise_rows(own::PromiseTerms::Wants::in_time, table, limit);
+    }
+    void settled_after(std::string_view table) {
+        promise_rows(own::PromiseTerms::Wants::before_settling, table);
+    }
+
+    /// Any other promise about events: `found` sees each as it is recorded, and says what is wrong
+    /// or nothing. It can keep state in members. Calls with the same name make up one promise.
+    template <class Event>
+    void at_every(std::string name, std::string sentence,
+                  std::function<std::optional<std::string>(const Event&)> found) {
+        meet(own::type_name<Event>(), own::full_type_name<Event>());
+        promise(std::move(name), std::move(sentence), own::type_name<Event>(),
+                [found = std::move(found)](const void* event) {
+                    return found(*static_cast<const Event*>(event));
+                });
+    }
     /// Anything else, looked at when all is over: `found` says what is wrong, or nothing.
     void in_the_end(std::string name, std::string sentence,
                     std::function<std::optional<std::string>()> found);
 
 private:
     template <class Event>
-    void promise(own::PromiseTerms::Wants wants) {
+    void promise(own::PromiseTerms::Wants wants, Duration limit = {}) {
         meet(own::type_name<Event>(), own::full_type_name<Event>());
-        promise(wants, own::type_name<Event>());
+        promise({.wants = wants, .event = std::string(own::type_name<Event>()), .limit = limit});
     }
+    void promise_rows(own::PromiseTerms::Wants wants, std::string_view table, Duration limit = {}) {
+        promise({.wants = wants, .table = std::string(table), .limit = limit});
+    }
+    void promise(const own::PromiseTerms& terms);
+    void promise(std::string name, std::string sentence, std::string_view event,
+                 std::function<std::optional<std::string>(const void*)> found);
     /// Throws std::logic_error where another type has the same name, without its scope.
     void meet(std::string_view event, std::string_view type);
     own::Moment note(std::string_view event, const std::optional<std::string>& about,
                      const std::string& says);
-    void tell(std::string_view event, const own::Moment& moment);
-    void promise(own::PromiseTerms::Wants wants, std::string_view event);
-    void promise_rows(own::PromiseTerms::Wants wants, std::string_view table);
+    own::Moment note(std::string_view event, std::string_view type, MessageId about,
+                     const model::Stored& stored);
+    void tell(std::string_view event, const own::Moment& moment, const void* value);
 
     own::Backstage& backstage_;
 };

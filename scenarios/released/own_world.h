@@ -5,15 +5,17 @@
 #include <optional>
 #include <string>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
+#include "model/redis/part/service.h"
 #include "properties/checking/property.h"
 #include "scenarios/chat/broker_client.h"
-#include "scenarios/services/redis_service.h"
 #include "sim/fault.h"
 #include "sim/fiber.h"
 #include "sim/world.h"
 
 namespace redeliver::scenarios {
+
+using model::RedisService;
 
 /// One trial of code that is not ours: a Redis on a node of its own, called `redis`, whatever
 /// actors and faults are added, and one promise that judges what came of it.
@@ -28,7 +30,7 @@ public:
     OwnWorld& operator=(const OwnWorld&) = delete;
 
     sim::World& world() { return world_; }
-    RedisService& redis() { return redis_; }
+    model::RedisService& redis() { return redis_; }
 
     /// A node that runs `body`, from the beginning and anew after every crash. Whatever `body`
     /// refers to must outlive the trial. Names must differ.
@@ -47,7 +49,7 @@ public:
 private:
     sim::StackPool stacks_;
     sim::World world_;
-    RedisService redis_;
+    model::RedisService redis_;
     sim::FaultPlan faults_;
 };
 

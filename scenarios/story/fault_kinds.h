@@ -1,78 +1,53 @@
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <span>
-#include <string>
 #include <string_view>
 
-#include "scenarios/story/keys.h"
-#include "scenarios/story/node_names.h"
-#include "scenarios/story/scenario.h"
-#include "sim/fault.h"
-#include "sim/operation.h"
+#include "model/part.h"
 
-/// The one table of faults: what each kind is, whom and where it strikes, what it does, and which
-/// story of the catalogue shows it. Plans draw from it, and a search tries each kind at every step.
+/// The one table of faults. The engine, the parts and the systems of the program fill it. Plans
+/// draw from its kinds, and searches try its variants at every step.
 namespace redeliver::scenarios {
 
-/// Where in a trial a fault is placed: at a point of an operation, or (nothing) at an instant.
-using Phase = std::optional<sim::Point>;
+using model::FaultInfo;
+using model::FaultKind;
+using model::FaultVariant;
+using model::Phase;
+using model::VariantInfo;
+using model::Victim;
+using model::Whom;
+
+class SystemKind;
+struct Member;
+
+/// In the order of their numbers. `add_system` invalidates what these four return.
+std::span<const FaultInfo> fault_kinds();
+std::span<const VariantInfo> fault_variants();
+const FaultInfo& info_of(FaultKind kind);
+const VariantInfo& info_of(FaultVariant variant);
+
+FaultKind kind_of(FaultVariant variant);
+std::optional<FaultKind> find_fault(std::string_view name);
+std::optional<FaultVariant> find_variant(std::string_view name);
+
+/// Adds the faults of a system and its parts. Throws std::logic_error if a number or a name is
+/// taken.
+void add_faults_of(const SystemKind& system);
+
+/// Whether the engine, the system or one of its parts has this kind.
+bool has_fault(const SystemKind& system, FaultKind kind);
+/// Whether a kind that targets servers applies to a node of this part, which may be null.
+bool applies_to(FaultKind kind, const model::PartInfo* part);
+/// Whether a system with these nodes has a target for the kind.
+bool can_strike(FaultKind kind, std::span<const Member> members);
 
 /// `before_send`, …, `end`; `instant`.
 std::string_view text(Phase place);
-
+std::string_view text(sim::Point point);
+/// `to its connections`
+std::string_view text(Victim victim);
 /// All of them, points first.
 std::span<const Phase> all_phases();
-
-/// Whom a kind strikes: a node of some role. `anybody` is whoever sends or is answered.
-enum class Whom : std::uint8_t { worker, gateway, broker, database, server, user, anybody };
-
-struct FaultKindInfo {
-    FaultKind kind;
-    Whom whom;
-    std::string_view name;
-    std::string_view sentence;
-    /// What is drawn, with units and bounds.
-    std::string_view parameters;
-    /// What a case file says of it: the key of its `what`.
-    std::string_view written_as;
-    std::string_view story;
-    std::span<const Phase> phases;
-};
-
-/// In the order of FaultKind.
-std::span<const FaultKindInfo> fault_kinds();
-const FaultKindInfo& info_of(FaultKind kind);
-
-/// Whether a system that is made of these has anybody for the kind.
-bool can_strike(FaultKind kind, std::span<const Role> roles);
-
-/// How long and how much: drawn for a plan, and fixed where every fault is tried. What a kind has
-/// no use for is left as it is.
-struct Measures {
-    Duration lasts{};          ///< Until a restart, too.
-    Duration by{};             ///< Of clocks and latencies.
-    Duration lag{};            ///< Of a replica.
-    std::uint32_t amount = 0;  ///< Percent, entries that are kept, times; of a group's id 0 or `$`.
-};
-
-/// What operators and migrations meddle with, as their commands name it; `*` is whatever is there.
-struct Operated {
-    std::string_view stream = keys::runs;
-    std::string_view group = keys::workers;
-    std::string_view table = keys::runs_table;
-    std::string_view consumer = {};  ///< Otherwise the one that a fault is about.
-};
-
-/// Who else has to do with a fault than whom it strikes.
-struct Others {
-    std::string far_end = {};   ///< Of a partition.
-    std::string consumer = {};  ///< Whom an operator deletes.
-    Operated operated = {};
-};
-
-/// What a fault of this kind does.
-sim::What effect_of(FaultKind kind, const Measures& measures, const Others& others = {});
 
 }  // namespace redeliver::scenarios

@@ -78,13 +78,13 @@ std::string numbered(std::string_view name, std::uint32_t number) {
 
 std::vector<std::string> node_names(const Scenario& scenario) {
     std::vector<std::string> names;
-    if (scenario.kind != nullptr) {
-        for (Member& member : scenario.kind->members(scenario))
-            names.push_back(std::move(member.name));
-        return names;
-    }
-    const System& system = scenario.system;
-    names = {std::string(broker_name), std::string(database_name)};
+    for (Member& member : system_of(scenario).members(scenario))
+        names.push_back(std::move(member.name));
+    return names;
+}
+
+std::vector<std::string> node_names(const System& system) {
+    std::vector<std::string> names = {std::string(broker_name), std::string(database_name)};
     const auto add = [&](std::string_view name, std::uint32_t count) {
         for (std::uint32_t number = 1; number <= count; ++number)
             names.push_back(numbered(name, number));

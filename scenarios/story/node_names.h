@@ -6,25 +6,13 @@
 #include <string_view>
 #include <vector>
 
+#include "model/role.h"
 #include "scenarios/story/scenario.h"
 #include "sim/names.h"
 
 namespace redeliver::scenarios {
 
-/// What a node is there for.
-enum class Role : std::uint8_t {
-    broker,
-    database,
-    gateway,
-    worker,
-    user,
-    republisher,
-    pruner,
-    relay,
-    actor,    ///< Of a system that is not chat: whoever asks.
-    service,  ///< And whoever answers, besides a broker and a database.
-    nobody    ///< No node of the system.
-};
+using model::Role;
 
 inline constexpr std::string_view broker_name = "redis";
 inline constexpr std::string_view database_name = "postgres";
@@ -38,10 +26,13 @@ inline constexpr std::array<std::string_view, 5> taken_names = {
 /// `worker-2`: one of the actors that are called `worker`.
 std::string numbered(std::string_view name, std::uint32_t number);
 
-/// The names of the nodes of a scenario, in the order of their numbers: `redis`, `postgres`, then,
+/// The names of the nodes of a scenario, in the order of their numbers.
+std::vector<std::string> node_names(const Scenario& scenario);
+
+/// Those of the chat system: `redis`, `postgres`, then,
 /// unless the system calls them otherwise, `gateway-1` …, `worker-1` …, `user-1` …; `republisher`,
 /// `pruner`, and `relay-1` …. Actors that a scenario does without have no node.
-std::vector<std::string> node_names(const Scenario& scenario);
+std::vector<std::string> node_names(const System& system);
 
 /// What the node of this name is, in a system that has it.
 Role role_of(const System& system, std::string_view node);

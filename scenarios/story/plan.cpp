@@ -18,32 +18,15 @@ namespace redeliver::scenarios {
 
 namespace {
 
+using model::Draws;
+using model::is_server;
+using model::is_worker;
+using model::Measures;
+using model::Placement;
 using sim::Choices;
 using sim::Label;
 using sim::Point;
 using sim::SubjectKey;
-
-/// The draws of one thing in a plan: a message or a fault, each independent of all others.
-class Draws {
-public:
-    Draws(const Choices& choices, std::uint64_t thing) : choices_(choices), thing_(thing) {}
-
-    [[gnu::always_inline]] std::uint64_t below(Label label, std::uint64_t limit) const {
-        return sim::below(limit, choices_.bits(label, SubjectKey{thing_}));
-    }
-    [[gnu::always_inline]] Duration up_to(Label label, Duration longest) const {
-        const auto limit = static_cast<std::uint64_t>(longest.count()) + 1;
-        return Duration{static_cast<std::int64_t>(below(label, limit))};
-    }
-    template <class T, std::size_t size>
-    T one_of(Label label, const std::array<T, size>& options) const {
-        return options[below(label, size)];
-    }
-
-private:
-    const Choices& choices_;
-    std::uint64_t thing_;
-};
 
 struct Ranked {
     std::uint64_t draw;
@@ -82,12 +65,14 @@ public:
         : scenario_(scenario),
           book_(book),
           until_(sim::at(faults_until(scenario))),
-          thresholds_(system_of(scenario).thresholds(scenario)) {
+          limits_(fault_limits(scenario)),
+          selectors_(system_of(scenario).selectors(scenario)) {
         for (Member& member : system_of(scenario).members(scenario)) {
             if (is_server(member.role)) servers_.push_back(names_.size());
             if (is_worker(member.role)) workers_.push_back(names_.size());
             names_.push_back(std::move(member.name));
             roles_.push_back(member.role);
+            parts_.push_back(member.part);
         }
     }
 
@@ -135,11 +120,15 @@ private:
         sim::Instant at{};
     };
 
-    static bool is_server(Role role) {
-        return role == Role::broker || role == Role::database || role == Role::service;
+    /// Whether a kind that targets servers can target this one.
+    bool is_target(FaultKind kind, sim::NodeId node) const {
+        const Whom whom = info_of(kind).whom;
+        const bool fits =
+            whom == Whom::server
+                ? is_server(role(node))
+                : role(node) == (whom == Whom::broker ? Role::broker : Role::database);
+        return fits && applies_to(kind, parts_[static_cast<std::size_t>(node)]);
     }
-    /// Whoever works on messages.
-    static bool is_worker(Role role) { return role == Role::worker || role == Role::actor; }
 
     static std::uint64_t thing(FaultKind kind, std::uint64_t each) {
         return (static_cast<std::uint64_t>(kind) + 1) << 32 | each;
@@ -154,9 +143,9 @@ private:
         case Whom::worker: return is_worker(role(entry.node));
         case Whom::gateway: return role(entry.node) == Role::gateway;
         case Whom::user: return role(entry.node) == Role::user;
-        case Whom::broker: return role(entry.server) == Role::broker;
-        case Whom::database: return role(entry.server) == Role::database;
-        case Whom::server: return is_server(role(entry.server));
+        case Whom::broker:
+        case Whom::database:
+        case Whom::server: return is_target(kind, entry.server);
         case Whom::anybody: return true;
         }
         return false;
@@ -171,35 +160,37 @@ private:
         }});
     }
 
-    /// Most kinds are one fault, or none for want of a place; a deployment is one for each worker.
+    /// Adds one fault, or none if it has no place. A rolling kind adds one for each worker.
     void draw_into(sim::FaultPlan& plan, FaultKind kind, const Draws& draws) const {
-        if (kind == FaultKind::deploy) return deployment(plan, draws);
-        if (kind == FaultKind::partition) return partition(plan, draws);
-        if (kind > FaultKind::fail_over_database) return spread(plan, kind, draws);
-        const FaultKindInfo& info = info_of(kind);
-        const auto what = [&] { return effect_of(kind, measures(kind, draws)); };
-        if (!info.phases.front()) return add(plan, instant(draws), target_of(kind, draws), what);
-        if (info.whom == Whom::broker || info.whom == Whom::database) {
-            const Role server = info.whom == Whom::broker ? Role::broker : Role::database;
-            if (const auto moment = while_serving(kind, draws, server))
+        const FaultInfo& info = info_of(kind);
+        const auto what = [&] { return info.effect(measures(info, draws), {}); };
+        switch (info.placement) {
+        case Placement::spread: return spread(plan, kind, draws);
+        case Placement::rolling: return roll(plan, info, draws);
+        case Placement::between_nodes: return partition(plan, info, draws);
+        case Placement::at_instant: return add(plan, instant(draws), target_of(kind, draws), what);
+        case Placement::while_serving:
+            if (const auto moment = while_serving(kind, draws))
                 add(plan, *moment, name(moment->entry->server), what);
-        } else if (info.whom == Whom::anybody) {
+            return;
+        case Placement::on_the_wire:
             if (const auto moment = on_the_wire(kind, draws, *info.phases.front()))
-                add(plan, *moment, {}, [] { return sim::What{sim::Drop{}}; });
-        } else {
+                add(plan, *moment, {}, what);
+            return;
+        case Placement::at_step:
             if (const auto moment =
                     at_step(kind, draws, info.whom == Whom::gateway ? is_gateway : is_worker))
                 add(plan, *moment, {}, what);
+            return;
         }
     }
 
-    void deployment(sim::FaultPlan& plan, const Draws& draws) const {
+    void roll(sim::FaultPlan& plan, const FaultInfo& info, const Draws& draws) const {
         const Duration down = lasts(draws);
         Moment next = instant(draws);
-        for (std::uint32_t number = 1; number <= scenario_.system.worker.count; ++number) {
-            add(plan, next, numbered(scenario_.system.worker.name, number), [&] {
-                return effect_of(FaultKind::deploy, {.lasts = std::max(down, Duration{1ms})});
-            });
+        for (const std::size_t node : workers_) {
+            add(plan, next, names_[node],
+                [&] { return info.effect({.lasts = std::max(down, Duration{1ms})}, {}); });
             next.at += down / 2 + 1ms;
         }
     }
@@ -210,6 +201,7 @@ private:
         const auto [known, is_new] = phases_.try_emplace(kind);
         std::vector<Phase>& places = known->second;
         if (is_new) places = phases_of(kind);
+        if (places.empty()) return;
         const Phase place = places[draws.below(Label{"place"}, places.size())];
         if (!place) {
             const std::string struck = target_of(kind, draws);
@@ -222,93 +214,63 @@ private:
         if (entry == nullptr) return;
         const bool is_work = entry->server == sim::NodeId::none;
         const std::string& asked = is_work ? server(draws) : name(entry->server);
-        add(plan, {entry, *place}, info_of(kind).whom == Whom::worker ? std::string_view{} : asked,
+        const FaultInfo& info = info_of(kind);
+        const std::string target = !info.selector.empty()      ? target_of(kind, draws)
+                                   : info.whom == Whom::worker ? ""
+                                                               : asked;
+        add(plan, {entry, *place}, target,
             [&] { return effect(kind, draws, name(entry->node), asked); });
     }
 
-    /// Whom a fault at an instant strikes.
+    /// The target of a fault that is not given by the step at which it fires.
     std::string target_of(FaultKind kind, const Draws& draws) const {
-        switch (info_of(kind).whom) {
-        case Whom::worker: return worker(draws);
-        case Whom::database: return server_with(Role::database);
-        case Whom::server: return server(draws);
-        case Whom::user: return one_of(scenario_.system.users, Label{"user"}, draws);
-        default: return server_with(Role::broker);
-        }
+        const FaultInfo& info = info_of(kind);
+        if (info.whom == Whom::worker) return worker(draws);
+        std::vector<std::string_view> all;
+        for (const std::string& selector : selectors_)
+            if (std::string_view(selector).substr(0, selector.find(':')) == info.selector)
+                all.push_back(selector);
+        for (std::uint16_t node = 0; node < names_.size() && info.selector.empty(); ++node)
+            if (info.whom == Whom::user ? roles_[node] == Role::user
+                                        : is_target(kind, sim::NodeId{node}))
+                all.push_back(names_[node]);
+        sim::ensure(!all.empty(), "a random fault has a target in the system");
+        return std::string(all[draws.below(
+            info.whom == Whom::user ? Label{"user"} : Label{"server"}, all.size())]);
     }
 
+    const std::string& one_of(const std::vector<std::size_t>& nodes, Label label,
+                              const Draws& draws) const {
+        return nodes.empty() ? nobody_ : names_[nodes[draws.below(label, nodes.size())]];
+    }
     const std::string& server(const Draws& draws) const {
-        return names_[servers_[draws.below(Label{"server"}, servers_.size())]];
+        return one_of(servers_, Label{"server"}, draws);
     }
-    const std::string& server_with(Role wanted) const {
-        const auto found = std::ranges::find(roles_, wanted);
-        sim::ensure(found != roles_.end(), "faults are drawn of servers that there are");
-        return names_[static_cast<std::size_t>(found - roles_.begin())];
+    const std::string& worker(const Draws& draws) const {
+        return one_of(workers_, Label{"worker"}, draws);
     }
 
-    /// `performer` is who does the step, or is struck at an instant.
+    /// `performer` does the step, or is the target of a fault at an instant.
     sim::What effect(FaultKind kind, const Draws& draws, const std::string& performer,
                      const std::string& server) const {
-        Others others{.far_end = server, .operated = system_of(scenario_).operated()};
-        if (kind == FaultKind::delete_consumer) {
-            const bool is_known = std::ranges::any_of(
-                workers_, [&](std::size_t node) { return names_[node] == performer; });
-            others.consumer = is_known ? performer : worker(draws);
-        }
-        return effect_of(kind, measures(kind, draws), others);
+        const bool is_known = std::ranges::any_of(
+            workers_, [&](std::size_t node) { return names_[node] == performer; });
+        const FaultInfo& info = info_of(kind);
+        return info.effect(measures(info, draws), {.far_end = server,
+                                                   .worker = is_known ? performer : worker(draws),
+                                                   .admin = system_of(scenario_).admin_targets()});
     }
 
-    Measures measures(FaultKind kind, const Draws& draws) const {
-        using enum FaultKind;
-        const Faults& faults = scenario_.faults;
-        const auto amount = [&](Label label, std::uint64_t limit) {
-            return static_cast<std::uint32_t>(draws.below(label, limit));
-        };
+    Measures measures(const FaultInfo& info, const Draws& draws) const {
         Measures drawn{.lasts = lasts(draws)};
-        switch (kind) {
-        case pause_near: drawn.lasts = near_a_threshold(draws); break;
-        case slow_worker: drawn.amount = 200 + amount(Label{"percent"}, 800); break;
-        case fail_over_broker:
-        case fail_over_database: drawn.lag = draws.up_to(Label{"lag"}, faults.replica_lag); break;
-        case clock_step:
-            drawn.by = draws.up_to(Label{"step"}, 2 * faults.longest) - faults.longest;
-            break;
-        case slow_server:
-        case latency_burst: drawn.by = draws.up_to(Label{"latency"}, faults.longest / 4); break;
-        case clock_drift:
-            drawn.by = draws.up_to(Label{"drift"}, 2 * sim::max_drift) - sim::max_drift;
-            break;
-        case limit_memory:
-        case hold_locks:
-        case take_connections: drawn.lasts = std::max(drawn.lasts, Duration{1}); break;
-        case trim_stream: drawn.amount = amount(Label{"entries"}, 3); break;
-        case set_group_id: drawn.amount = amount(Label{"id"}, 2); break;
-        case retry_storm: drawn.amount = 1 + amount(Label{"times"}, 4); break;
-        default: break;
-        }
+        if (info.draw != nullptr) info.draw(drawn, draws, limits_);
         return drawn;
-    }
-
-    Duration near_a_threshold(const Draws& draws) const {
-        std::vector<Duration> thresholds = {thresholds_.worker_request, thresholds_.idle};
-        if (thresholds_.lease) thresholds.push_back(*thresholds_.lease);
-        const Duration threshold = thresholds[draws.below(Label{"threshold"}, thresholds.size())];
-        if (draws.below(Label{"side"}, 2) == 1) return threshold + 100ms;
-        return std::max(threshold - 100ms, threshold / 2);
     }
 
     Duration lasts(const Draws& draws) const {
         return draws.up_to(Label{"lasts"}, scenario_.faults.longest);
     }
     static bool is_gateway(Role role) { return role == Role::gateway; }
-    const std::string& worker(const Draws& draws) const {
-        return names_[workers_[draws.below(Label{"worker"}, workers_.size())]];
-    }
-    template <class Actors>
-    static std::string one_of(const Actors& actors, Label label, const Draws& draws) {
-        const std::uint32_t count = std::max(actors.count, 1u);
-        return numbered(actors.name, 1 + static_cast<std::uint32_t>(draws.below(label, count)));
-    }
 
     Moment instant(const Draws& draws) const {
         // Where arrivals are given they say how long the traffic lasts, and no trial has to.
@@ -335,9 +297,9 @@ private:
         return Moment{entry, point};
     }
 
-    std::optional<Moment> while_serving(FaultKind kind, const Draws& draws, Role server) const {
+    std::optional<Moment> while_serving(FaultKind kind, const Draws& draws) const {
         const auto* const entry = pick(kind, {}, draws, [&](const AddressEntry& candidate) {
-            return role(candidate.server) == server;
+            return is_target(kind, candidate.server);
         });
         if (entry == nullptr) return {};
         static constexpr std::array points = {Point::before_apply, Point::after_apply};
@@ -352,11 +314,11 @@ private:
         return Moment{entry, point};
     }
 
-    void partition(sim::FaultPlan& plan, const Draws& draws) const {
+    void partition(sim::FaultPlan& plan, const FaultInfo& info, const Draws& draws) const {
         const bool is_outward = draws.below(Label{"direction"}, 2) == 0;
         add(plan, instant(draws), is_outward ? worker(draws) : server(draws), [&] {
-            return effect_of(FaultKind::partition, measures(FaultKind::partition, draws),
-                             {.far_end = is_outward ? server(draws) : worker(draws)});
+            return info.effect(measures(info, draws),
+                               {.far_end = is_outward ? server(draws) : worker(draws)});
         });
     }
 
@@ -403,11 +365,14 @@ private:
     const Scenario& scenario_;
     const AddressBook& book_;
     sim::Instant until_;  // Faults strike until then.
+    std::string nobody_;
     std::vector<std::string> names_;
     std::vector<Role> roles_;           // Of the nodes that are called so.
     std::vector<std::size_t> servers_;  // Positions among the names.
     std::vector<std::size_t> workers_;
-    Thresholds thresholds_;
+    std::vector<const model::PartInfo*> parts_;
+    model::FaultLimits limits_;
+    std::vector<std::string> selectors_;
     struct Candidates {
         std::vector<const AddressEntry*> all;
         std::vector<const AddressEntry*> about_runs;
@@ -442,7 +407,10 @@ void give_content(std::vector<Message>& messages, const Workload& workload,
 }  // namespace
 
 std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed) {
-    if (scenario.kind != nullptr) return scenario.kind->messages(scenario, seed);
+    return system_of(scenario).messages(scenario, seed);
+}
+
+std::vector<Message> draw_workload(const Scenario& scenario, std::uint64_t seed) {
     const Workload& workload = scenario.workload;
     if (workload.arrivals.are_given())
         return arriving_messages(workload, scenario.system.users.count, seed);
@@ -473,6 +441,15 @@ std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed)
         return !std::ranges::binary_search(taken, message.number);
     });
     return messages;
+}
+
+std::string small_workload(const Workload& load, std::uint32_t messages) {
+    // All at once, because the values of a workload would contradict each other on the way.
+    return fmt::format(
+        R"(workload={{"runs":{},"sessions":{},"poison":{},"killers":{},"flaky":{},"failures":{},)"
+        R"("duplicates":{}}})",
+        messages, load.sessions, std::min(load.poison, 1u), std::min(load.killers, 1u),
+        std::min(load.flaky, 1u), load.failures, std::min(load.duplicates, 1u));
 }
 
 Planner::Planner(const Scenario& scenario, const AddressBook& book)

@@ -81,5 +81,9 @@ sim::Duration longest_lag(const Plan& plan, std::string_view server);
 
 /// The workload alone, as `expand` draws it.
 std::vector<Message> draw_messages(const Scenario& scenario, std::uint64_t seed);
+/// The messages that the story's `workload` describes.
+std::vector<Message> draw_workload(const Scenario& scenario, std::uint64_t seed);
+/// The setting that cuts the story's workload down to so many messages.
+std::string small_workload(const Workload& load, std::uint32_t messages);
 
 }  // namespace redeliver::scenarios

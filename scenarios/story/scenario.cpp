@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/json/limits.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::scenarios {
 
@@ -84,10 +85,10 @@ Duration quiet_of(const Scenario& scenario) {
     return scenario.quiet > longest ? scenario.quiet : 2 * longest;
 }
 
-const std::vector<std::string>& to_hold(const Expectations& expect) {
-    static const std::vector<std::string> unless_told = {"exactly_one_reply", "no_run_lost",
-                                                         "one_run_per_intention"};
-    return expect.holds.empty() && expect.breaks.empty() ? unless_told : expect.holds;
+const std::vector<std::string>& to_hold(const Scenario& scenario) {
+    const Expectations& expect = scenario.expect;
+    if (!expect.holds.empty() || !expect.breaks.empty()) return expect.holds;
+    return system_of(scenario).default_promises();
 }
 
 }  // namespace redeliver::scenarios

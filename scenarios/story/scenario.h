@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "model/steps.h"
+#include "model/actor_steps.h"
+#include "model/fault_info.h"
 #include "properties/checking/property.h"
 #include "scenarios/story/arrivals.h"
 #include "scenarios/story/policies.h"
@@ -18,6 +19,7 @@
 
 namespace redeliver::scenarios {
 
+using model::FaultKind;
 using sim::Distribution;
 using sim::Duration;
 using namespace std::chrono_literals;
@@ -209,45 +211,6 @@ struct Intensity {
     bool operator==(const Intensity&) const = default;
 };
 
-/// Kinds of fault that a plan draws, at steps or instants of a fault-free trial of the scenario.
-/// What each is: scenarios/story/fault_kinds.cpp.
-enum class FaultKind : std::uint8_t {
-    crash_worker,
-    crash_gateway,
-    crash_broker,
-    crash_database,
-    lose_broker,
-    fail_over_broker,
-    pause_worker,
-    slow_worker,
-    lose_request,
-    lose_reply,
-    reset,
-    partition,
-    clock_step,
-    fail_over_database,
-    lose_database,
-    pause_server,
-    pause_near,
-    half_open,
-    cut_off,
-    latency_burst,
-    clock_drift,
-    limit_memory,
-    trim_stream,
-    delete_consumer,
-    destroy_group,
-    set_group_id,
-    hold_locks,
-    take_connections,
-    retry_storm,
-    deploy,
-    slow_server
-};
-
-inline constexpr std::size_t fault_kind_count =
-    static_cast<std::size_t>(FaultKind::slow_server) + 1;
-
 struct Faults {
     /// Until then faults strike; afterwards everything is repaired. See faults_until.
     std::optional<Duration> until = {};
@@ -344,9 +307,8 @@ Duration quiet_of(const Scenario& scenario);
 /// What a user waits once so many attempts in a row have failed.
 Duration wait_after(const Users& users, std::uint32_t attempts);
 
-/// The promises that are to hold: those that the story lists. One that says of no promise what
-/// becomes of it is about messages all the same, which are answered once, and not lost, however
-/// often they are submitted.
-const std::vector<std::string>& to_hold(const Expectations& expect);
+/// The promises that are to hold: those that the story lists, or the default promises of its system
+/// if it expects nothing of any promise.
+const std::vector<std::string>& to_hold(const Scenario& scenario);
 
 }  // namespace redeliver::scenarios

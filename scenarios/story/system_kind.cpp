@@ -2,37 +2,117 @@
 
 #include <algorithm>
 
+#include "model/subjects.h"
+
 namespace redeliver::scenarios {
 
 namespace {
 
-std::vector<const SystemKind*>& known_kinds() {
-    static std::vector<const SystemKind*> all;
-    return all;
-}
-
-std::string_view sentence_in(const SystemKind& kind, std::string_view promise) {
-    for (const properties::PromiseInfo& info : kind.promises())
-        if (info.name == promise) return info.promise;
-    return {};
+std::vector<const SystemKind*>& systems_of(Origin origin) {
+    static std::vector<const SystemKind*> of_user;
+    static std::vector<const SystemKind*> built_in(built_in_systems().begin(),
+                                                   built_in_systems().end());
+    return origin == Origin::user ? of_user : built_in;
 }
 
 }  // namespace
 
-std::string_view sentence_of(std::string_view promise) {
-    for (const SystemKind* const kind : known_kinds())
-        if (const auto sentence = sentence_in(*kind, promise); !sentence.empty()) return sentence;
-    return sentence_in(chat_system(), promise);
+std::uint64_t Deployment::changes() const {
+    std::uint64_t sum = 0;
+    for (const model::Part* const part : parts()) sum += part->changes();
+    return sum;
 }
 
-void add_system(const SystemKind& kind) { known_kinds().push_back(&kind); }
+StateSnapshot Deployment::snapshot(sim::StepNumber after, sim::Instant at) {
+    StateSnapshot state{.after = after, .at = at};
+    for (const model::Part* const part : parts()) part->tables(state.tables);
+    for (const model::Table& table : state.tables) {
+        const auto node = world().find_node(table.node);
+        state.clocks[table.node] =
+            node ? world().wall_now(*node) - sim::wall_start : world().now().time_since_epoch();
+    }
+    return state;
+}
 
-const std::vector<const SystemKind*>& added_systems() { return known_kinds(); }
+std::vector<WordSetting> SystemKind::word_settings(const Scenario& scenario) const {
+    std::vector<WordSetting> all;
+    for (const Setting& setting : settings(scenario))
+        all.push_back({setting.path, {setting.words.begin(), setting.words.end()}});
+    return all;
+}
+
+std::optional<std::string> SystemKind::why_not_exhaustive(const Scenario&, std::uint64_t) const {
+    return "only the chat system can be explored in every order: redeliver cannot tell when two "
+           "states of another system are the same";
+}
+
+std::vector<MessageLife> SystemKind::lives(const Recording& recording) const {
+    using model::Meaning;
+    std::map<sim::Subject, MessageLife> by_message;
+    for (const sim::Step& step : recording.steps) {
+        const model::StepInfo& info = info_of(recording, step);
+        if (info.meaning == Meaning::none || !model::is_run(step.subject)) continue;
+        const auto [found, is_new] = by_message.try_emplace(step.subject);
+        MessageLife& life = found->second;
+        if (is_new) {
+            life.name = recording.text(step.subject);
+            for (const char* const count :
+                 {"attempts", "replies", "effects", "absorbed", "executions", "failures",
+                  "publications", "deliveries", "claims", "acknowledgements", "dead_letters",
+                  "removals", "dropped"})
+                life.counts[count] = 0;
+        }
+        if (const auto* const request = step.as<model::MessageArrived>()) life.key = request->key;
+        if (info.mark == model::Mark::claim) ++life.counts["claims"];
+        switch (info.meaning) {
+        case Meaning::accepted: life.accepted = true; break;
+        case Meaning::published: ++life.counts["publications"]; break;
+        case Meaning::delivered: ++life.counts["deliveries"]; break;
+        case Meaning::settled: ++life.counts["acknowledgements"]; break;
+        case Meaning::dead_lettered: ++life.counts["dead_letters"]; break;
+        case Meaning::dropped: ++life.counts["dropped"]; break;
+        case Meaning::none: break;
+        }
+    }
+    std::vector<MessageLife> all;
+    all.reserve(by_message.size());
+    for (auto& [message, life] : by_message) all.push_back(std::move(life));
+    return all;
+}
+
+std::unique_ptr<properties::StrainMeter> SystemKind::make_meter() const {
+    return std::make_unique<properties::DeliveryMeter>(steps());
+}
+
+std::string_view sentence_of(std::string_view promise) {
+    for (const Origin origin : {Origin::user, Origin::built_in})
+        for (const SystemKind* const kind : systems_of(origin))
+            for (const properties::PromiseInfo& info : kind->promises())
+                if (info.name == promise) return info.promise;
+    return {};
+}
+
+void add_system(const SystemKind& kind, Origin origin) {
+    add_faults_of(kind);
+    systems_of(origin).push_back(&kind);
+}
 
 const SystemKind* find_system(std::string_view name) {
-    const auto& all = known_kinds();
-    const auto found = std::ranges::find(all, name, &SystemKind::name);
-    return found == all.end() ? nullptr : *found;
+    for (const Origin origin : {Origin::user, Origin::built_in})
+        for (const SystemKind* const kind : systems_of(origin))
+            if (kind->name() == name) return kind;
+    return nullptr;
+}
+
+const std::vector<const SystemKind*>& user_systems() { return systems_of(Origin::user); }
+
+const std::vector<const SystemKind*>& listed_systems() {
+    return systems_of(user_systems().empty() ? Origin::built_in : Origin::user);
+}
+
+model::FaultLimits fault_limits(const Scenario& scenario) {
+    return {system_of(scenario).thresholds(scenario), scenario.faults.longest,
+            scenario.faults.replica_lag};
 }
 
 }  // namespace redeliver::scenarios

@@ -9,12 +9,11 @@
 #include <string_view>
 #include <vector>
 
-#include "model/database/server/snapshot.h"
-#include "model/redis/server/snapshot.h"
-#include "properties/chat/outcomes.h"
-#include "properties/chat/rare_paths.h"
+#include "model/part.h"
 #include "properties/checking/property.h"
 #include "properties/checking/verdict.h"
+#include "properties/delivery/strain.h"
+#include "scenarios/story/embedded.h"
 #include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/plan.h"
@@ -32,12 +31,23 @@ namespace json {
 class Fields;
 }
 
+using model::Recording;
+using model::Thresholds;
+
 /// What the servers hold at one step.
 struct StateSnapshot {
     sim::StepNumber after = sim::no_step;  ///< The step whose effects are in.
     sim::Instant at{};
-    model::redis::Snapshot broker;
-    model::database::Snapshot database;
+    std::vector<model::Table> tables = {};
+    /// What the clock of each table's node shows, as the time since the trial began.
+    std::map<std::string, Duration> clocks = {};
+};
+
+/// A digest of the state that a trial is in. Equal states go on equally and are judged equally.
+class StateKey : public sim::StepSink {
+public:
+    virtual ~StateKey() = default;
+    virtual std::uint64_t now() = 0;
 };
 
 /// The system of one trial, in a world that is armed with the plan and ready to run.
@@ -46,11 +56,12 @@ public:
     virtual ~Deployment() = default;
 
     virtual sim::World& world() = 0;
-    virtual StateSnapshot snapshot(sim::StepNumber after, sim::Instant at) const = 0;
+    virtual std::span<const model::Part* const> parts() const = 0;
     /// Counts whatever may have changed what a snapshot shows.
-    virtual std::uint64_t changes() const = 0;
-    /// Clients that a broker owes an answer, those that asked first first.
-    virtual std::vector<sim::NodeId> waiting() const = 0;
+    virtual std::uint64_t changes() const;
+    StateSnapshot snapshot(sim::StepNumber after, sim::Instant at);
+    /// Null if the system cannot tell when two states are the same.
+    virtual std::unique_ptr<StateKey> make_state_key() { return nullptr; }
 };
 
 struct PromiseVerdict {
@@ -128,19 +139,42 @@ struct Setting {
     std::vector<std::string> words = {};
 };
 
-/// Somebody in a system.
+/// A node of a system.
 struct Member {
     std::string name;
     Role role = Role::nobody;
+    const model::PartInfo* part = nullptr;
+    const model::OrderInfo* orders = nullptr;  ///< Null if it takes none.
 };
 
-/// How long a system waits for what, so that pauses can be tried just under and just over it.
-struct Thresholds {
-    Duration worker_request{};  ///< Of whoever works on messages.
-    Duration shortest_request{};
-    Duration longest_request{};
-    Duration idle{};
-    std::optional<Duration> lease = {};
+/// Actors that are alike, and of which a smaller trial can have fewer.
+struct ActorGroup {
+    std::string_view noun;  ///< `worker`
+    std::string name;       ///< Its nodes are this, a dash and a number from 1.
+    std::uint32_t count = 0;
+    /// The highest number that the messages of the plan need.
+    std::uint32_t needed = 1;
+    void (*resize)(Scenario& scenario, std::uint32_t count) = nullptr;
+};
+
+/// A setting whose value is one of some words.
+struct WordSetting {
+    std::string path;
+    std::vector<std::string_view> words;
+};
+
+/// What became of one message, for the page of a trial.
+struct MessageLife {
+    std::string name;
+    std::string first_name;  ///< Differs if the same message got another id.
+    std::uint32_t key = 0;
+    std::string content = {};
+    std::string status = "none";
+    std::string reason = {};
+    bool accepted = false;
+    bool told = false;
+    bool forgotten = false;
+    std::map<std::string, std::uint32_t> counts = {};  ///< `deliveries`, `executions`, …
 };
 
 /// A kind of system: there is one such object for each, as long as the program runs.
@@ -153,30 +187,65 @@ public:
     /// What shows its trials again: `redeliver`, or the program that it is part of.
     virtual std::string program() const { return "redeliver"; }
 
+    /// One sentence for `list`.
+    virtual std::string summary() const = 0;
+    /// The files of its stories, in the order in which they are shown.
+    virtual std::span<const EmbeddedFile> stories() const = 0;
+    /// The story that goes by its name, if there is one.
+    virtual std::optional<Scenario> story() const { return {}; }
+
+    /// The kinds of broker and store that it runs on.
+    virtual std::span<const model::PartInfo* const> parts() const = 0;
+    /// Its own steps, and those of its parts.
+    virtual const model::StepTable& steps() const = 0;
+    /// The steps of which the last ends the time in which random faults are placed.
+    virtual sim::KindMask activity() const { return sim::kinds_of<sim::Sent, model::WorkStarted>; }
+    /// Faults that neither the engine nor its parts have.
+    virtual std::span<const FaultInfo> faults() const { return {}; }
+    /// What admin commands work on.
+    virtual model::AdminTargets admin_targets() const { return {}; }
+    /// Whether a search tries admin commands when no fault is named.
+    virtual bool survives_admin_commands() const { return false; }
+
     /// Its nodes in the order of their numbers.
     virtual std::vector<Member> members(const Scenario& scenario) const = 0;
+    /// The selectors of all its parts.
+    virtual std::vector<std::string> selectors(const Scenario&) const { return {}; }
     /// The operations that its actors can perform, by number.
     virtual std::vector<std::string> operations(const Scenario& scenario) const = 0;
     virtual Thresholds thresholds(const Scenario& scenario) const = 0;
-    /// Reads or writes what is set of it: see Scenario::settings.
-    virtual void fields(json::Fields& in, std::map<std::string, std::string>& settings) const = 0;
+
+    /// Reads or writes its settings.
+    virtual void fields(json::Fields& in, Scenario& scenario) const = 0;
     /// What can be set of it, and stays as long as the program.
     virtual const std::vector<Setting>& settings(const Scenario& scenario) const = 0;
-    /// Of one message, before it counts as poison; 0 where nothing does.
-    virtual std::uint32_t most_deliveries(const Scenario& scenario) const = 0;
-    /// What operators and migrations find in its servers.
-    virtual Operated operated() const = 0;
-    /// Whether they are among the faults that are tried where none are named.
-    virtual bool is_meddled_with() const { return true; }
+    virtual std::vector<WordSetting> word_settings(const Scenario& scenario) const;
+    /// Settings that make a story small enough to try every fault, in the order to apply them in.
+    virtual std::vector<std::string> smaller(const Scenario& scenario) const = 0;
+    virtual std::vector<ActorGroup> actor_groups(const Scenario&, const Plan&) const { return {}; }
+    /// Why not every order of its steps can be tried. Nothing if they can.
+    virtual std::optional<std::string> why_not_exhaustive(const Scenario& scenario,
+                                                          std::uint64_t seed) const;
 
     /// The workload of a seed. Any of these can be left out of a plan.
     virtual std::vector<Message> messages(const Scenario& scenario, std::uint64_t seed) const = 0;
+    /// How many there are at most.
+    virtual std::uint64_t message_count(const Scenario& scenario) const = 0;
     /// The message that is meant by `run-6`, or by whatever else its steps are about.
     virtual std::optional<std::uint32_t> message_about(const Scenario& scenario,
                                                        std::string_view subject) const = 0;
+    /// By default, from the meanings of the steps.
+    virtual std::vector<MessageLife> lives(const Recording& recording) const;
+    virtual std::unique_ptr<properties::StrainMeter> make_meter() const;
 
     virtual const std::vector<properties::PromiseInfo>& promises() const = 0;
+    /// Those that must hold in a story that names none.
+    virtual const std::vector<std::string>& default_promises() const = 0;
     virtual std::span<const properties::RarePathInfo> rare_paths() const = 0;
+    /// The names that `expect.totals` may have.
+    virtual std::vector<std::string> totals() const = 0;
+    /// The names that `expect.checks` may have. Empty if it evaluates no checks.
+    virtual std::vector<std::string> check_totals() const { return {}; }
 
     /// The scenario and the plan must outlive what it gives. Throws sim::PlanError.
     virtual std::unique_ptr<Deployment> deploy(const Scenario& scenario, const Plan& plan,
@@ -192,26 +261,34 @@ public:
     virtual bool prepares_alike(const Plan&, const Plan&) const { return false; }
     /// Whether several of its trials may run side by side. Code that is not ours may have statics.
     virtual bool runs_in_threads() const { return true; }
-    /// The story that goes by its name, if there is one.
-    virtual std::optional<Scenario> story() const { return {}; }
 };
 
 /// The chat back end.
 const SystemKind& chat_system();
 
+/// Defined in scenarios/built_in. The first is the system of stories that name none.
+std::span<const SystemKind* const> built_in_systems();
+
 /// That of the scenario.
 inline const SystemKind& system_of(const Scenario& scenario) {
-    return scenario.kind == nullptr ? chat_system() : *scenario.kind;
+    return scenario.kind == nullptr ? *built_in_systems().front() : *scenario.kind;
 }
 
 /// The sentence of a promise, of whichever system; empty when there is none of this name.
 std::string_view sentence_of(std::string_view promise);
 
-/// Makes a kind known to whoever reads files: call before anything else runs.
-void add_system(const SystemKind& kind);
-/// Nullptr when this program has none of this name.
+/// Whose system it is. A program with systems of its user shows only those.
+enum class Origin : std::uint8_t { built_in, user };
+
+/// Makes a system and its faults known. Call it before any trial runs.
+void add_system(const SystemKind& kind, Origin origin = Origin::user);
+/// Null if this program has none of this name.
 const SystemKind* find_system(std::string_view name);
-/// All that were added.
-const std::vector<const SystemKind*>& added_systems();
+/// The systems of the program's user.
+const std::vector<const SystemKind*>& user_systems();
+/// Those if there are any, and otherwise the built-in ones.
+const std::vector<const SystemKind*>& listed_systems();
+
+model::FaultLimits fault_limits(const Scenario& scenario);
 
 }  // namespace redeliver::scenarios

@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-#include "model/steps.h"
+#include "model/actor_steps.h"
 #include "properties/checking/property.h"
 #include "scenarios/story/policies.h"
 #include "scenarios/story/scenario.h"
@@ -44,7 +44,6 @@ Words words_of(Appendfsync);
 Words words_of(UniqueKey);
 Words words_of(SynchronousCommit);
 Words words_of(Replication);
-Words words_of(FaultKind);
 Words words_of(model::Content);
 Words words_of(sim::CrashOf);
 Words words_of(sim::Point);

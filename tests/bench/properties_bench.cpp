@@ -4,8 +4,8 @@
 
 #include <vector>
 
+#include "model/chat/steps.h"
 #include "model/operations.h"
-#include "model/steps.h"
 #include "model/subjects.h"
 #include "properties/chat/ledger.h"
 #include "properties/chat/rare_paths.h"

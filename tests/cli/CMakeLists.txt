@@ -1,8 +1,5 @@
 add_layer_tests(cli
     SOURCES
-        bench_test.cpp
-        explain_test.cpp
-        explore_test.cpp
         files_test.cpp
         help_test.cpp
         init_test.cpp
@@ -11,11 +8,6 @@ add_layer_tests(cli
         own_check_test.cpp
         own_program_test.cpp
         own_sweep_test.cpp
-        program.cpp
-        replay_test.cpp
-        report_test.cpp
-        run_test.cpp
-        schema_test.cpp
         serve_test.cpp
         sweep_test.cpp
         terminal_test.cpp
@@ -23,20 +15,16 @@ add_layer_tests(cli
         usage_test.cpp
         workers_test.cpp
     USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json
+    SHARED program.cpp
     LONG
-        Bench
-        BenchJson
-        CaseFile
-        Explain
-        ExplainJson
-        ExplainedBy
-        Explore
-        ExploreJson
-        ReplayCase
-        Report
-        Run
-        RunJson
-        TraceLines)
+        bench_test.cpp
+        explain_test.cpp
+        explore_test.cpp
+        replay_test.cpp
+        report_test.cpp
+        run_test.cpp
+        schema_test.cpp)
 
 # They call the program itself.
 add_dependencies(cli_tests redeliver)
+add_dependencies(cli_long_tests redeliver)

@@ -5,6 +5,7 @@
 
 #include "scenarios/build_info.h"
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/scenario.h"
 #include "tests/cli/program.h"
 
@@ -43,8 +44,14 @@ TEST(Version, IsTheOneThatCasesRecord) {
     EXPECT_EQ(document["compiler"], scenarios::build_info().compiler);
 }
 
-TEST(List, ShowsEveryStoryWithItsSentence) {
-    const Finished finished = run_program({.arguments = {"list"}});
+TEST(List, FitsAScreen) {
+    const std::string out = run_program({.arguments = {"list"}}).out;
+    EXPECT_THAT(out, HasSubstr("redeliver list chat"));
+    EXPECT_LT(std::ranges::count(out, '\n'), 24);
+}
+
+TEST(List, ShowsEveryStoryOfASystemWithItsSentence) {
+    const Finished finished = run_program({.arguments = {"list", "chat"}});
     EXPECT_EQ(finished.exit_code, 0);
     for (const std::string_view name : scenarios::story_names())
         EXPECT_THAT(finished.out, HasSubstr(std::string(name) + "  "));
@@ -66,7 +73,7 @@ TEST(List, ShowsTheWordsThatStoriesAreWrittenWith) {
                 HasSubstr("fail_over_broker"));
     const Json document =
         Json::parse(run_program({.arguments = {"list", "--faults", "--json"}}).out);
-    EXPECT_EQ(document["faults"].size(), scenarios::fault_kind_count);
+    EXPECT_EQ(document["faults"].size(), scenarios::fault_kinds().size());
 }
 
 }  // namespace help_test

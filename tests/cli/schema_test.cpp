@@ -12,7 +12,7 @@
 #include <valijson/schema_parser.hpp>
 #include <valijson/validator.hpp>
 
-#include "scenarios/catalog/embedded.h"
+#include "scenarios/story/embedded.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 

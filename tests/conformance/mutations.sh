@@ -45,7 +45,7 @@ mutate() {
 build_mutant() {
     local merged object compile link
     merged=$(grep --files-with-matches --fixed-strings "\"$root/$1\"" \
-        "$build/model/CMakeFiles/redeliver_model.dir/Unity/"*.cxx)
+        "$build/model/redis/CMakeFiles/redeliver_redis"*".dir/Unity/"*.cxx)
     object=${merged#"$build/"}.o
     compile=$(command_for "$object")
     mutate "$merged" "\"$root/$1\"" "\"$2\"" "$3/merged.cpp"

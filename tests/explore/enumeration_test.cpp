@@ -94,7 +94,7 @@ TEST(Enumeration, CoversEveryOperationThatAnActorCanPerform) {
     for (const std::string& operation : model::operation_texts()) absent.insert(operation);
     for (const Scenario& design : worlds::every_design()) {
         const std::vector<Site> sites = sites_of(BaseTrial(design, 1).recording());
-        for (const Single& single : singles_at(sites, {Mishap::crash}))
+        for (const Single& single : singles_at(sites, {FaultVariant::crash}))
             absent.erase(
                 std::string(text(static_cast<Operation>(sites[single.site].address.operation))));
     }
@@ -107,10 +107,10 @@ TEST(Enumeration, TriesEveryKindOfFault) {
     Scenario leased = worlds::calm(1, 1);
     leased.system.worker.deduplicate = Deduplicate::lease;
     const Exploration all = worlds::explored(leased, {});
-    std::set<Mishap> absent;
-    for (const MishapInfo& info : mishaps()) absent.insert(info.mishap);
+    std::set<FaultVariant> absent;
+    for (const VariantInfo& info : fault_variants()) absent.insert(info.variant);
     for (const auto& [tried, tally] : all.tallies)
-        if (tally.struck > 0) absent.erase(tried.mishap);
+        if (tally.struck > 0) absent.erase(tried.variant);
 
     EXPECT_THAT(absent, IsEmpty());
 }
@@ -118,21 +118,24 @@ TEST(Enumeration, TriesEveryKindOfFault) {
 TEST(Enumeration, LeavesOutLeasesWhereThereAreNone) {
     const Exploration all = worlds::explored(worlds::calm(1, 1), {});
     for (const auto& [tried, tally] : all.tallies)
-        EXPECT_FALSE(tried.mishap == Mishap::under_lease || tried.mishap == Mishap::over_lease);
+        EXPECT_FALSE(tried.variant == FaultVariant::under_lease ||
+                     tried.variant == FaultVariant::over_lease);
 }
 
 TEST(Enumeration, TellsNobodyWhatItWouldNotUnderstand) {
     const Recording recording = without_faults(worlds::one_of_each());
     const std::vector<Site> sites = sites_of(recording);
-    for (const Single& single : singles_at(sites, {Mishap::redeploy, Mishap::resubmit})) {
+    for (const Single& single :
+         singles_at(sites, {*find_variant("redeploy"), *find_variant("resubmit")})) {
         const std::string_view who = recording.text(sites[single.site].performer);
-        EXPECT_TRUE(who.starts_with(single.mishap == Mishap::redeploy ? "worker-" : "user-"))
+        EXPECT_TRUE(
+            who.starts_with(single.variant == *find_variant("redeploy") ? "worker-" : "user-"))
             << who;
     }
 }
 
 TEST(Enumeration, ComesToTheSameWithOneThreadAndWithTwo) {
-    const EnumerationOptions pairs{.faults = 2, .mishaps = {Mishap::crash}};
+    const EnumerationOptions pairs{.faults = 2, .variants = {FaultVariant::crash}};
     const Exploration one = worlds::explored(worlds::hasty(1), pairs, 1);
     const Exploration two = worlds::explored(worlds::hasty(1), pairs, 2);
 
@@ -200,7 +203,7 @@ Breaches breaches_of(const Scenario& scenario, const EnumerationOptions& options
     return breaches;
 }
 
-class PairsOf : public TestWithParam<std::vector<Mishap>> {};
+class PairsOf : public TestWithParam<std::vector<FaultVariant>> {};
 
 TEST_P(PairsOf, FindTheSameBreachesPrunedAndUnpruned) {
     using Pruning = EnumerationOptions::Pruning;
@@ -208,7 +211,7 @@ TEST_P(PairsOf, FindTheSameBreachesPrunedAndUnpruned) {
     one.system.worker.count = 1;
     one.system.worker.short_circuit = ShortCircuit::always_work;
     one.system.worker.status_changes = StatusChanges::unconditional;
-    EnumerationOptions options{.faults = 2, .mishaps = GetParam()};
+    EnumerationOptions options{.faults = 2, .variants = GetParam()};
     const Breaches pruned = breaches_of(one, options);
     options.pruning = Pruning::off;
     const Breaches unpruned = breaches_of(one, options);
@@ -220,28 +223,29 @@ TEST_P(PairsOf, FindTheSameBreachesPrunedAndUnpruned) {
     EXPECT_EQ(pruned.found, unpruned.found);
 }
 
-INSTANTIATE_TEST_SUITE_P(All, PairsOf,
-                         Values(  // What explore pairs when it is not told otherwise.
-                             std::vector<Mishap>{Mishap::crash, Mishap::lose_request,
-                                                 Mishap::lose_reply, Mishap::crash_server},
-                             std::vector<Mishap>{Mishap::crash_server, Mishap::limit_memory,
-                                                 Mishap::trim_stream, Mishap::delete_consumer,
-                                                 Mishap::destroy_group}),
-                         [](const auto& each) {
-                             std::string name;
-                             for (const Mishap mishap : each.param)
-                                 name += std::string(info_of(mishap).name) + "_";
-                             return name + "pairs";
-                         });
+INSTANTIATE_TEST_SUITE_P(
+    All, PairsOf,
+    Values(  // What explore pairs when it is not told otherwise.
+        std::vector<FaultVariant>{FaultVariant::crash, FaultVariant::lose_request,
+                                  FaultVariant::lose_reply, FaultVariant::crash_server},
+        std::vector<FaultVariant>{FaultVariant::crash_server, *find_variant("limit_memory"),
+                                  *find_variant("trim_stream"), *find_variant("delete_consumer"),
+                                  *find_variant("destroy_group")}),
+    [](const auto& each) {
+        std::string name;
+        for (const FaultVariant variant : each.param)
+            name += std::string(info_of(variant).name) + "_";
+        return name + "pairs";
+    });
 
 TEST(Pairs, FindWhatNoSingleFaultDoes) {
     // With a retry that lasts, only a message whose two attempts are both lost is given up.
     Scenario stubborn = worlds::calm(1, 1);
     stubborn.system.users.attempts = 2;
-    const std::vector<Mishap> losses = {Mishap::lose_request};
+    const std::vector<FaultVariant> losses = {FaultVariant::lose_request};
     const auto gave_up = [&](std::uint32_t faults) {
         const Exploration result =
-            worlds::explored(stubborn, {.faults = faults, .mishaps = losses});
+            worlds::explored(stubborn, {.faults = faults, .variants = losses});
         return std::ranges::find(result.promises, "no_user_gives_up", &ExploredPromise::name)
             ->violated;
     };

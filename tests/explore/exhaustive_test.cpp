@@ -75,9 +75,9 @@ public:
 private:
     void add_faults(const Recording& recording) {
         const std::vector<Site> sites = all_sites_of(recording);
-        for (const Single& single : singles_at(sites, options_.mishaps)) {
+        for (const Single& single : singles_at(sites, options_.variants)) {
             const sim::Fault fault =
-                fault_at(sites[single.site], single.point, single.mishap, scenario_, recording);
+                fault_at(sites[single.site], single.point, single.variant, scenario_, recording);
             if (std::ranges::count(faults_, fault) == 0) faults_.push_back(fault);
         }
     }
@@ -123,7 +123,8 @@ TEST(Exhaustive, BreaksWhatBruteForceBreaks) {
     std::size_t breaches = 0;
     for (const char* const mistake : {"worker.claim=abandoned_first", "worker.acknowledge=never"}) {
         const Scenario scenario = one_message({alone, mistake});
-        const Compared both = compared(scenario, {.faults = 1, .mishaps = {Mishap::lose_reply}});
+        const Compared both =
+            compared(scenario, {.faults = 1, .variants = {FaultVariant::lose_reply}});
         EXPECT_EQ(both.breaches, both.brute.breaches()) << mistake;
         EXPECT_LT(both.strategy.tried * 2, both.brute.trials()) << mistake;
         breaches += both.breaches.size();
@@ -141,15 +142,15 @@ std::set<std::string_view> promises_in(const std::set<worlds::Breach>& breaches)
 /// Of tiny with these settings: what every order breaks is what other strategies break by the same
 /// kinds of fault, and of what they break it misses nothing.
 void expect_agreement(const std::vector<std::string>& settings,
-                      const std::vector<Mishap>& mishaps) {
+                      const std::vector<FaultVariant>& variants) {
     Scenario scenario = find_story("tiny").value();
     for (const std::string& setting : settings) apply_setting(scenario, setting);
-    const auto all = worlds::breaches_of(*exhaust(scenario, {.mishaps = mishaps}));
-    auto others = worlds::breaches_of(*enumerate(scenario, {.mishaps = mishaps}));
+    const auto all = worlds::breaches_of(*exhaust(scenario, {.variants = variants}));
+    auto others = worlds::breaches_of(*enumerate(scenario, {.variants = variants}));
     others.merge(worlds::breaches_of(*random_seeds(scenario, 1), 10));
     for (const std::uint32_t faults : {0u, 1u})
         others.merge(worlds::breaches_of(
-            *prioritize(scenario, {.faults = faults, .slack = simultaneous, .mishaps = mishaps}),
+            *prioritize(scenario, {.faults = faults, .slack = simultaneous, .variants = variants}),
             2'000));
 
     EXPECT_FALSE(all.empty());
@@ -158,22 +159,22 @@ void expect_agreement(const std::vector<std::string>& settings,
 }
 
 TEST(Agreement, OfEveryOrderWithOtherStrategiesWhereNothingIsWrong) {
-    expect_agreement({}, {Mishap::crash});
+    expect_agreement({}, {FaultVariant::crash});
 }
 
 TEST(Agreement, OfEveryOrderWithOtherStrategiesWithoutTheUniqueReply) {
     expect_agreement({"database.unique_reply=absent", "worker.deduplicate=none",
                       "worker.short_circuit=always_work", "worker.status_changes=unconditional"},
-                     {Mishap::lose_reply});
+                     {FaultVariant::lose_reply});
 }
 
 TEST(Agreement, OfEveryOrderWithOtherStrategiesWhenAcknowledgedBeforeTheWork) {
     expect_agreement({"worker.acknowledge=before_work", "republisher.republish=never"},
-                     {Mishap::crash});
+                     {FaultVariant::crash});
 }
 
 TEST(Agreement, OfEveryOrderWithOtherStrategiesWhenPublishedBeforeTheInsert) {
-    expect_agreement({"gateway.publish=before_insert"}, {Mishap::lose_reply});
+    expect_agreement({"gateway.publish=before_insert"}, {FaultVariant::lose_reply});
 }
 
 TEST(Exhaustive, SaysWhatItHasNotTried) {

@@ -65,7 +65,7 @@ private:
 TEST(Exploration, ComesToTheSameWhereBatchesAreTakenAhead) {
     const Scenario story = *find_story("insert-before-publish");
     const auto pairs = [&](const ExplorationOptions& options) {
-        return explore(story, *enumerate(story, {.faults = 2, .mishaps = {Mishap::crash}}),
+        return explore(story, *enumerate(story, {.faults = 2, .variants = {FaultVariant::crash}}),
                        options);
     };
 
@@ -80,7 +80,7 @@ TEST(Exploration, ComesToTheSameWhereBatchesAreTakenAhead) {
 
 TEST(Exploration, IsIncompleteWhenItsLastBatchIsInterrupted) {
     const Scenario story = *find_story("insert-before-publish");
-    const auto strategy = enumerate(story, {.faults = 2, .mishaps = {Mishap::lose_reply}});
+    const auto strategy = enumerate(story, {.faults = 2, .variants = {FaultVariant::lose_reply}});
     const auto interrupt = [&](const Whereabouts&) {
         if (strategy->scope().end == Scope::End::reached) throw Interrupted{};
     };

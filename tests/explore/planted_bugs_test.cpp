@@ -16,8 +16,8 @@
 #include "explore/bugs/hunt.h"
 #include "explore/bugs/hunters.h"
 #include "explore/trial/knobs.h"
-#include "scenarios/catalog/embedded.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/story/embedded.h"
 #include "tests/source_root.h"
 
 namespace redeliver::scenarios {

@@ -110,15 +110,15 @@ TEST(Priority, FindsItUnderAScheduleThatIsShrunkToThePicksItTakes) {
 
 TEST(Priority, DrawsASingleFaultToGoWithItWhereAsked) {
     const Scenario tiny = find_story("tiny").value();
-    const auto strategy =
-        prioritize(tiny, {.faults = 1, .mishaps = {Mishap::crash, Mishap::lose_reply}});
-    std::set<Mishap> drawn;
+    const auto strategy = prioritize(
+        tiny, {.faults = 1, .variants = {FaultVariant::crash, FaultVariant::lose_reply}});
+    std::set<FaultVariant> drawn;
     for (int each = 0; each < 100; ++each) {
         const Attempt attempt = strategy->next().value();
         ASSERT_THAT(attempt.plan.faults, SizeIs(1));
-        drawn.insert(attempt.tried.value().mishap);
+        drawn.insert(attempt.tried.value().variant);
     }
-    EXPECT_THAT(drawn, testing::ElementsAre(Mishap::crash, Mishap::lose_reply));
+    EXPECT_THAT(drawn, testing::ElementsAre(FaultVariant::crash, FaultVariant::lose_reply));
 }
 
 TEST(Priority, ComesToTheSameWithOneThreadAndWithTwo) {

@@ -180,7 +180,7 @@ TEST(SweepWish, SaysWhatIsWrong) {
     EXPECT_THAT(refusal([] { parse_wishes("backlog<5%"); }), HasSubstr("whole number"));
 }
 
-Recommendation recommended(std::string_view wishes, std::vector<Mishap> left_out = {}) {
+Recommendation recommended(std::string_view wishes, std::vector<FaultVariant> left_out = {}) {
     const Grid grid = thresholds();
     return recommend(grid, measured(grid).each,
                      {.wishes = parse_wishes(wishes),
@@ -223,7 +223,7 @@ TEST(SweepRecommendation, TriesEverySingleFaultWhereSomethingMustNeverHappen) {
     ASSERT_TRUE(found.nearest);
     EXPECT_EQ(found.nearest->fails, Candidate::Fails::under_single_fault);
     // Without a republisher, whatever a server forgets is gone.
-    EXPECT_THAT(found.nearest->singles.by, testing::Contains(Mishap::lose_server));
+    EXPECT_THAT(found.nearest->singles.by, testing::Contains(FaultVariant::lose_server));
     EXPECT_EQ(recommended("lost=0, wait_p99<40s", found.nearest->singles.by).fit.size(), 2u);
 }
 

@@ -85,6 +85,22 @@ TEST(TrialDeterminism, GivesTheSameForEveryStoryTwice) {
     }
 }
 
+TEST(TrialDeterminism, DoesNotDependOnWhenRowsArePacked) {
+    for (const Scenario& story : all_stories()) {
+        if (story.name == "long") continue;
+        TrialRunner runner;
+        const Plan plan = plan_of(runner, story, 3);
+        const TrialResult usual = runner.run(story, plan, 3, Level::ledger);
+        sim::PackedRows::packs_always = true;
+        const TrialResult packed = TrialRunner().run(story, plan, 3, Level::ledger);
+        sim::PackedRows::packs_always = false;
+        EXPECT_EQ(packed.fingerprint, usual.fingerprint) << story.name;
+        for (std::size_t i = 0; i < usual.verdicts.size(); ++i)
+            EXPECT_EQ(packed.verdicts[i].verdict.holds, usual.verdicts[i].verdict.holds)
+                << story.name;
+    }
+}
+
 TEST(TrialDeterminism, DoesNotDependOnWhatActorsAreCalled) {
     TrialRunner runner;
     for (const Scenario& story : all_stories()) {

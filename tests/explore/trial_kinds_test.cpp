@@ -32,7 +32,7 @@ const std::set<sim::StepKind> told_only = {
 std::vector<sim::StepKind> all_kinds() {
     std::vector<sim::StepKind> kinds;
     for (sim::StepKind kind = 1; kind <= model::last_kind; ++kind)
-        if (!model::kind_text(kind).empty()) kinds.push_back(kind);
+        if (chat_system().steps().find(kind) != nullptr) kinds.push_back(kind);
     return kinds;
 }
 
@@ -155,20 +155,20 @@ TEST_F(StepKinds, AllOccurInTheCatalogue) {
     for (const sim::StepKind kind : all_kinds())
         EXPECT_TRUE(std::ranges::any_of(
             *witnesses_, [&](const Witness& witness) { return witness.kinds.contains(kind); }))
-            << "no story has a step " << model::kind_text(kind);
+            << "no story has a step " << chat_system().steps().find(kind)->name;
 }
 
 TEST_F(StepKinds, AreMissedByTotalsVerdictsOrRarePathsWhenSuppressed) {
     for (const sim::StepKind kind : all_kinds()) {
         if (told_only.contains(kind)) continue;
-        EXPECT_TRUE(is_missed(kind)) << "nobody misses " << model::kind_text(kind);
+        EXPECT_TRUE(is_missed(kind)) << "nobody misses " << chat_system().steps().find(kind)->name;
     }
 }
 
 /// A kind that is judged by after all does not belong in the list.
 TEST_F(StepKinds, AreOnlyToldWhenNobodyJudgesByThem) {
     for (const sim::StepKind kind : told_only)
-        EXPECT_FALSE(is_missed(kind)) << model::kind_text(kind) << " is judged by";
+        EXPECT_FALSE(is_missed(kind)) << chat_system().steps().find(kind)->name << " is judged by";
 }
 
 TEST_F(StepKinds, AllMoveTheFingerprint) {
@@ -176,8 +176,9 @@ TEST_F(StepKinds, AllMoveTheFingerprint) {
         const auto& hashes = witness.trial.step_hashes;
         for (std::size_t index = 1; index < hashes.size(); ++index)
             if (hashes[index] == hashes[index - 1])
-                ADD_FAILURE() << model::kind_text(witness.trial.recording->steps[index].kind)
-                              << " left the fingerprint as it was";
+                ADD_FAILURE()
+                    << chat_system().steps().find(witness.trial.recording->steps[index].kind)->name
+                    << " left the fingerprint as it was";
     }
 }
 

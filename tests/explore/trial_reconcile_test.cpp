@@ -9,6 +9,7 @@
 #include "properties/chat/reconcile.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/chat/broker_client.h"
+#include "tests/explore/chat_trials.h"
 #include "tests/explore/trial_worlds.h"
 
 namespace redeliver::scenarios {
@@ -67,7 +68,7 @@ std::vector<std::string> differences(TrialRunner& runner, const Scenario& scenar
     const Plan plan = plan_of(runner, scenario, seed);
     const properties::Ledger ledger =
         ledger_of(runner.run(scenario, plan, seed, Level::everything));
-    const FinalFacts facts = facts_of(runner.final_state(scenario, plan, seed));
+    const FinalFacts facts = facts_of(scenarios::final_state(runner, scenario, plan, seed));
     std::vector<std::string> lines = properties::disagreements(facts, ledger);
     if (lines.empty() && properties::reckon(facts) != properties::reckon(ledger))
         lines.push_back("the sums differ");
@@ -100,7 +101,8 @@ TEST(TrialReconciliation, CountsALostRunInTheTablesAlone) {
     TrialRunner runner;
     const Plan plan = plan_of(runner, scenario, 1);
 
-    const auto found = properties::reckon(facts_of(runner.final_state(scenario, plan, 1)));
+    const auto found =
+        properties::reckon(facts_of(scenarios::final_state(runner, scenario, plan, 1)));
 
     EXPECT_EQ(found, (properties::Reckoning{.lost = 1, .rows = 2, .replies = 1, .entries = 2}));
 }
@@ -116,7 +118,8 @@ TEST(TrialReconciliation, CountsADuplicatedReplyInTheTablesAlone) {
     TrialRunner runner;
     const Plan plan = plan_of(runner, scenario, 1);
 
-    const auto found = properties::reckon(facts_of(runner.final_state(scenario, plan, 1)));
+    const auto found =
+        properties::reckon(facts_of(scenarios::final_state(runner, scenario, plan, 1)));
 
     EXPECT_EQ(found,
               (properties::Reckoning{.duplicated = 1, .rows = 1, .replies = 2, .entries = 1}));
@@ -127,7 +130,7 @@ TEST(TrialReconciliation, LeavesTheFingerprintAsItIs) {
     const Scenario story = *find_story("standard");
     const Plan plan = plan_of(runner, story, 4);
     const std::uint64_t before = runner.run(story, plan, 4, Level::ledger).fingerprint;
-    runner.final_state(story, plan, 4);
+    scenarios::final_state(runner, story, plan, 4);
     EXPECT_EQ(runner.run(story, plan, 4, Level::ledger).fingerprint, before);
 }
 

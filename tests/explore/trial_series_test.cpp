@@ -45,10 +45,11 @@ TEST_F(Checkpoints, GiveWhatTrialsFromScratchDoInEitherOrder) {
 }
 
 TEST_F(Checkpoints, GiveWhatTrialsFromScratchDoForPairs) {
-    const auto strategy = enumerate(worlds::calm(1, 1), {.faults = 2, .mishaps = {}});
+    const auto strategy = enumerate(worlds::calm(1, 1), {.faults = 2, .variants = {}});
     TrialSeries series(strategy->scenario(), {});
     TrialRunner runner;
 
+    std::uint64_t saved_by_singles = 0;
     while (const auto each = strategy->next()) {
         const auto found = series.run(each->plan, each->seed, Level::ledger);
         const auto wanted = runner.run(strategy->scenario(), each->plan, each->seed, Level::ledger);
@@ -57,7 +58,11 @@ TEST_F(Checkpoints, GiveWhatTrialsFromScratchDoForPairs) {
         for (std::size_t at = 0; at < wanted.verdicts.size(); ++at)
             ASSERT_EQ(found.verdicts[at].verdict.holds, wanted.verdicts[at].verdict.holds);
         strategy->learn(*each, found);
-        if (strategy->scope().pairs_tried >= 5'000) return;
+        if (strategy->scope().pairs_tried == 0) saved_by_singles = series.events_saved();
+        if (strategy->scope().pairs_tried < 5'000) continue;
+        // Otherwise the series has fallen back on a plain runner, and was compared with itself.
+        EXPECT_GT(series.events_saved(), saved_by_singles + 5'000);
+        return;
     }
 
     FAIL() << "too few pairs were tried";

@@ -13,6 +13,7 @@
 #include "model/subjects.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
+#include "tests/explore/chat_trials.h"
 
 /// Small systems in which one thing happens, for the tests of this folder.
 namespace redeliver::scenarios::worlds {
@@ -65,7 +66,7 @@ public:
         TrialRunner runner;
         plan_ = plan_of(runner, scenario_, seed);
         result_ = runner.run(scenario_, plan_, seed, Level::everything);
-        final_ = runner.final_state(scenario_, plan_, seed);
+        final_ = scenarios::final_state(runner, scenario_, plan_, seed);
     }
 
     const TrialResult& result() const { return result_; }

@@ -317,7 +317,7 @@ TEST_P(SuppressedStep, ChangesTheReckoning) {
 }
 
 std::string kind_name(const testing::TestParamInfo<sim::StepKind>& kind) {
-    return std::string(model::kind_text(kind.param));
+    return "kind_" + std::to_string(kind.param);
 }
 
 INSTANTIATE_TEST_SUITE_P(OfKind, SuppressedStep,

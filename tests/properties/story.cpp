@@ -8,7 +8,7 @@
 namespace redeliver::sim {
 
 void PrintTo(const Step& step, std::ostream* out) {
-    *out << model::kind_text(step.kind) << ' '
+    *out << "kind " << step.kind << ' '
          << subject_text(model::run_series(), step.subject).value_or("elsewhere");
 }
 

@@ -4,8 +4,8 @@
 #include <iosfwd>
 #include <vector>
 
+#include "model/chat/steps.h"
 #include "model/operations.h"
-#include "model/steps.h"
 #include "model/subjects.h"
 #include "properties/checking/property.h"
 #include "sim/happenings.h"

@@ -226,7 +226,7 @@ TEST(NoAcknowledgementBeforeEffect, AcceptsEachKindOfEffect) {
             history({accepted(run(6)), effect, acknowledged(run(6), 10, worker_1)});
 
         EXPECT_EQ(judge(NoAcknowledgementBeforeEffect{}, steps).holds, Holds::holds)
-            << model::kind_text(effect.kind);
+            << "kind " << effect.kind;
     }
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "properties/checking/verdict.h"
 #include "sim/happenings.h"
 #include "tests/reports/recordings.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "model/steps.h"
+#include "model/chat/steps.h"
 #include "sim/ensure.h"
 #include "sim/happenings.h"
 #include "tests/reports/crash_story.h"
@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 std::vector<sim::StepKind> all_kinds() {
     std::vector<sim::StepKind> kinds;
     for (sim::StepKind kind = 0; kind < sim::kind_limit; ++kind)
-        if (!model::kind_text(kind).empty()) kinds.push_back(kind);
+        if (empty_recording().kinds->find(kind) != nullptr) kinds.push_back(kind);
     return kinds;
 }
 
@@ -28,9 +28,8 @@ TEST(Describe, HasWordsForEveryKindOfStep) {
         step.actor = worker_1;
         step.subject = model::run_of(6);
         const Line line = describe(recording, step);
-        EXPECT_FALSE(line.what.empty()) << model::kind_text(kind);
-        EXPECT_EQ(line.who, "worker-1") << model::kind_text(kind);
-        EXPECT_NO_THROW(interest_in(kind)) << model::kind_text(kind);
+        EXPECT_FALSE(line.what.empty()) << kind;
+        EXPECT_EQ(line.who, "worker-1") << kind;
     }
 }
 
@@ -46,7 +45,7 @@ TEST(Describe, SurvivesNumbersBeyondEveryEnumeration) {
         sim::Step step;
         step.kind = kind;
         std::memset(step.payload, 0x7f, sizeof step.payload);
-        EXPECT_FALSE(describe(recording, step).what.empty()) << model::kind_text(kind);
+        EXPECT_FALSE(describe(recording, step).what.empty()) << kind;
     }
 }
 

@@ -120,8 +120,8 @@ TEST(ReplayDocument, HoldsEveryStepWithItsEdgesAndWords) {
 TEST(StateDocument, MarksChangesWithTheOldValue) {
     scenarios::StateChange change;
     change.texts = empty_recording();
-    change.before.broker.strings["mark:run-6"] = {.value = "worker-1", .expires_at = {}};
-    change.after.broker.strings["mark:run-6"] = {.value = "worker-2", .expires_at = {}};
+    change.before.tables = {{"keys", {{"key"}, {"value"}}, {{"mark:run-6", "worker-1"}}}};
+    change.after.tables = {{"keys", {{"key"}, {"value"}}, {{"mark:run-6", "worker-2"}}}};
     change.step.number = 3;
     change.step.kind = sim::Restarted::kind;
     const Json document = Json::parse(state_document(change));

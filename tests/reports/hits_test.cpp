@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include "explore/search/exploration_judgement.h"
 
 namespace redeliver::reports {
 namespace hits_test {
@@ -40,7 +41,7 @@ TEST(Hits, AreTooFewWhereAnyKindAtAnyPhaseHasFewer) {
 }
 
 TEST(Hits, AreTooFewWhereNothingIsDrawn) {
-    EXPECT_THAT(too_few_hits({}, 1),
+    EXPECT_THAT(scenarios::too_few_hits({}, 1),
                 ElementsAre("the story has no random faults, so there are no hits to count"));
 }
 

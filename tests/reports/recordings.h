@@ -32,7 +32,8 @@ inline scenarios::Recording empty_recording() {
             .names = {"", "koda:runs", "workers", "worker-1", "worker-2", "too many deliveries"},
             .nodes = {"user-1", "gateway-1", "broker", "database", "worker-1", "worker-2"},
             .operations = model::operation_texts(),
-            .series = model::run_series()};
+            .series = model::run_series(),
+            .kinds = &scenarios::chat_system().steps()};
 }
 
 /// Edges of a step that is written by hand.

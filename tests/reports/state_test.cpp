@@ -1,25 +1,26 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "model/database/rows/chat_schema.h"
-#include "model/steps.h"
+#include "explore/trial/trial.h"
+#include "model/chat/steps.h"
+#include "model/redis/part/tables.h"
 #include "reports/steps/state_tables.h"
 #include "reports/steps/state_text.h"
 #include "reports/steps/table_comparison.h"
+#include "scenarios/catalog/catalog.h"
 #include "tests/reports/recordings.h"
 
 namespace redeliver::reports {
 namespace state_test {
 
 namespace redis = model::redis;
-namespace database = model::database;
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::Not;
 
 TEST(CompareTables, MarksAddedRemovedAndChangedRowsInPlace) {
-    const PlainTable before{"t", {{"key"}, {"value"}}, {{"a", "1"}, {"b", "2"}, {"c", "3"}}};
-    const PlainTable after{"t", {{"key"}, {"value"}}, {{"a", "1"}, {"c", "4"}, {"d", "5"}}};
+    const model::Table before{"t", {{"key"}, {"value"}}, {{"a", "1"}, {"b", "2"}, {"c", "3"}}};
+    const model::Table after{"t", {{"key"}, {"value"}}, {{"a", "1"}, {"c", "4"}, {"d", "5"}}};
     const StateTable table = compare_tables({before}, {after}).at(0);
 
     ASSERT_EQ(table.rows.size(), 4u);
@@ -32,7 +33,7 @@ TEST(CompareTables, MarksAddedRemovedAndChangedRowsInPlace) {
 }
 
 TEST(CompareTables, TakesAColumnThatDoesNotCountForNoChange) {
-    const std::vector<PlainTable::Column> columns = {{"id"}, {"idle", PlainTable::Counts::no}};
+    const std::vector<model::Column> columns = {{"id"}, {.name = "idle", .is_compared = false}};
     const StateTable table =
         compare_tables({{"t", columns, {{"1-0", "1s"}}}}, {{"t", columns, {{"1-0", "2s"}}}}).at(0);
     EXPECT_EQ(table.rows[0].change, Change::same);
@@ -40,7 +41,7 @@ TEST(CompareTables, TakesAColumnThatDoesNotCountForNoChange) {
 }
 
 TEST(CompareTables, ShowsATableThatIsNewOrGone) {
-    const PlainTable table{"t", {{"key"}}, {{"a"}}};
+    const model::Table table{"t", {{"key"}}, {{"a"}}};
     EXPECT_EQ(compare_tables({}, {table}).at(0).rows[0].change, Change::added);
     EXPECT_EQ(compare_tables({table}, {}).at(0).rows[0].change, Change::removed);
 }
@@ -66,25 +67,16 @@ redis::PendingSnapshot pending_row(std::string consumer, std::uint64_t deliverie
             .delivery_count = deliveries};
 }
 
-database::Snapshot runs(database::chat::RunStatus status) {
-    const database::Schema schema = database::chat::schema({});
-    database::Snapshot snapshot;
-    snapshot.tables = {{"runs", schema.tables[0].columns, {}}};
-    snapshot.tables[0].rows = {
-        {database::Value(static_cast<std::uint32_t>(model::run_of(6))), database::Value("key-6"),
-         database::Value(2), database::Value(status), database::Value(),
-         database::Value((sim::wall_start + 985ms).time_since_epoch().count()), database::Value(),
-         database::Value()}};
-    return snapshot;
+scenarios::StateSnapshot state_with(redis::PendingSnapshot row, redis::Snapshot data = {}) {
+    data.streams["koda:runs"] = stream_with({std::move(row)});
+    return {.at = sim::at(5991ms), .tables = tables_of(data)};
 }
 
 scenarios::StateChange claim() {
     scenarios::StateChange change;
     change.texts = empty_recording();
-    change.before.broker.streams["koda:runs"] = stream_with({pending_row("worker-1", 1)});
-    change.after.broker.streams["koda:runs"] = stream_with({pending_row("worker-2", 2)});
-    change.before.database = runs(database::chat::RunStatus::pending);
-    change.after.database = runs(database::chat::RunStatus::pending);
+    change.before = state_with(pending_row("worker-1", 1));
+    change.after = state_with(pending_row("worker-2", 2));
     change.step.number = 14;
     change.step.at = sim::at(31002ms);
     change.step.actor = worker_2;
@@ -106,31 +98,35 @@ TEST(StateText, MarksTheClaimInThePendingListWithTheOldOwner) {
                                 "~ 990-0  worker-2 [worker-1]  2 [1]       0.991s        5s\n"));
 }
 
+/// The state after each step of a chat trial with one message.
+std::string states_of_one_run() {
+    const scenarios::Scenario story = scenarios::find_story("tiny").value();
+    const scenarios::Plan plan{.messages = {{.number = 6}}, .faults = {}};
+    scenarios::TrialRunner runner;
+    std::string text;
+    for (sim::StepNumber step = 1; const auto change = runner.state_at(story, plan, 1, step);
+         ++step)
+        text += state_text(*change, {});
+    return text;
+}
+
 TEST(StateText, ShowsRunsByNameWithTheirStatusAndInstantsOfTheTrial) {
-    scenarios::StateChange change = claim();
-    change.after.database = runs(database::chat::RunStatus::done);
-    EXPECT_THAT(state_text(change, {}),
-                HasSubstr("~ run-6   key-6            2           done [pending]  null    "
-                          "0.985000s   null    null\n"));
+    EXPECT_THAT(states_of_one_run(),
+                testing::ContainsRegex("~ run-6 [^\n]* done \\[pending\\] [^\n]* 0\\.[0-9]{6}s"));
 }
 
 TEST(StateText, ShowsWhatATransactionHasNotCommittedYet) {
-    scenarios::StateChange change = claim();
-    database::Snapshot& data = change.after.database;
-    data.transactions = {
-        {.session = database::SessionId{9},
-         .state = database::Snapshot::Transaction::State::open,
-         .began = sim::wall_start,
-         .changes = {
-             {.table = database::chat::runs, .before = {}, .after = data.tables[0].rows[0]}}}};
-    EXPECT_THAT(state_text(change, {}), HasSubstr("open transactions\n"));
-    EXPECT_THAT(state_text(change, {}), HasSubstr("+ session 9 #1  open   runs   nothing  (run-6"));
+    const std::string text = states_of_one_run();
+    EXPECT_THAT(text, HasSubstr("open transactions\n"));
+    EXPECT_THAT(text,
+                testing::ContainsRegex("session [0-9]+ #1 +open +runs [^\n]*pending[^\n]*done"));
 }
 
 TEST(StateText, MakesAStrangersBytesHarmless) {
+    redis::Snapshot data;
+    data.strings["mark\r"] = {.value = std::string("\0\xff", 2), .expires_at = {}};
     scenarios::StateChange change = claim();
-    change.after.broker.streams["koda:runs"].groups[0].pending[0].consumer = "w\x1b[2J";
-    change.after.broker.strings["mark\r"] = {.value = std::string("\0\xff", 2), .expires_at = {}};
+    change.after = state_with(pending_row("w\x1b[2J", 2), data);
     const std::string text = state_text(change, {});
     EXPECT_THAT(text, Not(HasSubstr("\x1b")));
     EXPECT_THAT(text, Not(HasSubstr("\r")));

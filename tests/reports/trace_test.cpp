@@ -13,7 +13,7 @@
 #include <sstream>
 
 #include "explore/search/campaign.h"
-#include "reports/steps/plain_tables.h"
+#include "reports/steps/table_comparison.h"
 #include "reports/text/words.h"
 #include "reports/trace/trace_messages.h"
 #include "scenarios/catalog/catalog.h"
@@ -96,14 +96,13 @@ std::int64_t broker_ms(const Trace& trace, const TraceStep& step) {
 }
 
 /// As `replay --at` has them: with the time that entries have been idle.
-std::vector<PlainTable> at_time(std::int64_t broker_ms, const Tables& tables) {
-    std::vector<PlainTable> plain;
+std::vector<model::Table> at_time(std::int64_t broker_ms, const Tables& tables) {
+    std::vector<model::Table> plain;
     for (const Table& table : tables.all) {
-        PlainTable& added = plain.emplace_back(PlainTable{table.title, {}, table.rows});
+        model::Table& added = plain.emplace_back(model::Table{table.title, {}, table.rows});
         for (const std::string& column : table.columns) {
-            using Counts = PlainTable::Counts;
             const bool counts = column != "idle" && column != "seen at";
-            added.columns.push_back({column, counts ? Counts::yes : Counts::no});
+            added.columns.push_back({.name = column, .is_compared = counts});
             if (column != "idle") continue;
             for (auto& row : added.rows) {
                 std::string& idle = row[added.columns.size() - 1];

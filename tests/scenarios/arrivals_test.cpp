@@ -74,7 +74,7 @@ TEST(Arrivals, SayHowLongFaultsStrike) {
 
 TEST(Arrivals, LetFaultsAtInstantsBeDrawnWithoutATrial) {
     Scenario story = story_with(R"({"arrivals": {"rate": "1/s", "lasts": "1h"}})");
-    story.faults.random = {{FaultKind::deploy, {1, 1}}};
+    story.faults.random = {{*find_fault("deploy"), {1, 1}}};
     EXPECT_FALSE(needs_address_book(story));
     sim::Instant latest{};
     for (std::uint64_t seed = 1; seed <= 20; ++seed)

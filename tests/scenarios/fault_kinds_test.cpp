@@ -31,18 +31,17 @@ constexpr std::string_view key_of(const sim::What& what) {
 
 /// How the words of an order begin that is of this kind.
 std::string_view words_of(FaultKind kind) {
-    switch (kind) {
-    case FaultKind::limit_memory: return "CONFIG SET maxmemory";
-    case FaultKind::trim_stream: return "XTRIM koda:runs MAXLEN";
-    case FaultKind::delete_consumer: return "XGROUP DELCONSUMER koda:runs workers";
-    case FaultKind::destroy_group: return "XGROUP DESTROY koda:runs workers";
-    case FaultKind::set_group_id: return "XGROUP SETID koda:runs workers";
-    case FaultKind::hold_locks: return "SELECT * FROM runs FOR UPDATE";
-    case FaultKind::take_connections: return "take all connections";
-    case FaultKind::retry_storm: return "submit again";
-    case FaultKind::deploy: return "restart under a new name";
-    default: return "not an order";
-    }
+    static const std::map<std::string_view, std::string_view> words = {
+        {"limit_memory", "CONFIG SET maxmemory"},
+        {"trim_stream", "XTRIM koda:runs MAXLEN"},
+        {"delete_consumer", "XGROUP DELCONSUMER koda:runs workers"},
+        {"destroy_group", "XGROUP DESTROY koda:runs workers"},
+        {"set_group_id", "XGROUP SETID koda:runs workers"},
+        {"hold_locks", "SELECT * FROM runs FOR UPDATE"},
+        {"take_connections", "take all connections"},
+        {"retry_storm", "submit again"},
+        {"deploy", "restart under a new name"}};
+    return words.at(info_of(kind).name);
 }
 
 /// What differs between kinds that a case file writes alike.
@@ -74,7 +73,7 @@ bool is_of(FaultKind kind, const sim::Fault& fault) {
     return is_the_same_kind(kind, fault);
 }
 
-class StoryOfAFault : public testing::TestWithParam<FaultKindInfo> {};
+class StoryOfAFault : public testing::TestWithParam<FaultInfo> {};
 
 TEST_P(StoryOfAFault, IsStruckByItToSomeEffect) {
     const auto story = find_story(GetParam().story);
@@ -98,7 +97,7 @@ TEST(FaultKinds, AreDrawnAsWhatTheyAre) {
     Scenario story = *find_story("everything-at-once");
     TrialRunner runner;
     const AddressBook book = survey(runner, story);
-    for (const FaultKindInfo& info : fault_kinds()) {
+    for (const FaultInfo& info : fault_kinds()) {
         story.faults.random = {{info.kind, {1, 1}}};
         for (std::uint64_t seed = 1; seed <= 20; ++seed)
             for (const sim::Fault& fault : draw_plan(story, book, seed).plan.faults)
@@ -114,7 +113,7 @@ TEST(FaultKinds, AreAllDrawnByTheBaseWorkloadWhereverTheyCanStrike) {
         for (const Phase phase : info_of(kind).phases)
             EXPECT_THAT(drawable, Contains(std::pair{kind, phase}))
                 << info_of(kind).name << " " << scenarios::text(phase);
-    EXPECT_EQ(story.faults.random.size(), fault_kind_count);
+    EXPECT_EQ(story.faults.random.size(), fault_kinds().size());
 }
 
 }  // namespace fault_kinds_test

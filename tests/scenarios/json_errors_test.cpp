@@ -256,7 +256,7 @@ TEST(BadInputTest, FaultsNameActorsAsTheSystemDoes) {
                         "order": {"words": "restart under a new name", "lasts": "1s"}})"),
               "");
     EXPECT_THAT(mills(R"({"at": "1s", "target": "redis", "order": {"words": "GET koda:runs"}})"),
-                HasSubstr("\"XGROUP DELCONSUMER koda:runs workers mill-1\""));
+                HasSubstr("\"XGROUP DELCONSUMER * * NAME\""));
 }
 
 TEST(BadInputTest, AStoryIsVisibleText) {

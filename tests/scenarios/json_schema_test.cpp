@@ -15,9 +15,9 @@
 #include "properties/chat/rare_paths.h"
 #include "properties/checking/property.h"
 #include "scenarios/catalog/catalog.h"
-#include "scenarios/catalog/embedded.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/scenario_fields.h"
+#include "scenarios/story/embedded.h"
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
 #include "tests/scenarios/json_collector.h"
@@ -281,7 +281,7 @@ TEST(RunReportSchema, KnowsThePromisesAndRarePathsThereAre) {
     EXPECT_THAT(promise.get<std::vector<std::string>>(),
                 ElementsAreArray(json::promise_names(chat_system()).words()));
     EXPECT_THAT(path.at("properties").at("name").at("enum").get<std::vector<std::string>>(),
-                ElementsAreArray(json::rare_path_names().words()));
+                ElementsAreArray(json::rare_path_names(chat_system()).words()));
 }
 
 }  // namespace json_schema_test

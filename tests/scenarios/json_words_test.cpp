@@ -35,8 +35,8 @@ using Enumerations =
                    Deduplicate, MarkDone, CommitUnit, LockOrder, ShortCircuit, OnFailure,
                    JudgePoison, PoisonActions, StatusChanges, ConsumerNames, OnStart, GiveBack,
                    OutboxRemoval, OutboxLock, Republish, Prune, TrimPolicy, Appendfsync, UniqueKey,
-                   SynchronousCommit, Replication, FaultKind, model::Content, sim::CrashOf,
-                   sim::Point, sim::Ways, properties::Terms::Excuse>;
+                   SynchronousCommit, Replication, model::Content, sim::CrashOf, sim::Point,
+                   sim::Ways, properties::Terms::Excuse>;
 TYPED_TEST_SUITE(WordsTest, Enumerations);
 
 TYPED_TEST(WordsTest, AreTheNamesOfAllEnumeratorsInTheirOrder) {

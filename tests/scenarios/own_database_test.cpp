@@ -168,9 +168,9 @@ TEST(OwnDatabase, BooksAgainUnderExactlyTheCrashesThatItHasTo) {
     scenarios::TrialRunner runner;
     for (const std::string key : {"absent", "present"}) {
         const scenarios::BaseTrial base(calm_ledger(key), 1);
-        const std::vector<scenarios::Site> sites = sites_of(base.recording());
+        const std::vector<scenarios::Site> sites = scenarios::sites_of(base.recording());
         std::size_t broken = 0;
-        for (const auto& single : singles_at(sites, {scenarios::Mishap::crash})) {
+        for (const auto& single : singles_at(sites, {scenarios::FaultVariant::crash})) {
             const scenarios::Site& site = sites[single.site];
             const scenarios::Plan plan{.messages = base.messages(),
                                        .faults = {base.fault(site, single)}};

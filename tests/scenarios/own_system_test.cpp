@@ -146,8 +146,8 @@ TEST(OwnSystem, OfAnotherProgramIsNamed) {
 /// Worked out by hand. An order is charged again if its charge was applied and its XACK was not. Of
 /// a payer that dies, what it has sent still arrives; a server that dies loses what it has not
 /// applied, and the answer to what it has.
-bool charges_again(scenarios::Mishap crash, std::string_view operation, sim::Point point) {
-    if (crash == scenarios::Mishap::crash_server)
+bool charges_again(scenarios::FaultVariant crash, std::string_view operation, sim::Point point) {
+    if (crash == scenarios::FaultVariant::crash_server)
         return operation == "charge" ? point == sim::Point::after_apply
                                      : operation == "XACK" && point == sim::Point::before_apply;
     if (operation == "charge") return point != sim::Point::before_send;
@@ -155,20 +155,21 @@ bool charges_again(scenarios::Mishap crash, std::string_view operation, sim::Poi
 }
 
 TEST(OwnSystem, BreaksUnderExactlyTheCrashesThatItHasTo) {
-    using scenarios::Mishap;
+    using scenarios::FaultVariant;
     const scenarios::BaseTrial base(calm_shop(), 1);
-    const std::vector<scenarios::Site> sites = sites_of(base.recording());
+    const std::vector<scenarios::Site> sites = scenarios::sites_of(base.recording());
     scenarios::TrialRunner runner;
     std::size_t broken = 0;
-    for (const auto& single : singles_at(sites, {Mishap::crash, Mishap::crash_server})) {
+    for (const auto& single :
+         singles_at(sites, {FaultVariant::crash, FaultVariant::crash_server})) {
         const scenarios::Site& site = sites[single.site];
         const scenarios::Plan plan{.messages = base.messages(),
                                    .faults = {base.fault(site, single)}};
         const auto result = runner.run(base.scenario(), plan, 1, Level::ledger);
         const std::string& operation = base.recording().operations[site.address.operation];
         const bool breaks = verdict_of(result, "charged_at_most_once").holds == Holds::violated;
-        EXPECT_EQ(breaks, charges_again(single.mishap, operation, single.point))
-            << info_of(single.mishap).name << " " << operation << " "
+        EXPECT_EQ(breaks, charges_again(single.variant, operation, single.point))
+            << scenarios::info_of(single.variant).name << " " << operation << " "
             << scenarios::text(single.point);
         EXPECT_EQ(verdict_of(result, "charged_at_least_once").holds, Holds::holds);
         broken += breaks ? 1 : 0;
@@ -190,23 +191,24 @@ TEST(OwnSystem, KeepsKeysOfAnyText) {
 
 /// Whatever the system calls its stream and group.
 TEST(OwnSystem, IsMeddledWithWhereItHasSomethingOfTheKind) {
-    using scenarios::Mishap;
+    using scenarios::FaultVariant;
     const scenarios::BaseTrial base(calm_shop(), 1);
-    const std::vector<scenarios::Site> sites = sites_of(base.recording());
+    const std::vector<scenarios::Site> sites = scenarios::sites_of(base.recording());
     scenarios::TrialRunner runner;
-    const std::set<Mishap> meddling = {Mishap::trim_stream, Mishap::delete_consumer,
-                                       Mishap::destroy_group, Mishap::group_to_start,
-                                       Mishap::group_to_end};
-    std::set<Mishap> effective;
+    const std::set<FaultVariant> meddling = {
+        *scenarios::find_variant("trim_stream"), *scenarios::find_variant("delete_consumer"),
+        *scenarios::find_variant("destroy_group"), *scenarios::find_variant("group_to_start"),
+        *scenarios::find_variant("group_to_end")};
+    std::set<FaultVariant> effective;
     for (const auto& single : singles_at(sites, {meddling.begin(), meddling.end()})) {
-        if (effective.contains(single.mishap)) continue;
+        if (effective.contains(single.variant)) continue;
         const scenarios::Plan plan{.messages = base.messages(),
                                    .faults = {base.fault(sites[single.site], single)}};
         const auto result = runner.run(base.scenario(), plan, 1, Level::ledger);
         if (result.effective_faults.empty()) continue;
-        effective.insert(single.mishap);
+        effective.insert(single.variant);
         // The payer goes on to read from a group that nobody makes again.
-        if (single.mishap == Mishap::destroy_group) {
+        if (single.variant == *scenarios::find_variant("destroy_group")) {
             EXPECT_EQ(verdict_of(result, "charged_at_least_once").holds, Holds::violated);
         }
     }
@@ -221,8 +223,7 @@ TEST(OwnSystem, RefusesFaultsThatCouldStrikeNobody) {
             apply_setting(scenario, "faults.random." + kind + "=[1,1]");
             ADD_FAILURE() << kind;
         } catch (const scenarios::BadInput& error) {
-            EXPECT_THAT(error.what(),
-                        HasSubstr("\"" + kind + "\", which can strike nobody in shop"));
+            EXPECT_THAT(error.what(), HasSubstr("\"" + kind + "\", which can strike nobody in shop"));
         }
     }
 }

@@ -168,7 +168,10 @@ properties::Verdict judge(std::string_view promise, const Scenario& scenario, co
 void require(std::string_view promise, const Scenario& scenario, const Plan& plan,
              std::uint64_t seed) {
     const properties::Verdict verdict = judge(promise, scenario, plan, seed);
-    if (verdict.holds != properties::Holds::violated) return;
+    RC_ASSERT(verdict.holds != properties::Holds::inconclusive);
+    // RapidCheck fails a property if it has to discard nearly all its cases.
+    RC_PRE(verdict.holds != properties::Holds::vacuous);
+    if (verdict.holds == properties::Holds::holds) return;
     const TrialResult result = TrialRunner().run(scenario, plan, seed, Level::everything);
     const std::string file = case_file(promise);
     std::ofstream(file) << write_case(make_case(scenario, plan, seed, result));

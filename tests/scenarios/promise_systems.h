@@ -28,7 +28,7 @@ properties::Verdict judge(std::string_view promise, const Scenario& scenario, co
 
 /// Fails the property that calls it when the trial breaks the promise: writes the case to
 /// `case_file`, over that of the larger one from which RapidCheck came here, and says how to replay
-/// it.
+/// it. A trial that does not put the promise to the test does not count.
 void require(std::string_view promise, const Scenario& scenario, const Plan& plan,
              std::uint64_t seed);
 

@@ -15,4 +15,5 @@ add_layer_tests(sim
         process_test.cpp
         queue_test.cpp
         recorder_test.cpp
-        scheduler_test.cpp)
+        scheduler_test.cpp
+        ticket_test.cpp)

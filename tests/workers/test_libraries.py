@@ -97,7 +97,7 @@ class Libraries(unittest.TestCase):
 
     def test_faststream_0_6_3_never_claims(self):
         self.install_python("faststream", "requirements-old.txt")
-        self.check("right", {"STUCK"})
+        self.check("right", {"STUCK", "DEAF"})
 
     def test_huey(self):
         self.install_python("huey")

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/services/redis_service.h"
+#include "model/redis/part/service.h"
 
 struct redisContext;
 
@@ -14,7 +14,7 @@ namespace redeliver::conformance {
 
 /// A redis-server that speaks for the broker model of a trial, through hiredis, one connection per
 /// simulated connection. Its clock must show simulated time: whoever made the server says how.
-class HiredisBroker final : public scenarios::Counterpart {
+class HiredisBroker final : public model::Counterpart {
 public:
     using SetClock = std::function<void(sim::WallTime)>;
 

@@ -18,6 +18,7 @@
 #include "tests/conformance/lab_check/hiredis_broker.h"
 #include "tests/conformance/reference_clock.h"
 #include "tests/conformance/reference_server.h"
+#include "tests/explore/chat_trials.h"
 
 namespace {
 
@@ -96,7 +97,7 @@ bool check(std::uint64_t seed) {
     const conformance::ReferenceServer server(clock);
     conformance::HiredisBroker broker(server.socket_path(),
                                       [&clock](sim::WallTime now) { clock.set(now); });
-    const auto real = runner.run_against(broker, *story, plan, seed);
+    const auto real = scenarios::run_against(runner, broker, *story, plan, seed);
 
     fmt::print(
         "lab-check, seed {}: {} replies of redis-server 7.0.15 reached the actors, {} unlike "

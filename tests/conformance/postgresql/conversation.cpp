@@ -3,7 +3,8 @@
 #include <map>
 
 #include "explore/search/campaign.h"
-#include "scenarios/services/database_service.h"
+#include "model/database/part/service.h"
+#include "tests/explore/chat_trials.h"
 
 namespace redeliver::conformance::postgresql {
 namespace {
@@ -12,7 +13,7 @@ using namespace model::database;
 
 /// Writes down what it hears. A session that has gone is a client that left; its number may come
 /// again.
-class Scribe final : public scenarios::Witness {
+class Scribe final : public model::Witness {
 public:
     void began(const Server& server) override {
         script_.schema = server.schema();
@@ -58,7 +59,7 @@ std::optional<Script> conversation_of(scenarios::TrialRunner& runner,
                                       const scenarios::Scenario& scenario, std::uint64_t seed) {
     Scribe scribe;
     const scenarios::Plan plan = scenarios::plan_of(runner, scenario, seed);
-    runner.run_before(scribe, scenario, plan, seed);
+    scenarios::run_before(runner, scribe, scenario, plan, seed);
     return scribe.script();
 }
 

@@ -1,0 +1,121 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "explore/search/exploration_judgement.h"
+#include "sim/words.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+using sim::counted;
+using sim::grouped;
+
+/// Gathers what is to be said, and the worst of what it means.
+class Bench {
+public:
+    Bench(const Scenario& story, const Exploration& result, std::uint64_t minimum_hits)
+        : story_(story), result_(result), minimum_hits_(minimum_hits) {}
+
+    ExplorationJudgement judge() {
+        if (result_.tried == 0) doubt("nothing was tried");
+        for (const ExploredPromise& promise : result_.promises) judge(promise);
+        if (uses_own_faults()) judge_reaches();
+        if (minimum_hits_ > 0)
+            for (std::string& few : too_few_hits(result_, minimum_hits_)) doubt(std::move(few));
+        if (result_.scope.end == Scope::End::ahead)
+            doubt_what_is_to_hold(
+                result_.scope.orders.slack.count() > 0
+                    ? "not complete: the budget ran out before every order was tried"
+                    : "the budget ran out before everything was tried");
+        if (result_.inconclusive > 0)
+            doubt(fmt::format("{} hit a limit on steps or time",
+                              counted(result_.inconclusive, "attempt")));
+        return std::move(judgement_);
+    }
+
+private:
+    bool uses_own_faults() const { return result_.scope.strikes == Scope::Strikes::of_story; }
+    bool is_meant_to_break() const { return !story_.expect.breaks.empty(); }
+    bool broke_as_stated() const {
+        return is_meant_to_break() &&
+               std::ranges::none_of(result_.promises, [](const ExploredPromise& promise) {
+                   return promise.expected == Expected::breaks && promise.violated == 0;
+               });
+    }
+
+    void say(std::string sentence) { judgement_.sentences.push_back(std::move(sentence)); }
+    void object(std::string sentence) {
+        judgement_.outcome = ExplorationJudgement::Outcome::wrong;
+        say(std::move(sentence));
+    }
+    void doubt(std::string sentence) {
+        if (judgement_.outcome == ExplorationJudgement::Outcome::as_expected)
+            judgement_.outcome = ExplorationJudgement::Outcome::inconclusive;
+        say(std::move(sentence));
+    }
+
+    /// What leaves open whether a promise holds is of no account once a story that is meant to
+    /// break has shown what it is there to show.
+    void doubt_what_is_to_hold(std::string sentence) {
+        broke_as_stated() ? say(std::move(sentence)) : doubt(std::move(sentence));
+    }
+
+    void judge(const ExploredPromise& promise) {
+        const std::string attempts = counted(result_.tried, "attempt");
+        const std::string often = fmt::format("in {} of {}", grouped(promise.violated), attempts);
+        const std::optional<Surprise> surprise = surprise_of(promise, story_, 1);
+        if (surprise == Surprise::promise_vacuous) {
+            doubt_what_is_to_hold(fmt::format("{} was never tested", promise.name));
+        } else if (surprise == Surprise::promise_broken && is_meant_to_break() &&
+                   !uses_own_faults()) {
+            say(fmt::format("{} broke too, {}, under faults that are not in the story",
+                            promise.name, often));
+        } else if (surprise == Surprise::promise_broken) {
+            object(fmt::format("{} was expected to hold, but broke {}", promise.name, often));
+        } else if (surprise && uses_own_faults()) {
+            object(
+                fmt::format("{} was expected to break, but did not in {}", promise.name, attempts));
+        } else if (surprise) {
+            doubt(fmt::format("{} was expected to break, but no attempt broke it", promise.name));
+        } else if (promise.expected == Expected::breaks) {
+            say(fmt::format("{} broke as expected, {}", promise.name, often));
+        }
+    }
+
+    void judge_reaches() {
+        for (const std::string& path : story_.expect.reaches) {
+            const auto found = std::ranges::find(result_.reached, path, &ReachedPath::name);
+            if (found == result_.reached.end() || found->count == 0)
+                doubt(fmt::format("the required rare path {} was not reached", path));
+        }
+    }
+
+    const Scenario& story_;
+    const Exploration& result_;
+    std::uint64_t minimum_hits_;
+    ExplorationJudgement judgement_{ExplorationJudgement::Outcome::as_expected, {}};
+};
+
+}  // namespace
+
+ExplorationJudgement judge(const Scenario& story, const Exploration& result,
+                           std::uint64_t minimum_hits) {
+    return Bench(story, result, minimum_hits).judge();
+}
+
+std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t least) {
+    if (result.hits.empty())
+        return {"the story has no random faults, so there are no hits to count"};
+    std::vector<std::string> sentences;
+    for (const auto& [what, hits] : result.hits)
+        if (hits.effective < least)
+            sentences.push_back(
+                fmt::format("{} {} {} had {}, fewer than {}", info_of(what.first).name,
+                            what.second ? "at" : "at an", text(what.second),
+                            counted(hits.effective, "effective hit"), grouped(least)));
+    return sentences;
+}
+
+}  // namespace redeliver::scenarios

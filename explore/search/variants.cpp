@@ -1,0 +1,106 @@
+#include "explore/search/variants.h"
+
+#include <algorithm>
+#include <array>
+
+#include "scenarios/story/system_kind.h"
+#include "sim/ensure.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+using sim::Point;
+
+bool targets_server(const VariantInfo& info) {
+    return info.victim == Victim::server || info.victim == Victim::operated;
+}
+
+/// The selector itself if the system has it, and otherwise the first that starts with it.
+std::string selector_for(const FaultInfo& info, const Scenario& scenario) {
+    const std::vector<std::string> all = system_of(scenario).selectors(scenario);
+    if (std::ranges::count(all, info.selector) > 0) return std::string(info.selector);
+    const auto found = std::ranges::find(
+        all, info.selector, [](std::string_view each) { return each.substr(0, each.find(':')); });
+    sim::ensure(found != all.end(), "a part has the selectors that its faults name");
+    return *found;
+}
+
+}  // namespace
+
+std::vector<FaultVariant> variants_of(const SystemKind& system) {
+    std::vector<FaultVariant> all;
+    for (const VariantInfo& info : fault_variants())
+        if (has_fault(system, kind_of(info.variant)) &&
+            (!info.is_admin_command || system.survives_admin_commands()))
+            all.push_back(info.variant);
+    return all;
+}
+
+std::vector<FaultVariant> variants_of(const Scenario& scenario) {
+    std::vector<FaultVariant> all = variants_of(system_of(scenario));
+    if (!system_of(scenario).thresholds(scenario).lease)
+        std::erase_if(all, [](FaultVariant each) { return info_of(each).needs_lease; });
+    return all;
+}
+
+std::span<const Point> points_of(Site::What what) {
+    static constexpr std::array request = {Point::before_send, Point::before_apply,
+                                           Point::after_apply, Point::after_reply};
+    static constexpr std::array refusal = {Point::before_send};
+    static constexpr std::array work = {Point::start, Point::middle, Point::end};
+    switch (what) {
+    case Site::What::request: return request;
+    case Site::What::refusal: return refusal;
+    case Site::What::work: return work;
+    }
+    return {};
+}
+
+bool applies(FaultVariant variant, const Site& site, Point point) {
+    const VariantInfo& info = info_of(variant);
+    const model::InjectionPoint at{site.what, point, site.role, site.asked};
+    if (targets_server(info) && !(at.is_at_server() && applies_to(kind_of(variant), site.part)))
+        return false;
+    return info.applies == nullptr || info.applies(at);
+}
+
+sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const Scenario& scenario,
+                    const Recording& texts) {
+    using Target = VariantInfo::Target;
+    sim::ensure(applies(variant, site, point), "a fault is tried where it applies");
+    const VariantInfo& info = info_of(variant);
+    const FaultInfo& kind = info_of(kind_of(variant));
+    const std::string_view performer = texts.text(site.performer);
+    const std::string_view server =
+        site.server == sim::NodeId::none ? std::string_view{} : texts.text(site.server);
+    const sim::NodeId worker =
+        site.role == Role::worker ? site.performer : texts.first(Role::worker);
+
+    model::Measures measures{.lasts = scenario.faults.longest};
+    if (info.measure != nullptr) info.measure(measures, fault_limits(scenario));
+    sim::Fault fault{
+        .when = sim::AtStep{.operation = texts.operations[site.address.operation],
+                            .subject = texts.text(site.address.subject),
+                            .occurrence = site.address.occurrence,
+                            .point = point},
+        .what = kind.effect(
+            measures, {.far_end = std::string(info.target == Target::server ? performer : server),
+                       .worker = std::string(texts.text(worker)),
+                       .admin = system_of(scenario).admin_targets()})};
+    if (info.target == Target::performer)
+        fault.target = performer;
+    else if (!kind.selector.empty())
+        fault.target = selector_for(kind, scenario);
+    else if (targets_server(info) || info.target == Target::server)
+        fault.target = server;
+    return fault;
+}
+
+Duration longest_variant(const Scenario& scenario) {
+    const Thresholds thresholds = system_of(scenario).thresholds(scenario);
+    const Duration lease = thresholds.lease ? *thresholds.lease + 1s : 0s;
+    return std::max({thresholds.idle + 1s, lease, scenario.faults.longest});
+}
+
+}  // namespace redeliver::scenarios

@@ -1,0 +1,33 @@
+add_folder_library(database
+    SOURCES
+        part/service.cpp
+        rows/chat_schema.cpp
+        rows/hash_index.cpp
+        rows/hashing.cpp
+        rows/ordered_index.cpp
+        rows/relation.cpp
+        rows/relation_changes.cpp
+        rows/results.cpp
+        rows/schema.cpp
+        rows/value.cpp
+        server/engine.cpp
+        server/execute_insert.cpp
+        server/execute_rows.cpp
+        server/losses.cpp
+        server/server.cpp
+        server/sessions.cpp
+        server/snapshot.cpp
+        server/transactions.cpp
+        server/waits.cpp
+        statements/filter.cpp
+        statements/prepared.cpp
+        statements/query_plan.cpp
+        statements/scan.cpp
+        statements/sql.cpp
+        statements/statement_check.cpp
+        statements/statements.cpp
+    COLD
+        part/info.cpp
+        part/step_texts.cpp
+        part/tables.cpp
+    USES parts)

@@ -1,0 +1,177 @@
+#include "model/database/part/service.h"
+
+#include <utility>
+#include <variant>
+
+#include "model/database/part/orders.h"
+
+namespace redeliver::model {
+
+namespace {
+
+/// Of whoever locks rows for reasons of its own: the network counts from 1.
+constexpr database::SessionId stranger{0};
+
+}  // namespace
+
+DatabaseService::DatabaseService(sim::World& world, database::Schema schema,
+                                 const database::Configuration& configuration, Replica replica)
+    : world_(world), replica_(replica), server_(std::move(schema), configuration) {
+    make_room_for(0);
+}
+
+DatabaseService::~DatabaseService() = default;
+
+void DatabaseService::make_room_for(std::size_t session) { sessions_.resize(session + 64); }
+
+void DatabaseService::on_request(sim::ExchangeId exchange) {
+    const database::SessionId id{world_.network().session_of(exchange)};
+    Session& client = session(id);
+    client.exchange = exchange;
+    client.client = world_.network().client_of(exchange);
+    client.about = world_.network().address_of(exchange).subject;
+    auto& [request, answer] = exchanges_[exchange];
+    const bool is_answered = submit(id, request, answer);
+    report_events();
+    if (is_answered) {
+        if (!answer.ok()) report_failure(session(id), answer.state);
+        world_.network().reply(exchange, database::hash(answer));
+    }
+    if (!out_.replies.empty()) send_replies();
+    if (may_have_deadline_) arm_timer();
+}
+
+inline bool DatabaseService::submit(database::SessionId id, const DatabaseRequest& request,
+                                    database::Result& answer) {
+    const sim::WallTime now = world_.wall_now(node_);
+    database::Prepared* const prepared = request.prepared;
+    if (prepared != nullptr) prepared->bind({request.values.data(), request.parameters});
+    if (witness_ != nullptr)
+        witness_->submitted(id, prepared != nullptr ? prepared->statement() : request.statement,
+                            now);
+    return prepared != nullptr ? server_.submit(id, *prepared, now, answer, out_)
+                               : server_.submit(id, request.statement, now, answer, out_);
+}
+
+void DatabaseService::on_disconnect(sim::SessionNumber number) {
+    const sim::WallTime now = world_.wall_now(node_);
+    if (witness_ != nullptr) witness_->disconnected(database::SessionId{number}, now);
+    server_.disconnect(database::SessionId{number}, now, out_);
+    deliver();
+}
+
+void DatabaseService::on_timer() {
+    server_.advance(world_.wall_now(node_), out_);
+    deliver();
+}
+
+void DatabaseService::on_crash(sim::CrashOf of) {
+    const sim::WallTime now = world_.wall_now(node_);
+    if (witness_ != nullptr) witness_->lost(now);
+    forget_strangers();
+    if (of == sim::CrashOf::process) {
+        server_.restart_after_process_loss(now, out_);
+    } else {
+        server_.restart_after_machine_loss(now, out_);
+    }
+    deliver();
+}
+
+void DatabaseService::on_failover(sim::Duration lag) {
+    const sim::WallTime now = world_.wall_now(node_);
+    if (witness_ != nullptr) witness_->lost(now);
+    forget_strangers();
+    const sim::Duration behind = replica_ == Replica::keeps_up ? sim::Duration{} : lag;
+    server_.fail_over(behind, now, out_);
+    deliver();
+}
+
+bool DatabaseService::understands(std::string_view words) const {
+    if (words == database_orders::take_connections) return true;
+    const auto table = database_orders::locked_table_in(words);
+    return table && (*table == database_orders::anything || server_.schema().find_table(*table));
+}
+
+bool DatabaseService::obey(std::string_view words, sim::Duration) {
+    if (words == database_orders::take_connections) {
+        ++takers_;
+        return server_.take_connections() > 0;
+    }
+    if (lock_holders_++ > 0) return false;  // The rows are locked already.
+    const std::string_view locked = database_orders::locked_table_in(words).value();
+    bool has_rows = false;
+    submit_for_stranger(database::Begin{});
+    const auto& tables = server_.schema().tables;
+    for (std::size_t index = 0; index < tables.size(); ++index) {
+        if (locked != database_orders::anything && locked != tables[index].name) continue;
+        const auto table = static_cast<database::TableId>(index);
+        server_.for_each_row(table, [&](database::RowView) { has_rows = true; });
+        submit_for_stranger(
+            database::Select{.table = table, .lock = database::Select::Lock::for_update});
+    }
+    return has_rows;
+}
+
+void DatabaseService::relent(std::string_view words) {
+    if (words == database_orders::take_connections) {
+        if (takers_ == 0) return;
+        if (--takers_ == 0) server_.close_taken_connections();
+    } else if (lock_holders_ > 0) {
+        if (--lock_holders_ == 0) submit_for_stranger(database::Commit{});
+    }
+}
+
+void DatabaseService::submit_for_stranger(const database::Statement& statement) {
+    session(stranger).client = node_;
+    const sim::WallTime now = world_.wall_now(node_);
+    if (witness_ != nullptr) witness_->submitted(stranger, statement, now);
+    server_.submit(stranger, statement, now, out_);
+    deliver();
+}
+
+void DatabaseService::deliver() {
+    report_events();
+    send_replies();
+    arm_timer();
+}
+
+inline void DatabaseService::report_events() {
+    ++changes_;
+    for (const database::Event& event : out_.events) {
+        may_have_deadline_ |= std::holds_alternative<database::Waited>(event);
+        report(event);
+    }
+    out_.events.clear();
+}
+
+void DatabaseService::report_failure(const Session& client, database::SqlState state) {
+    world_.record(client.client, client.about,
+                  StatementFailed{.state = static_cast<std::uint32_t>(state)});
+}
+
+void DatabaseService::send_replies() {
+    for (database::Reply& reply : out_.replies) {
+        const Session& client = session(reply.session);
+        if (!reply.result.ok()) report_failure(client, reply.result.state);
+        if (reply.session == stranger || !world_.network().is_owed(client.exchange)) continue;
+        const std::uint64_t content = database::hash(reply.result);
+        exchanges_[client.exchange].reply = std::move(reply.result);
+        world_.network().reply(client.exchange, content);
+    }
+    out_.replies.clear();
+}
+
+void DatabaseService::arm_timer() {
+    const auto deadline = server_.next_deadline();
+    may_have_deadline_ = deadline.has_value();
+    if (!world_.node(node_).is_alive || !deadline) return world_.set_timer(node_, {});
+    world_.set_timer(node_, world_.instant_of(node_, *deadline));
+}
+
+void DatabaseService::report_rollback(const database::RolledBack& event) {
+    const Session& client = session(event.session);
+    world_.record(client.client, client.about,
+                  RolledBack{.reason = static_cast<std::uint32_t>(event.reason)});
+}
+
+}  // namespace redeliver::model

@@ -1,0 +1,146 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "model/database/part/info.h"
+#include "model/database/part/steps.h"
+#include "model/database/server/output.h"
+#include "model/database/server/server.h"
+#include "model/database/statements/prepared.h"
+#include "sim/exchange.h"
+#include "sim/node.h"
+#include "sim/world.h"
+
+namespace redeliver::model {
+
+/// Hears everything that the model is sent, in order, so that a real server can be sent the same.
+class Witness {
+public:
+    virtual ~Witness() = default;
+    virtual void began(const database::Server& server) = 0;
+    virtual void submitted(database::SessionId session, const database::Statement& statement,
+                           sim::WallTime now) = 0;
+    virtual void disconnected(database::SessionId session, sim::WallTime now) = 0;
+    /// The server has restarted or failed over.
+    virtual void lost(sim::WallTime now) = 0;
+};
+
+/// What a client sends: a statement, or values for one that the service has prepared.
+struct DatabaseRequest {
+    database::Prepared* prepared = nullptr;
+    std::size_t parameters = 0;
+    std::array<database::Value, database::Prepared::max_parameters> values;
+    database::Statement statement;  ///< Unless one is prepared.
+
+    /// To be written to.
+    database::Statement& unprepared() {
+        prepared = nullptr;
+        return statement;
+    }
+    template <class... Each>
+    void execute(database::Prepared& which, const Each&... each) {
+        static_assert(sizeof...(Each) <= database::Prepared::max_parameters);
+        prepared = &which;
+        parameters = sizeof...(Each);
+        // NOLINTNEXTLINE(misc-const-correctness): only an empty pack writes nothing.
+        [[maybe_unused]] database::Value* value = values.data();
+        ((*value++ = database::Value(each)), ...);
+    }
+};
+
+/// The database model on a node: feeds it what arrives and sends its results. What a committed
+/// change means is for whoever knows the tables to report.
+class DatabaseService : public sim::Service, public sim::Obedient, public Part {
+public:
+    /// Whether the replica that takes over in a failover has all that was answered.
+    enum class Replica : std::uint8_t { lags, keeps_up };
+
+    DatabaseService(sim::World& world, database::Schema schema,
+                    const database::Configuration& configuration, Replica replica);
+    ~DatabaseService() override;
+
+    /// Once the node exists.
+    void attach(sim::NodeId node) { node_ = node; }
+    /// Before the first statement: it keeps what it takes to crash, or to fail over with this lag.
+    void prepare_to_lose(sim::Duration lag) {
+        server_.retain(server_.configuration().wal_flush_interval + lag);
+    }
+    /// From now on; it must outlive the service.
+    void tell(Witness& witness) {
+        witness_ = &witness;
+        witness.began(server_);
+    }
+    sim::NodeId node() const { return node_; }
+
+    sim::Exchanges<DatabaseRequest, database::Result>& exchanges() { return exchanges_; }
+    const database::Server& server() const { return server_; }
+
+    void on_request(sim::ExchangeId exchange) override;
+    void on_disconnect(sim::SessionNumber number) override;
+    void on_timer() override;
+    void on_crash(sim::CrashOf of) override;
+    void on_clock_step() override { arm_timer(); }
+    void on_failover(sim::Duration lag) override;
+    // What somebody else does to it; see model/database/part/orders.h.
+    bool understands(std::string_view words) const override;
+    bool obey(std::string_view words, sim::Duration lasts) override;
+    void relent(std::string_view words) override;
+
+    const PartInfo& info() const override { return postgres_part(); }
+    void tables(std::vector<Table>& all) const override;
+    std::optional<Backlog> backlog() const override { return {}; }
+    /// Counts the calls that may have changed the model.
+    std::uint64_t changes() const override { return changes_; }
+
+    std::uint64_t digest() const override { return server_.digest(); }
+
+protected:
+    struct Session {
+        sim::ExchangeId exchange;
+        sim::NodeId client = sim::NodeId::none;
+        sim::Subject about = sim::Subject::none;  ///< Of the request it waits for.
+    };
+
+    sim::World& world() { return world_; }
+    Session& session(database::SessionId id) {
+        const auto number = static_cast<std::size_t>(id);
+        if (number >= sessions_.size()) [[unlikely]]
+            make_room_for(number);
+        return sessions_[number];
+    }
+    /// Records what somebody should know of it.
+    virtual void report(const database::Event& event) = 0;
+    /// A field as tables show it.
+    virtual std::string cell_text(std::size_t table, std::size_t column,
+                                  const database::Value& value) const = 0;
+    void report_rollback(const database::RolledBack& event);
+
+private:
+    void submit_for_stranger(const database::Statement& statement);
+    [[gnu::noinline]] void make_room_for(std::size_t session);
+    void forget_strangers() { lock_holders_ = takers_ = 0; }
+    bool submit(database::SessionId id, const DatabaseRequest& request, database::Result& answer);
+    [[gnu::noinline]] void deliver();
+    void report_events();
+    [[gnu::noinline]] void report_failure(const Session& client, database::SqlState state);
+    [[gnu::noinline]] void send_replies();
+    [[gnu::noinline]] void arm_timer();
+
+    sim::World& world_;
+    Replica replica_;
+    sim::NodeId node_ = sim::NodeId::none;
+    bool may_have_deadline_ = false;  // There was one, or somebody has waited since.
+    std::uint64_t changes_ = 0;
+    Witness* witness_ = nullptr;
+    std::uint32_t lock_holders_ = 0;  // Orders that last.
+    std::uint32_t takers_ = 0;
+    database::Server server_;
+    database::Output out_;
+    sim::Exchanges<DatabaseRequest, database::Result> exchanges_;
+    std::vector<Session> sessions_;
+};
+
+}  // namespace redeliver::model

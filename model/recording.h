@@ -1,0 +1,43 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/role.h"
+#include "sim/names.h"
+#include "sim/step.h"
+
+namespace redeliver::model {
+
+class StepTable;
+struct PartInfo;
+
+/// The steps of a trial and the texts of their numbers.
+struct Recording {
+    std::vector<sim::Step> steps;
+    std::vector<std::string> names;           ///< By sim::Name, from 1; [0] is empty.
+    std::vector<std::string> nodes;           ///< By sim::NodeId.
+    std::vector<Role> roles = {};             ///< Of the nodes.
+    std::vector<const PartInfo*> parts = {};  ///< Of the nodes; null for a node of no part.
+    std::vector<std::string> operations;      ///< By sim::OperationKind.
+    std::vector<sim::Series> series;
+    /// How the steps of its system read. It lives as long as the program.
+    const StepTable* kinds = nullptr;
+
+    std::string_view text(sim::Name name) const;
+    /// `worker-1`; `the world` for none.
+    std::string_view text(sim::NodeId node) const;
+    /// `run-6`, or a node's name; empty for none.
+    std::string text(sim::Subject subject) const;
+    Role role(sim::NodeId node) const;
+    const PartInfo* part(sim::NodeId node) const;
+    /// The first node with this role, or none.
+    sim::NodeId first(Role wanted) const;
+    /// The message that a subject belongs to: the same for `run-6` and `run-6b`.
+    sim::Subject message_of(sim::Subject subject) const;
+    /// The step with this number; null for `no_step` and for steps that were not kept.
+    const sim::Step* find(sim::StepNumber number) const;
+};
+
+}  // namespace redeliver::model

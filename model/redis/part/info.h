@@ -1,0 +1,17 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "model/part.h"
+
+namespace redeliver::model {
+
+inline constexpr std::string_view redis_node_name = "redis";
+
+const PartInfo& redis_part();
+
+std::span<const StepInfo> redis_steps();
+std::span<const ReplyInfo> redis_replies();
+
+}  // namespace redeliver::model

@@ -1,0 +1,137 @@
+#include "properties/delivery/promises.h"
+
+#include <fmt/format.h>
+
+#include "sim/words.h"
+
+namespace redeliver::properties {
+
+using model::Meaning;
+
+void DeliveryPromise::violate(const Occurrence& when, std::string evidence) {
+    if (violation_) return;
+    violation_ = Verdict{.holds = Holds::violated,
+                         .breach = Breach::done,
+                         .step = when.step,
+                         .at = when.at,
+                         .subject = when.message,
+                         .evidence = std::move(evidence)};
+}
+
+void DeliveryPromise::owe(sim::Subject message, std::string evidence) {
+    if (++owed_ > 1) return;
+    violation_ = Verdict{.holds = Holds::violated,
+                         .breach = Breach::owed,
+                         .subject = message,
+                         .evidence = std::move(evidence)};
+}
+
+Verdict DeliveryPromise::conclude(const Occurrence& end, bool was_cut_off) {
+    if (!violation_ && !was_cut_off) at_end(end.at);
+    if (!violation_) {
+        if (was_cut_off && needs_the_end()) return {.holds = Holds::inconclusive};
+        return {.holds = matters_ ? Holds::holds : Holds::vacuous};
+    }
+    if (owed_ > 0) {
+        violation_->step = end.step;
+        violation_->at = end.at;
+    }
+    if (owed_ > 1) violation_->evidence += fmt::format(" (and {} more like it)", owed_ - 1);
+    return *violation_;
+}
+
+void EffectCount::on_effect(const Occurrence& when, int change) {
+    Effects& effects = effects_[when.message];
+    effects.count += change;
+    if (change <= 0) return;
+    if (!effects.first_at) effects.first_at = when.at;
+    if (effects.count > 1 && wants_ != Wants::at_least_one) violate(when, "has a second " + event_);
+}
+
+void EffectCount::at_end(sim::Instant) {
+    if (wants_ == Wants::at_most_one) return;
+    for (const sim::Subject message : inputs_.planned) {
+        matters();
+        if (effects_.get(message).count <= 0) owe(message, "has no " + event_);
+    }
+}
+
+void Completion::on_broker(Meaning meaning, const Occurrence& when) {
+    State& state = states_[when.message];
+    state.is_published |= meaning == Meaning::published;
+    if (meaning != Meaning::dead_lettered) return;
+    if (!state.is_done()) {
+        state.done_at = when.at;
+        on_done(when);
+    }
+    state.is_dead = true;
+}
+
+void Completion::on_effect(const Occurrence& when, int change) {
+    State& state = states_[when.message];
+    if (change > 0 && !state.is_done()) {
+        state.done_at = when.at;
+        on_done(when);
+    }
+    state.effects += change;
+}
+
+void NoneLost::at_end(sim::Instant) {
+    states().for_each([&](sim::Subject message, const State& state) {
+        if (!state.is_published) return;
+        matters();
+        if (!state.is_done()) owe(message, "was published and has no " + event());
+    });
+}
+
+void SettledAfterEffect::on_broker(Meaning meaning, const Occurrence& when) {
+    Completion::on_broker(meaning, when);
+    if (meaning != Meaning::settled) return;
+    matters();
+    if (!states().get(when.message).is_done()) violate(when, "is settled before its " + event());
+}
+
+void DoneWithin::on_done(const Occurrence& when) {
+    const Inputs::Message input = inputs_.messages.get(when.message);
+    const sim::Duration took = when.at - input.sent_at;
+    if (input.is_known && took > limit_)
+        violate(when, fmt::format("is done late: after {}, and not within {}", sim::length(took),
+                                  sim::length(limit_)));
+}
+
+void DoneWithin::at_end(sim::Instant) {
+    for (const sim::Subject message : inputs_.planned) {
+        matters();
+        if (!states().get(message).is_done()) owe(message, "has no " + event());
+    }
+}
+
+void InOrder::on_broker(Meaning meaning, const Occurrence& when) {
+    State& state = states_[when.message];
+    if (meaning == Meaning::published && state.published == sim::no_step)
+        state.published = when.step;
+}
+
+void InOrder::on_effect(const Occurrence& when, int change) {
+    State& state = states_[when.message];
+    if (change <= 0 || state.published == sim::no_step || std::exchange(state.has_effect, true))
+        return;
+    const auto [latest, is_first] =
+        latest_.try_emplace(inputs_.messages.get(when.message).key, when.message);
+    if (is_first) return;
+    matters();
+    if (states_.get(latest->second).published < state.published)
+        latest->second = when.message;
+    else
+        violate(when, fmt::format("has its {} after {}, which was published later", event_,
+                                  name_of_(latest->second)));
+}
+
+void DeadLettersDeserved::on_broker(Meaning meaning, const Occurrence& when) {
+    if (inputs_.messages.get(when.message).always_fails) return;
+    if (meaning == Meaning::delivered) matters();
+    if (meaning == Meaning::dead_lettered)
+        violate(when, "is dead-lettered although it could succeed");
+}
+
+}  // namespace redeliver::properties

@@ -1,0 +1,139 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "properties/delivery/fold.h"
+
+/// The promises that fit any broker. `event` is what their evidence calls the effect. The inputs
+/// must outlive them.
+namespace redeliver::properties {
+
+/// How many effects each message has.
+class EffectCount final : public DeliveryPromise {
+public:
+    enum class Wants : std::uint8_t { at_most_one, at_least_one, exactly_one };
+    struct Effects {
+        std::int32_t count = 0;
+        std::optional<sim::Instant> first_at = {};
+    };
+
+    EffectCount(const Inputs& inputs, Wants wants, std::string event)
+        : inputs_(inputs), wants_(wants), event_(std::move(event)) {}
+
+    void on_effect(const Occurrence& when, int change) override;
+    Wants wants() const { return wants_; }
+    const MessageTable<Effects>& effects() const { return effects_; }
+
+private:
+    void at_end(sim::Instant now) override;
+    bool needs_the_end() const override { return wants_ != Wants::at_most_one; }
+
+    const Inputs& inputs_;
+    Wants wants_;
+    std::string event_;
+    MessageTable<Effects> effects_;
+};
+
+/// The common part of the promises for which a dead letter is as good as an effect.
+class Completion : public DeliveryPromise {
+public:
+    explicit Completion(std::string event) : event_(std::move(event)) {}
+
+    void on_broker(model::Meaning meaning, const Occurrence& when) override;
+    void on_effect(const Occurrence& when, int change) override;
+
+    struct State {
+        sim::Instant done_at{};
+        bool is_published = false;
+        bool is_dead = false;
+        std::int32_t effects = 0;
+
+        bool is_done() const { return is_dead || effects > 0; }
+    };
+    const MessageTable<State>& states() const { return states_; }
+
+protected:
+    virtual void on_done(const Occurrence& /*when*/) {}
+    const std::string& event() const { return event_; }
+
+private:
+    std::string event_;
+    MessageTable<State> states_;
+};
+
+/// Every message that a broker has accepted has its effect or is dead-lettered in the end.
+class NoneLost final : public Completion {
+public:
+    using Completion::Completion;
+
+private:
+    void at_end(sim::Instant now) override;
+};
+
+/// No message is settled before it has its effect or is dead-lettered.
+class SettledAfterEffect final : public Completion {
+public:
+    using Completion::Completion;
+    void on_broker(model::Meaning meaning, const Occurrence& when) override;
+
+private:
+    bool needs_the_end() const override { return false; }
+};
+
+/// Every message has its effect or is dead-lettered within a time after it was sent.
+class DoneWithin final : public Completion {
+public:
+    DoneWithin(const Inputs& inputs, sim::Duration limit, std::string event)
+        : Completion(std::move(event)), inputs_(inputs), limit_(limit) {}
+
+private:
+    void on_done(const Occurrence& when) override;
+    void at_end(sim::Instant now) override;
+
+    const Inputs& inputs_;
+    sim::Duration limit_;
+};
+
+/// Messages with the same key have their first effects in the order in which they were first
+/// published.
+class InOrder final : public DeliveryPromise {
+public:
+    using NameOf = std::function<std::string(sim::Subject)>;
+
+    InOrder(const Inputs& inputs, NameOf name_of, std::string event)
+        : inputs_(inputs), name_of_(std::move(name_of)), event_(std::move(event)) {}
+
+    void on_broker(model::Meaning meaning, const Occurrence& when) override;
+    void on_effect(const Occurrence& when, int change) override;
+
+private:
+    struct State {
+        sim::StepNumber published = sim::no_step;
+        bool has_effect = false;
+    };
+    bool needs_the_end() const override { return false; }
+
+    const Inputs& inputs_;
+    NameOf name_of_;
+    std::string event_;
+    MessageTable<State> states_;
+    /// For each key, the last published of the messages that have an effect.
+    std::map<std::uint32_t, sim::Subject> latest_;
+};
+
+/// Only messages that can never succeed are dead-lettered.
+class DeadLettersDeserved final : public DeliveryPromise {
+public:
+    explicit DeadLettersDeserved(const Inputs& inputs) : inputs_(inputs) {}
+    void on_broker(model::Meaning meaning, const Occurrence& when) override;
+
+private:
+    bool needs_the_end() const override { return false; }
+
+    const Inputs& inputs_;
+};
+
+}  // namespace redeliver::properties

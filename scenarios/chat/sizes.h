@@ -1,0 +1,13 @@
+#pragma once
+
+#include "scenarios/story/system_kind.h"
+
+/// What searches can vary about the chat system, and how it is made smaller.
+namespace redeliver::scenarios {
+
+std::vector<WordSetting> words_of_chat();
+std::vector<std::string> small_chat(const Scenario& story);
+std::vector<ActorGroup> actors_of_chat(const System& system, const Plan& plan);
+std::optional<std::string> why_chat_is_too_large(const Scenario& scenario, std::uint64_t seed);
+
+}  // namespace redeliver::scenarios

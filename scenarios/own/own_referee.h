@@ -1,0 +1,45 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "scenarios/own/own_kind.h"
+
+namespace redeliver::own {
+
+/// Ends a trial of a redeliver::System when nothing is left to do.
+///
+/// Only a broker can say that it holds no work. So a trial ends within seconds only if the system
+/// has a broker, every backlog is empty, and nobody polls any other server. Otherwise it ends after
+/// the story's `quiet` time without progress, or twice the longest declared duration.
+class OwnReferee final : public scenarios::Referee, private sim::StepSink {
+public:
+    explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
+
+    void watch(scenarios::Deployment& deployment, const scenarios::Scenario& scenario,
+               const scenarios::Plan& plan, Judges judges) override;
+    std::optional<sim::Ending> ending(sim::Instant now) const override;
+    std::uint64_t submitted() const override { return backstage_->sent(); }
+    scenarios::Judged judge(const scenarios::Scenario&, sim::Ending ending) override {
+        return backstage_->judge(ending);
+    }
+
+private:
+    void observe(const sim::Step& step) override;
+    bool may_end_early(sim::Instant now) const;
+    /// The sum over all brokers.
+    model::Backlog backlog() const;
+
+    const OwnKind& kind_;
+    Backstage* backstage_ = nullptr;
+    std::set<Duration> durations_;
+    std::size_t messages_ = 0;
+    sim::Instant faults_until_{};
+    Duration quiet_{};
+    /// The last poll of a server that is no broker.
+    sim::Instant last_other_poll_{};
+    mutable sim::Instant next_look_{};
+    mutable std::optional<sim::Instant> looked_restful_;
+};
+
+}  // namespace redeliver::own

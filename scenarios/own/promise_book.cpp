@@ -1,0 +1,246 @@
+#include "scenarios/own/promise_book.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <mutex>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "sim/words.h"
+
+namespace redeliver::own {
+
+namespace {
+
+using properties::DeliveryPromise;
+using properties::EffectCount;
+using properties::Holds;
+
+/// `mail_sent` of `MailSent`.
+std::string snake_case(std::string_view name) {
+    std::string text;
+    for (const char each : name) {
+        const bool is_capital = each >= 'A' && each <= 'Z';
+        if (is_capital && !text.empty() && text.back() != '_') text += '_';
+        text += is_capital ? static_cast<char>(each - 'A' + 'a') : each;
+    }
+    return text;
+}
+
+}  // namespace
+
+std::string_view forever(std::string text) {
+    static std::mutex mutex;
+    static std::set<std::string, std::less<>> texts;
+    const std::lock_guard lock(mutex);
+    return *texts.insert(std::move(text)).first;
+}
+
+PromiseBook::PromiseBook(const sim::World& world, const properties::Inputs& inputs)
+    : world_(world), inputs_(inputs) {
+    // It comes first, because any other violation may follow from an exception.
+    add("nobody_throws", "No process ends with an exception.", std::make_unique<DeliveryPromise>())
+        .fold->matters();
+}
+
+PromiseBook::Entry& PromiseBook::add(std::string name, std::string sentence,
+                                     std::unique_ptr<DeliveryPromise> fold) {
+    return entries_.emplace_back(
+        Entry{{forever(std::move(name)), forever(std::move(sentence))}, std::move(fold)});
+}
+
+void PromiseBook::add(const PromiseTerms& terms) {
+    using enum PromiseTerms::Wants;
+    const std::string event = terms.table.empty() ? terms.event : "row in " + terms.table;
+    const std::string stem = snake_case(terms.table.empty() ? terms.event : terms.table);
+    const auto promise = [&](std::string_view ending, std::string sentence,
+                             std::unique_ptr<DeliveryPromise> fold) {
+        add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).event = event;
+    };
+    const auto count = [&](std::string_view ending, std::string sentence,
+                           EffectCount::Wants wants) {
+        auto fold = std::make_unique<EffectCount>(inputs_, wants, event);
+        const EffectCount* const counts = fold.get();
+        promise(ending, std::move(sentence), std::move(fold));
+        entries_.back().count = counts;
+    };
+    switch (terms.wants) {
+    case at_most_one:
+        return count("at_most_once", fmt::format("Nothing has more than one {}.", event),
+                     EffectCount::Wants::at_most_one);
+    case at_least_one:
+        return count("at_least_once", fmt::format("Every message has a {} in the end.", event),
+                     EffectCount::Wants::at_least_one);
+    case exactly_one:
+        return count("exactly_once", fmt::format("Every message has one {} in the end.", event),
+                     EffectCount::Wants::exactly_one);
+    case none_lost:
+        return promise(
+            "none_lost",
+            fmt::format("Every published message has a {} or is dead-lettered in the end.", event),
+            std::make_unique<properties::NoneLost>(event));
+    case in_order:
+        return promise(
+            "in_order",
+            fmt::format("Messages with the same key have their first {} in the order in which they "
+                        "were published.",
+                        event),
+            std::make_unique<properties::InOrder>(
+                inputs_, [this](sim::Subject message) { return world_.text(message); }, event));
+    case in_time:
+        return promise("in_time",
+                       fmt::format("Every message has a {} or is dead-lettered within {}.", event,
+                                   sim::length(terms.limit)),
+                       std::make_unique<properties::DoneWithin>(inputs_, terms.limit, event));
+    case before_settling:
+        return promise(
+            "before_settling",
+            fmt::format("No message is settled before it has a {} or is dead-lettered.", event),
+            std::make_unique<properties::SettledAfterEffect>(event));
+    case deserved_dead_letters:
+        add("dead_letters_are_deserved", "Only messages that can never succeed are dead-lettered.",
+            std::make_unique<properties::DeadLettersDeserved>(inputs_));
+    }
+}
+
+void PromiseBook::add(std::string name, std::string sentence, EndCheck found) {
+    add(std::move(name), std::move(sentence), std::make_unique<DeliveryPromise>()).at_end =
+        std::move(found);
+}
+
+void PromiseBook::add(std::string name, std::string sentence, std::string_view event,
+                      EventCheck found) {
+    const auto known = std::ranges::find_if(entries_, [&](const Entry& each) {
+        return each.info.name == name && !each.checks.empty();
+    });
+    Entry& entry = known != entries_.end() ? *known
+                                           : add(std::move(name), std::move(sentence),
+                                                 std::make_unique<DeliveryPromise>());
+    entry.checks.emplace_back(event, std::move(found));
+}
+
+std::vector<properties::PromiseInfo> PromiseBook::infos() const {
+    std::vector<properties::PromiseInfo> all;
+    all.reserve(entries_.size());
+    for (const Entry& entry : entries_) all.push_back(entry.info);
+    return all;
+}
+
+void PromiseBook::on_broker(model::Meaning meaning, const properties::Occurrence& when) {
+    for (const Entry& entry : entries_) entry.fold->on_broker(meaning, when);
+}
+
+std::string PromiseBook::why_unusable(std::string_view event, const Moment& moment) const {
+    const bool fits = moment.known == Moment::Known::said ||
+                      (moment.known == Moment::Known::by_text &&
+                       (inputs_.planned.empty() || inputs_.messages.get(moment.subject).is_known));
+    if (fits) return {};
+    const std::string how = fmt::format("say std::string about(const {}&) beside it", event);
+    if (moment.known == Moment::Known::unknown)
+        return fmt::format("{} has no text that tells which message it is about; {}", event, how);
+    return fmt::format("{} is about '{}', its first text, and no message is called so; {}", event,
+                       world_.text(moment.subject), how);
+}
+
+void PromiseBook::on_event(std::string_view event, const Moment& moment, int change,
+                           const void* value) {
+    const properties::Occurrence when{moment.step, moment.at, moment.subject};
+    for (Entry& entry : entries_) {
+        for (const auto& [wanted, found] : entry.checks) {
+            if (wanted != event) continue;
+            entry.fold->matters();
+            if (auto evidence = found(value)) entry.fold->violate(when, *std::move(evidence));
+        }
+        if (entry.event != event) continue;
+        std::string why = why_unusable(event, moment);
+        if (why.empty() && entry.count != nullptr) entry.fold->matters();
+        if (entry.why_untested.empty()) entry.why_untested = std::move(why);
+        if (moment.known != Moment::Known::unknown) entry.fold->on_effect(when, change);
+    }
+}
+
+void PromiseBook::on_exception(const Moment& moment, std::string evidence) {
+    entries_.front().fold->violate({moment.step, moment.at}, std::move(evidence));
+}
+
+std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, bool is_complete) {
+    const properties::Occurrence end{world_.recorder().last(), world_.now()};
+    std::vector<scenarios::PromiseVerdict> verdicts;
+    for (const Entry& entry : entries_) {
+        properties::Verdict verdict = entry.fold->conclude(end, was_cut_off);
+        // A check at the end may count on every message that the constructor names.
+        if (entry.at_end && is_complete && !was_cut_off) {
+            std::optional<std::string> evidence;
+            try {
+                evidence = entry.at_end();
+            } catch (const std::exception& error) {
+                evidence = fmt::format("could not be looked at: {}", error.what());
+            }
+            verdict = {.holds = Holds::holds};
+            if (evidence)
+                verdict = {.holds = Holds::violated,
+                           .breach = properties::Breach::owed,
+                           .step = end.step,
+                           .at = end.at,
+                           .evidence = *evidence};
+        }
+        // An explanation starts from the last thing that happened to the message.
+        if (verdict.breach == properties::Breach::owed && verdict.subject != sim::Subject::none) {
+            const sim::LastStep last = world_.recorder().last_about(verdict.subject);
+            if (last.number != sim::no_step)
+                std::tie(verdict.step, verdict.at) = std::pair(last.number, last.at);
+        }
+        if (verdict.holds == Holds::vacuous) verdict.evidence = entry.why_untested;
+        verdicts.push_back({entry.info.name, std::move(verdict)});
+    }
+    return verdicts;
+}
+
+properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
+    properties::Outcomes outcomes;
+    outcomes.messages = sent;
+    const EffectCount* awaited = nullptr;
+    std::set<sim::Subject> twice;
+    for (const Entry& entry : entries_) {
+        if (entry.count == nullptr) continue;
+        if (awaited == nullptr && entry.count->wants() != EffectCount::Wants::at_most_one)
+            awaited = entry.count;
+        if (entry.count->wants() == EffectCount::Wants::at_least_one && entry.count != awaited)
+            continue;
+        entry.count->effects().for_each(
+            [&](sim::Subject message, const EffectCount::Effects& each) {
+                if (each.count > 1) twice.insert(message);
+            });
+    }
+    outcomes.answered_twice = twice.size();
+    const properties::NoneLost* completion = nullptr;
+    for (const Entry& entry : entries_)
+        if (completion == nullptr)
+            completion = dynamic_cast<const properties::NoneLost*>(entry.fold.get());
+    if (awaited == nullptr && completion == nullptr) {
+        outcomes.unawaited = sent;
+        return outcomes;
+    }
+    for (const sim::Subject message : inputs_.planned) {
+        std::optional<sim::Instant> done_at;
+        if (awaited != nullptr) {
+            if (const auto effects = awaited->effects().get(message); effects.count > 0)
+                done_at = effects.first_at;
+        } else if (const auto state = completion->states().get(message); state.is_done()) {
+            done_at = state.done_at;
+        } else if (!state.is_published) {
+            continue;  // No broker has accepted it.
+        }
+        if (done_at) {
+            outcomes.waits.add(*done_at - inputs_.messages.get(message).sent_at);
+        } else {
+            ++outcomes.lost;
+            outcomes.waits.add_unanswered();
+        }
+    }
+    return outcomes;
+}
+
+}  // namespace redeliver::own

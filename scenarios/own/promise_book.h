@@ -1,0 +1,66 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "properties/delivery/promises.h"
+#include "scenarios/own/system.h"
+#include "scenarios/story/system_kind.h"
+
+namespace redeliver::own {
+
+/// The promises of one trial of a redeliver::System, in the order in which they were made.
+class PromiseBook {
+public:
+    using EventCheck = std::function<std::optional<std::string>(const void* event)>;
+    using EndCheck = std::function<std::optional<std::string>()>;
+
+    /// The first promise is that no process ends with an exception.
+    PromiseBook(const sim::World& world, const properties::Inputs& inputs);
+
+    void add(const PromiseTerms& terms);
+    void add(std::string name, std::string sentence, EndCheck found);
+    /// Checks with the same name make up one promise.
+    void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
+    std::vector<properties::PromiseInfo> infos() const;
+
+    void on_broker(model::Meaning meaning, const properties::Occurrence& when);
+    /// `value` is the event itself, or null for a row.
+    void on_event(std::string_view event, const Moment& moment, int change, const void* value);
+    void on_exception(const Moment& moment, std::string evidence);
+
+    /// `is_complete` says whether the trial had all the messages of the system.
+    std::vector<scenarios::PromiseVerdict> conclude(bool was_cut_off, bool is_complete);
+    /// What became of the messages, by the first promise that needs an effect for each.
+    properties::Outcomes outcomes(std::uint64_t sent) const;
+
+private:
+    struct Entry {
+        properties::PromiseInfo info;
+        std::unique_ptr<properties::DeliveryPromise> fold;
+        std::string event = {};  ///< That counts as the effect.
+        const properties::EffectCount* count = nullptr;
+        std::vector<std::pair<std::string, EventCheck>> checks = {};
+        EndCheck at_end = {};
+        /// Why some of its events could not count.
+        std::string why_untested = {};
+    };
+
+    Entry& add(std::string name, std::string sentence,
+               std::unique_ptr<properties::DeliveryPromise> fold);
+    /// Empty if the event can be tied to a message.
+    std::string why_unusable(std::string_view event, const Moment& moment) const;
+
+    const sim::World& world_;
+    const properties::Inputs& inputs_;
+    std::vector<Entry> entries_;
+};
+
+/// The text, kept as long as the program.
+std::string_view forever(std::string text);
+
+}  // namespace redeliver::own
