@@ -10,15 +10,15 @@
 
 #include "cli/files.h"
 #include "cli/numbers.h"
-#include "explore/processes/members.h"
 #include "explore/processes/message.h"
+#include "scenarios/format/reader.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/parse.h"
 
 namespace redeliver::cli {
 namespace {
 
-using processes::Members;
+using scenarios::json::Reader;
 using scenarios::json::Value;
 
 /// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
@@ -153,36 +153,36 @@ std::string on_one_line(const Value& value) {
     return fmt::format("[{}]", line);
 }
 
-void check_message(const Members& members, std::string_view key, const std::string& text) {
+void check_message(const Reader& in, std::string_view key, const std::string& text) {
     try {
         const processes::MessageTemplate message(text);
     } catch (const std::invalid_argument& error) {
-        throw scenarios::BadInput(members.place(key), error.what());
+        throw scenarios::BadInput(in.place(key), error.what());
     }
 }
 
-void read_accepted(Members& members, TestOptions& options) {
-    const Value* const accept = members.optional("accept");
+void read_accepted(Reader& in, TestOptions& options) {
+    const Value* const accept = in.take("accept");
     if (!accept) return;
     if (accept->kind == Value::Kind::text) {
         options.accepted = accept->text;
         return;
     }
-    const std::vector<std::string> lines = members.texts("accept");
-    scenarios::Place place = members.place("accept");
+    const std::vector<std::string> lines = in.text_list("accept");
+    scenarios::Place place = in.place("accept");
     for (std::size_t i = 0; i < lines.size(); ++i) {
         place.line = accept->children[i].line;
         options.known.read(lines[i], place);
     }
 }
 
-std::vector<processes::Fault> read_kinds_of_fault(Members& members, std::string_view key) {
+std::vector<processes::Fault> read_kinds_of_fault(Reader& in, std::string_view key) {
     std::vector<processes::Fault> faults;
-    for (const std::string& name : members.texts(key)) {
+    for (const std::string& name : in.text_list(key)) {
         const std::vector<processes::Fault> named = processes::faults_named(name);
         if (named.empty())
             throw scenarios::BadInput(
-                members.place(key),
+                in.place(key),
                 fmt::format("found '{}'{}", name,
                             scenarios::json::advice(name, processes::fault_names())));
         faults.insert(faults.end(), named.begin(), named.end());
@@ -190,47 +190,55 @@ std::vector<processes::Fault> read_kinds_of_fault(Members& members, std::string_
     return faults;
 }
 
+std::optional<std::uint32_t> read_optional(Reader& in, std::string_view key,
+                                           scenarios::json::NumberRange range) {
+    if (in.take(key) == nullptr) return {};
+    std::uint32_t number = 0;
+    in.number(key, number, range);
+    return number;
+}
+
 }  // namespace
 
 TestOptions read_test_file(const std::string& file) {
     const Value document = scenarios::json::parse(read_file(file), file);
-    Members members(document, file, "");
+    Reader in(file, document);
     TestOptions options;
-    if (members.number("worker_file", 1, worker_file_version, 1) < worker_file_version)
+    std::uint32_t version = 1;
+    in.number("worker_file", version, {1, worker_file_version});
+    if (version < worker_file_version)
         options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
-    members.required("command");
-    options.command = members.texts("command");
-    if (options.command.empty() || options.command.front().empty())
-        members.refuse("command", "a program and its arguments");
-    options.setup = processes::read_setup(members);
-    if (document.find("message")) check_message(members, "message", options.setup.message);
-    if (options.setup.poison) check_message(members, "poison", *options.setup.poison);
+    in.require({"command"});
+    options.command = in.text_list("command");
+    if (const Value* const command = in.take("command");
+        command != nullptr && (options.command.empty() || options.command.front().empty()))
+        in.reject("command", fmt::format("found {}, allowed is a program and its arguments",
+                                         describe(*command)));
+    options.setup = processes::read_setup(in);
+    if (document.find("message")) check_message(in, "message", options.setup.message);
+    if (options.setup.poison) check_message(in, "poison", *options.setup.poison);
     if (options.setup.effects && options.setup.effects_in)
-        throw scenarios::BadInput(members.place("effects_in"),
-                                  "found together with 'effects', expected only one of them");
+        in.reject("effects_in", "found together with 'effects', expected only one of them");
     if (options.setup.effects_output && (options.setup.effects || options.setup.effects_in))
-        throw scenarios::BadInput(
-            members.place("effects_output"),
-            "found together with 'effects' or 'effects_in', expected only one of them");
-    read_accepted(members, options);
-    options.only = read_kinds_of_fault(members, "only");
-    options.with = read_kinds_of_fault(members, "with");
-    options.without = read_kinds_of_fault(members, "without");
-    if (members.optional("jobs")) options.jobs = members.number("jobs", 1, most_test_jobs);
-    options.has_starts = members.boolean("at_start");
-    options.faults_at_a_time =
-        members.number("faults", 1, most_faults_at_a_time, options.faults_at_a_time);
-    options.random = members.number("random", 1, most_random, options.random);
-    options.seed = members.number("seed", 0, std::numeric_limits<std::uint32_t>::max(), 1);
-    if (members.optional("seconds"))
-        options.seconds = members.number("seconds", static_cast<std::uint32_t>(second_bounds.least),
-                                         static_cast<std::uint32_t>(second_bounds.most));
-    const Value* const first = document.find("first");
-    options.enough_findings = first != nullptr && first->kind == Value::Kind::boolean
-                                  ? std::uint32_t{members.boolean("first")}
-                                  : members.number("first", 1, most_findings, 0);
-    options.folder = members.optional_text("out").value_or(options.folder);
-    members.finish();
+        in.reject("effects_output",
+                  "found together with 'effects' or 'effects_in', expected only one of them");
+    read_accepted(in, options);
+    options.only = read_kinds_of_fault(in, "only");
+    options.with = read_kinds_of_fault(in, "with");
+    options.without = read_kinds_of_fault(in, "without");
+    options.jobs = read_optional(in, "jobs", {1, most_test_jobs});
+    in.boolean("at_start", options.has_starts);
+    in.number("faults", options.faults_at_a_time, {1, most_faults_at_a_time});
+    in.number("random", options.random, {1, most_random});
+    in.number("seed", options.seed, {0, std::numeric_limits<std::uint32_t>::max()});
+    options.seconds = read_optional(in, "seconds", {second_bounds.least, second_bounds.most});
+    if (const Value* const first = in.take("first");
+        first != nullptr && first->kind == Value::Kind::boolean)
+        options.enough_findings = first->text == "true" ? 1 : 0;
+    else
+        in.number("first", options.enough_findings, {1, most_findings});
+    options.folder = in.text("out").value_or(options.folder);
+    in.finish();
     return options;
 }
 

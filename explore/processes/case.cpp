@@ -1,20 +1,21 @@
 #include "explore/processes/case.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <vector>
 
 #include <fmt/format.h>
 
-#include "scenarios/json/bad_input.h"
+#include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
 #include "scenarios/json/value.h"
 
 namespace redeliver::processes {
 namespace {
 
-using scenarios::BadInput;
 using scenarios::json::number_value;
+using scenarios::json::Reader;
 using scenarios::json::text_value;
 using scenarios::json::Value;
 
@@ -22,28 +23,29 @@ constexpr std::string_view version_key = "worker_case";
 
 constexpr std::uint32_t any = std::numeric_limits<std::uint32_t>::max();
 
-std::optional<Promise> promise_named(std::string_view name) {
-    for (const PromiseInfo& info : every_promise())
-        if (info.breach == name) return info.promise;
-    return {};
-}
+PlannedFault read_fault(Reader in) {
+    std::vector<std::string_view> kinds;
+    for (const FaultInfo& info : every_fault()) kinds.push_back(info.name);
+    PlannedFault read{};
+    read.at.command = in.text("command").value_or("");
+    in.number("message", read.at.message, {0, any});
+    in.number("occurrence", read.at.occurrence, {1, any});
+    in.boolean("inferred", read.at.is_inferred);
+    read.fault = every_fault()[in.choose("kind", 0, kinds)].fault;
+    in.require({"command", "message", "occurrence", "kind"});
+    in.finish();
 
-PlannedFault read_fault(const Value& planned, const std::string& file, const std::string& pointer) {
-    Members fault(planned, file, pointer);
-    std::vector<std::string_view> faults;
-    for (const FaultInfo& info : every_fault()) faults.push_back(info.name);
-    PlannedFault read{.at = {fault.text("command"), fault.number("message", 0, any),
-                             fault.number("occurrence", 1, any), fault.boolean("inferred")},
-                      .fault = fault.named<Fault>("kind", fault_named, faults)};
+    const auto refuse_command = [&](std::string_view allowed) {
+        in.reject("command",
+                  fmt::format("found {}, allowed is {}", describe(*in.take("command")), allowed));
+    };
     const bool is_outage = read.fault == Fault::short_outage || read.fault == Fault::long_outage;
     if (read.fault == Fault::published_twice && is_request(read.at))
-        fault.refuse("command", "publish or idle");
-    if (read.fault == Fault::empty_restart && read.at.command != idle_step)
-        fault.refuse("command", "idle");
+        refuse_command("publish or idle");
+    if (read.fault == Fault::empty_restart && read.at.command != idle_step) refuse_command("idle");
     if (!is_request(read.at) &&
         (!is_new_kind(read.fault) || (is_outage && read.at.command == publish_step)))
-        fault.refuse("command", "the name of a request, such as XACK");
-    fault.finish();
+        refuse_command("the name of a request, such as XACK");
     return read;
 }
 
@@ -100,40 +102,40 @@ std::string write_case(const Case& recorded) {
 
 Case read_case(std::string_view text, const std::string& file) {
     const Value document = scenarios::json::parse(text, file);
-    Members members(document, file, "");
-    const std::uint32_t version = members.number(version_key, 1, any);
+    Reader in(file, document);
+    std::uint32_t version = 0;
+    in.number(version_key, version, {1, any});
+    if (version == 0) in.reject("", fmt::format("key '{}' is missing", version_key));
     if (version > case_version)
-        throw BadInput(
-            {file, document.find(version_key)->line, 0, "/worker_case"},
+        in.reject(
+            version_key,
             fmt::format(
                 "found version {}, but this program reads up to version {}: upgrade redeliver",
                 version, case_version));
     Case recorded;
-    recorded.setup = read_setup(members);
-    if (members.optional("clock"))
-        recorded.clock = members.named<Clock>("clock",
-                                              [](std::string_view name) {
-                                                  return name == "runs" ? std::optional(Clock::runs)
-                                                                        : std::nullopt;
-                                              },
-                                              {"runs"});
-    if (const Value* const planned = members.optional("fault"))
-        recorded.fault = read_fault(*planned, file, "/fault");
-    if (const Value* const then = members.optional("then")) {
+    recorded.setup = read_setup(in);
+    constexpr std::array<std::string_view, 1> clocks = {"runs"};
+    if (in.choose("clock", clocks.size(), clocks) == 0) recorded.clock = Clock::runs;
+    if (const Value* const planned = in.take("fault"))
+        recorded.fault = read_fault({file, *planned, "/fault"});
+    if (const Value* const then = in.take("then")) {
         if (then->kind != Value::Kind::list || !recorded.fault)
-            members.refuse("then", "a list of faults, together with 'fault'");
+            in.reject("then",
+                      fmt::format("found {}, allowed is a list of faults, together with 'fault'",
+                                  describe(*then)));
         for (std::size_t i = 0; i < then->children.size(); ++i)
             recorded.then.push_back(
-                read_fault(then->children[i], file, fmt::format("/then/{}", i)));
+                read_fault({file, then->children[i], fmt::format("/then/{}", i)}));
     }
-
-    Members breach(members.required("breach"), file, "/breach");
-    std::vector<std::string_view> breaches;
-    for (const PromiseInfo& info : every_promise()) breaches.push_back(info.breach);
-    recorded.breach = {breach.named<Promise>("what", promise_named, breaches),
-                       breach.number("message", 0, any)};
-    breach.finish();
-    members.finish();
+    in.object("breach", [&](scenarios::json::Fields& breach) {
+        std::vector<std::string_view> breaches;
+        for (const PromiseInfo& info : every_promise()) breaches.push_back(info.breach);
+        recorded.breach.promise = every_promise()[breach.choose("what", 0, breaches)].promise;
+        breach.number("message", recorded.breach.message, {0, any});
+        breach.require({"what", "message"});
+    });
+    in.require({"breach"});
+    in.finish();
     return recorded;
 }
 

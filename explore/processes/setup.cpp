@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "scenarios/format/reader.h"
+
 namespace redeliver::processes {
 
 using scenarios::json::number_value;
@@ -21,29 +23,32 @@ std::string without_password(std::string url) {
     return colon < at ? url.erase(colon, at - colon) : url;
 }
 
-Setup read_setup(Members& members) {
+Setup read_setup(scenarios::json::Reader& in) {
+    const auto seconds = [&](std::string_view key,
+                             std::uint32_t most) -> std::optional<std::chrono::seconds> {
+        if (in.take(key) == nullptr) return {};
+        std::uint32_t count = 0;
+        in.number(key, count, {1, most});
+        return std::chrono::seconds{count};
+    };
     Setup setup;
-    setup.workers = members.number("workers", 1, most_workers, setup.workers);
-    setup.messages = members.number("messages", 1, most_messages, setup.messages);
-    setup.message = members.optional_text("message").value_or(setup.message);
-    setup.poison = members.optional_text("poison");
-    setup.stream = members.optional_text("stream");
-    setup.redis = members.optional_text("redis");
-    setup.publish = members.optional_text("publish");
-    setup.postgres = members.optional_text("postgres");
-    setup.effects = members.optional_text("effects");
-    setup.effects_in = members.optional_text("effects_in");
-    setup.effects_output = members.optional_text("effects_output");
-    setup.answer = members.optional_text("answer");
-    setup.is_supervised = members.boolean("restarts");
-    const auto usual = static_cast<std::uint32_t>(setup.patience.count());
-    setup.patience = std::chrono::seconds{members.number("patience_s", 1, most_patience, usual)};
-    if (members.optional("start_timeout_s"))
-        setup.start_timeout =
-            std::chrono::seconds{members.number("start_timeout_s", 1, most_patience)};
-    setup.is_real_time = members.boolean("real_time");
-    if (members.optional("horizon_s"))
-        setup.horizon = std::chrono::seconds{members.number("horizon_s", 1, most_horizon)};
+    in.number("workers", setup.workers, {1, most_workers});
+    in.number("messages", setup.messages, {1, most_messages});
+    setup.message = in.text("message").value_or(setup.message);
+    setup.poison = in.text("poison");
+    setup.stream = in.text("stream");
+    setup.redis = in.text("redis");
+    setup.publish = in.text("publish");
+    setup.postgres = in.text("postgres");
+    setup.effects = in.text("effects");
+    setup.effects_in = in.text("effects_in");
+    setup.effects_output = in.text("effects_output");
+    setup.answer = in.text("answer");
+    in.boolean("restarts", setup.is_supervised);
+    setup.patience = seconds("patience_s", most_patience).value_or(setup.patience);
+    setup.start_timeout = seconds("start_timeout_s", most_patience);
+    in.boolean("real_time", setup.is_real_time);
+    setup.horizon = seconds("horizon_s", most_horizon).value_or(setup.horizon);
     return setup;
 }
 

@@ -5,7 +5,11 @@
 #include <optional>
 #include <string>
 
-#include "explore/processes/members.h"
+#include "scenarios/json/value.h"
+
+namespace redeliver::scenarios::json {
+class Reader;
+}
 
 namespace redeliver::processes {
 
@@ -52,7 +56,7 @@ struct Setup {
 };
 
 /// What is missing is as usual. Throws scenarios::BadInput.
-Setup read_setup(Members& members);
+Setup read_setup(scenarios::json::Reader& in);
 
 /// Adds the members that `read_setup` reads. A password is not written down.
 void write_setup(const Setup& setup, scenarios::json::Value& object);

@@ -242,6 +242,35 @@ void Reader::reject(std::string_view key, const std::string& message) {
     fail(*found, pointer_ + below, message);
 }
 
+void Reader::boolean(std::string_view key, bool& value) {
+    if (const Value* const found = take(key, Value::Kind::boolean, "true or false"))
+        value = found->text == "true";
+}
+
+std::optional<std::string> Reader::text(std::string_view key) {
+    const Value* const found = take(key, Value::Kind::text, "a text");
+    return found != nullptr ? std::optional(found->text) : std::nullopt;
+}
+
+std::vector<std::string> Reader::text_list(std::string_view key) {
+    const Value* const found = take(key, Value::Kind::list, "a list of texts");
+    if (found == nullptr) return {};
+    std::vector<std::string> texts;
+    for (const Value& item : found->children) {
+        if (item.kind != Value::Kind::text)
+            fail(item, pointer_to(key) + pointer_token(texts.size()),
+                 fmt::format("found {}, wanted is a text", describe(item)));
+        texts.push_back(item.text);
+    }
+    return texts;
+}
+
+Place Reader::place(std::string_view key) const {
+    const Value* const found = object_->find(key);
+    if (found == nullptr) return {.file = *file_, .line = object_->line, .pointer = pointer_};
+    return {.file = *file_, .line = found->line, .pointer = pointer_to(key)};
+}
+
 void Reader::finish() const {
     for (const Value& member : object_->children) {
         if (std::ranges::find(known_, member.key) != known_.end()) continue;

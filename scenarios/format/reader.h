@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,13 +44,23 @@ public:
     void require(std::initializer_list<std::string_view> keys) override;
     void reject(std::string_view key, const std::string& message) override;
 
+    // Types that stories do not have, but the files of `redeliver test` do.
+
+    void boolean(std::string_view key, bool& value);
+    /// Any text, also an empty one or one with line breaks. Nothing if the member is absent.
+    std::optional<std::string> text(std::string_view key);
+    /// A list of such texts. It is empty if the member is absent.
+    std::vector<std::string> text_list(std::string_view key);
+    /// The member, which from now on is a known key; nullptr when it is absent.
+    const Value* take(std::string_view key);
+    /// Where a member is, or the object if the member is absent.
+    Place place(std::string_view key) const;
+
     /// To be called when every member has been asked for.
     void finish() const;
 
 private:
-    /// The member, which from now on is a known key; nullptr when it is absent.
-    const Value* take(std::string_view key);
-    /// The same; throws when it is there but of another kind.
+    /// As the other `take`; throws when the member is of another kind.
     const Value* take(std::string_view key, Value::Kind kind, std::string_view wanted);
 
     /// A key that is almost one of these tells more than that all of them are missing.

@@ -515,7 +515,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
     };
     refusal(with("\"worker_case\": 1", "\"worker_case\": 5"), {"case.json:2", "version 5"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
-    refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "'pausd'", "'paused'"});
+    refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "\"pausd\"", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});
     refusal(with("\"breach\"", "\"then\": {}, \"breach\""), {"/then", "a list of faults"});
     refusal(with("\"breach\"", "\"then\": [{}], \"breach\""), {"/then/0", "'command' is missing"});
