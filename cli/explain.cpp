@@ -5,11 +5,11 @@
 #include <filesystem>
 
 #include "cli/errors.h"
-#include "cli/explained_case.h"
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
+#include "explore/explain/explained_case.h"
 #include "explore/search/campaign.h"
 #include "reports/text/words.h"
 #include "reports/trial/explanation.h"
@@ -67,28 +67,28 @@ public:
         if (!explained) return say_that_nothing_broke();
         keep(explained->shrunk.best);
         explained->file = options_.file;
-        const ExitCode code = tell(explained->view());
+        const ExitCode code = tell(*explained);
         return Interruption::has_come() ? Interruption::exit_code() : code;
     }
 
 private:
     /// After a signal it is the smallest case by then, with no reasons beyond what its trial shows.
-    std::optional<ExplainedCase> explained_so_far(const Case& broken) {
+    std::optional<explore::ExplainedCase> explained_so_far(const Case& broken) {
         Case smallest = broken;
         const auto improve = [&](const Case& best) {
             smallest = best;
             keep(best);
         };
         try {
-            return explain_case(
+            return explore::explain_case(
                 runner_, broken,
                 {.promise = options_.promise, .patience = options_.patience, .improved = improve},
                 {.patience = options_.patience, .hints = options_.hints});
         } catch (const scenarios::Interrupted&) {
             runner_.attend({});
-            return explain_case(runner_, smallest,
-                                {.promise = options_.promise, .patience = {.trials = 1}},
-                                {.patience = {.trials = 0}, .hints = options_.hints});
+            return explore::explain_case(runner_, smallest,
+                                         {.promise = options_.promise, .patience = {.trials = 1}},
+                                         {.patience = {.trials = 0}, .hints = options_.hints});
         }
     }
 
@@ -155,14 +155,14 @@ private:
         return ExitCode::inconclusive;
     }
 
-    ExitCode tell(const reports::Explained& explained) {
+    ExitCode tell(const explore::ExplainedCase& explained) {
         streams_.out.print(options_.format == Format::json
                                ? reports::explanation_document(explained)
                                : explanation_text(explained, streams_.look));
         return exit_code(explained);
     }
 
-    static ExitCode exit_code(const reports::Explained& explained) {
+    static ExitCode exit_code(const explore::ExplainedCase& explained) {
         const auto expected =
             scenarios::expected_of(explained.original.scenario, explained.shrunk.breakage.promise);
         if (expected == scenarios::Expected::holds) return ExitCode::not_as_expected;

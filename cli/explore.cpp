@@ -8,13 +8,13 @@
 #include <memory>
 
 #include "cli/errors.h"
-#include "cli/explained_case.h"
 #include "cli/files.h"
 #include "cli/forecast.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/traced_case.h"
+#include "explore/explain/explained_case.h"
 #include "explore/search/enumeration.h"
 #include "explore/search/exhaustive.h"
 #include "explore/search/exploration.h"
@@ -192,8 +192,8 @@ private:
         return breaches;
     }
 
-    void tell(const ExplainedCase& explained, reports::ReplayableBreach& of) const {
-        of.explanation.emplace(explained.view());
+    void tell(const explore::ExplainedCase& explained, reports::ReplayableBreach& of) const {
+        of.explanation = &explained;
         if (explained.page) of.page = link_from(*options_.folder, *explained.page);
     }
 
@@ -212,9 +212,9 @@ private:
         return make_case(strategy_->scenario(), finding.plan, finding.seed, result);
     }
 
-    const ExplainedCase* explained(std::string_view promise, scenarios::Case found) {
-        auto explanation =
-            explain_briefly(runner_, std::move(found), std::string(promise), brief, options_.hints);
+    const explore::ExplainedCase* explained(std::string_view promise, scenarios::Case found) {
+        auto explanation = explore::explain_briefly(runner_, std::move(found), std::string(promise),
+                                                    explore::brief, options_.hints);
         if (!explanation) return nullptr;
         if (options_.folder) {
             keep_case(promise, "shrunk.json", explanation->shrunk.best);
@@ -277,7 +277,7 @@ private:
     Selected story_;
     std::unique_ptr<scenarios::Strategy> strategy_;
     scenarios::TrialRunner runner_;
-    std::deque<ExplainedCase> explained_;  // What breaches refer to stays where it is.
+    std::deque<explore::ExplainedCase> explained_;  // What breaches refer to stays where it is.
 };
 
 }  // namespace

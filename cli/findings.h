@@ -4,17 +4,13 @@
 #include <functional>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "cli/explained_case.h"
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/progress.h"
-#include "explore/search/campaign.h"
-#include "explore/trial/trial.h"
+#include "explore/explain/diagnosis.h"
 #include "reports/campaign/finding.h"
 #include "reports/text/look.h"
 
@@ -26,20 +22,14 @@ struct Told {
     std::string text;                        ///< A block for each of the first few.
 };
 
-/// Runs the trials that show what was unexpected once more, keeps them as case files if there is a
-/// folder for it, and tells of them. Once something cannot be written it does without the folder.
+/// Has what was unexpected diagnosed and rendered, and writes its cases and pages if there is a
+/// folder. Once a file cannot be written, it goes on without the folder.
 class Findings {
 public:
     /// `explaining` is to find out why, of all stories together.
     Findings(std::optional<std::filesystem::path> folder, std::vector<std::string> settings,
              const scenarios::Patience& explaining, scenarios::Hints hints, Progress& progress,
-             Writing& writing)
-        : folder_(std::move(folder)),
-          settings_(std::move(settings)),
-          left_(explaining),
-          hints_(hints),
-          progress_(progress),
-          writing_(writing) {}
+             Writing& writing);
 
     /// Writes a case for each seed that a surprise names: `FOLDER/<story>/<seed>/case.json`.
     void keep(const Selected& story, const scenarios::StoryResult& result);
@@ -50,33 +40,17 @@ public:
               const reports::Look& look);
 
     /// Whether some broken promise was not explained, or not to the end, as the patience ended.
-    bool ran_out() const { return ran_out_; }
+    bool ran_out() const { return investigator_.ran_out(); }
 
 private:
-    /// A trial with all its steps, and the plan that it followed.
-    struct Shown {
-        scenarios::Plan plan;
-        scenarios::TrialResult result;
-    };
-
-    Shown show(const scenarios::Scenario& scenario, std::uint64_t seed);
-    enum class Telling : std::uint8_t { why, explanation };
     /// `first` is of the surprises that one seed shows, or no single one does.
     reports::Replays replays_of(const Selected& story, const scenarios::StoryResult& result,
                                 const scenarios::SurpriseReport& first) const;
-    struct Words {
-        reports::Finding finding;
-        std::string block;
-    };
-    /// Of what one seed shows, or no single one does.
-    Words tell_group(const Selected& story, const scenarios::StoryResult& result,
-                     std::span<const scenarios::SurpriseReport> surprises, Telling telling,
-                     const reports::Look& look);
-    /// Nothing when it is not about a promise that broke in this trial, or no patience is left.
-    std::optional<ExplainedCase> explained(const Selected& story, const Shown& shown,
-                                           const scenarios::SurpriseReport& surprise);
+    /// Links the finding to its page, or else adds the command that writes one.
+    void add_page(const Selected& story, const explore::Diagnosis& diagnosis,
+                  reports::Finding& finding) const;
     /// Writes the shrunk case and its page.
-    void keep(const Selected& story, std::uint64_t seed, ExplainedCase& explained);
+    void keep(const Selected& story, std::uint64_t seed, explore::ExplainedCase& explained);
     bool has_case(const Selected& story, std::uint64_t seed) const;
     /// Where that cannot be done, there is no folder from then on.
     void write(const std::function<void()>& what);
@@ -88,12 +62,10 @@ private:
     std::optional<std::filesystem::path> folder_;
     std::set<std::filesystem::path> cases_;  ///< That were written.
     std::vector<std::string> settings_;
-    scenarios::Patience left_;
     scenarios::Hints hints_;
-    bool ran_out_ = false;
     Progress& progress_;
     Writing& writing_;
-    scenarios::TrialRunner runner_;
+    explore::Investigator investigator_;
 };
 
 }  // namespace redeliver::cli

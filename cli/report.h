@@ -27,7 +27,7 @@ struct ReportOptions {
     scenarios::Hints hints = scenarios::Hints::given;
     WindowSize window_size = WindowSize::fitted;
     /// The budget of each half of an explanation: for the trial, and for the whole story.
-    scenarios::Patience explaining = brief;
+    scenarios::Patience explaining = explore::brief;
 };
 
 /// `redeliver report`: a trial as files for browsers and other tools. Of a story or a case it also

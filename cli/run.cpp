@@ -117,7 +117,7 @@ private:
                     static_cast<double>(std::min<std::uint64_t>(options_.jobs, seeds_of(story)));
         if (seconds < long_wait) return;
         streams_.err.print(fmt::format(
-            "redeliver: {} will take about {}; Ctrl-C ends with what there is by then\n",
+            "redeliver: {} will take about {}; Ctrl-C stops it and prints the results so far\n",
             reports::counted(all_trials(), "trial"), waiting_time(seconds)));
         streams_.err.flush();
     }
@@ -245,7 +245,7 @@ private:
         const bool is_text = options_.format == Format::text;
         if (talks() && !totals_.as_expected()) text.insert(0, "\n");
         if (findings_.ran_out())
-            text += "The time to find out why was over; the commands after 'explain' go on.\n";
+            text += "The time for explanations ran out. Use the 'explain' commands to continue.\n";
         say(is_text ? text + summary_line(totals_, streams_.look) : run_document(suite.stories));
         if (options_.folder && writing_.attempt([&] { leave_behind(suite); }) && is_text)
             say((bugs_ ? reports::bug_bench_summary(*bugs_) : "") + opening_line(*options_.folder));

@@ -71,20 +71,19 @@ reports::Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case
     return trace;
 }
 
-void write_page(scenarios::TrialRunner& runner, ExplainedCase& explained) {
+void write_page(scenarios::TrialRunner& runner, explore::ExplainedCase& explained) {
     const std::filesystem::path folder = std::filesystem::path(*explained.file).parent_path();
-    const reports::Explained view = explained.view();
     reports::Trace trace =
         traced_case(runner, explained.shrunk.best,
                     reports::WhyBroken{explained.shrunk.breakage.promise, explained.explanation},
-                    replay_command(view), explained.explanation.hints);
-    trace.explanation->shrunk = smallness(view);
+                    reports::replay_command(explained), explained.explanation.hints);
+    trace.explanation->shrunk = reports::smallness(explained);
     trace.explanation->original = system_of(explained.shrunk.best.scenario).program() + " replay " +
                                   reports::shell_word((folder / "case.json").string());
     write_file(folder / "trace.jsonl", write_trace(trace));
     write_file(folder / "report.html", html(trace));
-    explained.page =
-        fmt::format("{}#step={}", (folder / "report.html").string(), view.broken().verdict.step);
+    explained.page = fmt::format("{}#step={}", (folder / "report.html").string(),
+                                 explained.broken().verdict.step);
 }
 
 }  // namespace redeliver::cli

@@ -5,9 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "cli/explained_case.h"
+#include "explore/explain/explained_case.h"
 #include "explore/trial/trial.h"
 #include "reports/trace/trace_of.h"
+#include "reports/trial/explanation.h"
 #include "scenarios/story/case.h"
 
 namespace redeliver::cli {
@@ -27,6 +28,6 @@ reports::Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case
 
 /// Writes the trace and the page of a shrunk case that is in a file into the folder of that file,
 /// where the case before it was shrunk is `case.json`, and says where the page is.
-void write_page(scenarios::TrialRunner& runner, ExplainedCase& explained);
+void write_page(scenarios::TrialRunner& runner, explore::ExplainedCase& explained);
 
 }  // namespace redeliver::cli

@@ -11,12 +11,12 @@
 #include <stdexcept>
 #include <utility>
 
-#include "cli/explained_case.h"
 #include "cli/files.h"
 #include "cli/own/apart.h"
 #include "cli/own/death.h"
 #include "cli/own/watchdog.h"
 #include "cli/traced_case.h"
+#include "explore/explain/explained_case.h"
 #include "explore/search/campaign.h"
 #include "explore/search/enumeration.h"
 #include "explore/search/exploration.h"
@@ -108,7 +108,7 @@ public:
     void faults(const std::vector<scenarios::FaultVariant>& variants, std::uint32_t at_once) {
         const auto strategy =
             scenarios::enumerate(story_, {.faults = at_once, .seed = 1, .variants = variants});
-        const scenarios::Exploration all = explore(story_, *strategy, {});
+        const scenarios::Exploration all = scenarios::explore(story_, *strategy, {});
         const std::string tried = fmt::format("{} {}", reports::grouped(all.tried),
                                               at_once == 1 ? "single faults" : "faults and pairs");
         if (all.inconclusive > 0)
@@ -149,20 +149,20 @@ public:
 
     std::string tell() {
         const std::string& promise = found_->promise;
-        auto explained = cli::explain_briefly(runner_, found_->broken, promise, cli::brief,
-                                              scenarios::Hints::given);
+        auto explained = explore::explain_briefly(runner_, found_->broken, promise, explore::brief,
+                                                  scenarios::Hints::given);
         if (!explained) return promise + " broke, but the failure could not be reproduced";
-        const reports::Explained view = explained->view();
-        const scenarios::PromiseVerdict& broken = view.broken();
-        std::string text = fmt::format(
-            "{}: {} {} (step {}, {}); {}; {}\n", promise,
-            explained->result.recording->text(broken.verdict.subject), broken.verdict.evidence,
-            broken.verdict.step, reports::moment(broken.verdict.at), found_->extent,
-            shrunk_from(view, plain).empty() ? "already minimal"
-                                             : "shrunk " + shrunk_from(view, plain));
+        const scenarios::PromiseVerdict& broken = explained->broken();
+        std::string text = fmt::format("{}: {} {} (step {}, {}); {}; {}\n", promise,
+                                       explained->result.recording->text(broken.verdict.subject),
+                                       broken.verdict.evidence, broken.verdict.step,
+                                       reports::moment(broken.verdict.at), found_->extent,
+                                       reports::shrunk_from(*explained, plain).empty()
+                                           ? "already minimal"
+                                           : "shrunk " + reports::shrunk_from(*explained, plain));
         text += reports::sentence_lines(
-            reports::sentences(view.trial(), broken, explained->explanation), "  why     ", 20,
-            plain);
+            reports::sentences(reports::trial_of(*explained), broken, explained->explanation),
+            "  why     ", 20, plain);
         for (const scenarios::Variation& each : explained->explanation.passing)
             text += fmt::format("  passes  {} (now {})\n", each.setting, each.was);
         return text + keep(*explained);
@@ -180,7 +180,7 @@ private:
     }
 
     /// Writes the case and its page, and says where they are.
-    std::string keep(cli::ExplainedCase& explained) {
+    std::string keep(explore::ExplainedCase& explained) {
         const std::string file = own::path_of(name_ + ".json");
         const std::string page = own::path_of(name_ + ".html");
         cli::write_file(std::filesystem::absolute(file),

@@ -30,7 +30,7 @@ struct ReplayableBreach {
     std::vector<std::string> commands;
     /// Explains the breach, with a command for each thing that it says.
     std::string explain;
-    std::optional<Explained> explanation = {};
+    const ExplainedCase* explanation = nullptr;
     /// The page of the explained trial, from the folder that holds the report; empty if there is
     /// none.
     std::string page = {};

@@ -74,10 +74,17 @@ std::vector<std::string> expectations_of(const scenarios::Scenario& story) {
     return names;
 }
 
-Finding finding_of(std::span<const SurpriseReport> surprises, const StoryResult& result,
-                   const Trial* trial, const Replays& replays, const Explained* explained) {
-    Finding finding{.seed = surprises.front().seed};
-    for (const SurpriseReport& surprise : surprises)
+Rendered render(const explore::Diagnosis& diagnosis, const scenarios::Scenario& story,
+                const StoryResult& result, const Replays& replays, const Look& look) {
+    const SurpriseReport& first = diagnosis.surprises.front();
+    std::optional<Trial> recorded;
+    if (diagnosis.trial)
+        recorded.emplace(Trial{story, diagnosis.trial->plan, *first.seed, diagnosis.trial->result});
+    const Trial* const trial = recorded ? &*recorded : nullptr;
+    const ExplainedCase* const explained = diagnosis.explained ? &*diagnosis.explained : nullptr;
+
+    Finding finding{.seed = first.seed};
+    for (const SurpriseReport& surprise : diagnosis.surprises)
         finding.objections.push_back(objection_of(surprise, result, trial));
     if (trial != nullptr) finding.extent = outcomes_text(trial->result.outcomes);
     if (explained != nullptr && explained->file) {
@@ -87,17 +94,19 @@ Finding finding_of(std::span<const SurpriseReport> surprises, const StoryResult&
     }
     finding.commands.push_back({finding.seed ? "same seed" : "one seed", replays.by_seed});
     if (replays.explanation) finding.commands.push_back({"explain", *replays.explanation});
-    if (explained == nullptr) return finding;
-    // The smaller trial may break the promise with another message; what is told fits its page.
-    const Trial smaller = explained->trial();
-    finding.objections.front().sentence = sentence(surprises.front(), result, &smaller);
-    add_explanation(*explained, finding);
-    return finding;
+    if (explained != nullptr) {
+        // The smaller trial may break the promise with another message; the text fits its page.
+        const Trial smaller = trial_of(*explained);
+        finding.objections.front().sentence = sentence(first, result, &smaller);
+        add_explanation(*explained, finding);
+    }
+    return {std::move(finding),
+            surprise_block(diagnosis.surprises, result, trial, replays, look, explained)};
 }
 
-void add_explanation(const Explained& explained, Finding& to) {
+void add_explanation(const ExplainedCase& explained, Finding& to) {
     to.objections.front().why =
-        sentences(explained.trial(), explained.broken(), explained.explanation);
+        sentences(trial_of(explained), explained.broken(), explained.explanation);
     to.shrunk = smallness(explained);
     const auto& passing = explained.explanation.passing;
     for (std::size_t each = 0; each < std::min(most_variations, passing.size()); ++each)

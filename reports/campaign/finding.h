@@ -2,11 +2,10 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
-#include "explore/search/campaign.h"
+#include "explore/explain/diagnosis.h"
 #include "reports/campaign/surprise_block.h"
 #include "reports/trial/explanation.h"
 #include "reports/trial/sentences.h"
@@ -21,7 +20,7 @@ std::vector<std::string> expectations_of(const scenarios::Scenario& story);
 struct Objection {
     Judgement::Outcome outcome = Judgement::Outcome::wrong;
     std::string expectation = {};  ///< That was not met: one of `expectations_of`.
-    /// `run-2 has 2 replies: exactly_one_reply was to hold and broke in 2 of 2 seeds`.
+    /// `run-2 has 2 replies: exactly_one_reply should hold, but broke in 2 of 2 seeds`.
     std::string sentence = {};
     std::string promise = {};        ///< What the promise says, if it is about one.
     std::vector<Sentence> why = {};  ///< How it came about, if a trial shows it.
@@ -52,12 +51,16 @@ struct Finding {
     std::string explanation = {};
 };
 
-/// Takes what `surprise_block` does.
-Finding finding_of(std::span<const scenarios::SurpriseReport> surprises,
-                   const scenarios::StoryResult& result, const Trial* trial, const Replays& replays,
-                   const Explained* explained);
+/// A diagnosis in words: for files, and as a block for the terminal.
+struct Rendered {
+    Finding finding;
+    std::string block;
+};
+
+Rendered render(const explore::Diagnosis& diagnosis, const scenarios::Scenario& story,
+                const scenarios::StoryResult& result, const Replays& replays, const Look& look);
 
 /// Adds what an explanation found: the smaller case, its reasons, and what would have helped.
-void add_explanation(const Explained& explained, Finding& to);
+void add_explanation(const ExplainedCase& explained, Finding& to);
 
 }  // namespace redeliver::reports

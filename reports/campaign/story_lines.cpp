@@ -110,7 +110,7 @@ std::vector<std::string> notes_of(const StoryResult& result,
         if (promise.expected == Expected::holds && promise.excused > 0)
             excused.push_back(fmt::format("{} {}", promise.name, grouped(promise.excused)));
     if (!excused.empty())
-        notes.push_back(fmt::format("excused, since a server forgot the message: {}",
+        notes.push_back(fmt::format("excused, because a server lost the message: {}",
                                     fmt::join(excused, ", ")));
     if (result.faults > 0)
         notes.push_back(fmt::format("{} of {} struck", grouped(result.faults_struck),

@@ -56,7 +56,7 @@ std::string breach_text(std::string_view promise, const Trial* trial) {
 
 /// `FAIL  strict  seed 7  (broke in 12 of 200 seeds)  shrunk 3 -> 1 message`
 std::string heading(std::span<const SurpriseReport> surprises, const StoryResult& result,
-                    const Look& look, const Explained* explained) {
+                    const Look& look, const ExplainedCase* explained) {
     const SurpriseReport& surprise = surprises.front();
     const bool wrong = std::ranges::any_of(surprises, is_wrong);
     const std::string label = wrong ? "FAIL" : "UNPROVEN";
@@ -80,36 +80,33 @@ std::string sentence(const SurpriseReport& surprise, const StoryResult& result,
     const std::string breach = breach_text(surprise.name, trial);
     switch (surprise.what) {
     case Surprise::promise_broken:
-        return fmt::format("{}{}{} was to hold and broke in {} of {}", breach,
+        return fmt::format("{}{}{} should hold, but broke in {} of {}", breach,
                            breach.empty() ? "" : ": ", surprise.name, violations(surprise, result),
                            seeds);
     case Surprise::promise_unbroken:
-        return fmt::format("{} was to break and broke in {} of {}", surprise.name,
+        return fmt::format("{} should break, but broke in {} of {}", surprise.name,
                            violations(surprise, result), seeds);
     case Surprise::not_repaired:
-        return fmt::format("{} was to be kept by the repaired twin: {}", surprise.name,
+        return fmt::format("{} should hold in the repaired twin: {}", surprise.name,
                            surprise.detail);
     case Surprise::total_differs:
         return fmt::format("the total of {} differs: {}", surprise.name, surprise.detail);
     case Surprise::promise_vacuous:
-        return fmt::format("{} was to hold and was put to the test in none of {}", surprise.name,
-                           seeds);
+        return fmt::format("{} should hold, but was tested in none of {}", surprise.name, seeds);
     case Surprise::path_unreached:
-        return fmt::format("the rare path {} was to be reached and was not in {}", surprise.name,
-                           seeds);
+        return fmt::format("the rare path {} was not reached in {}", surprise.name, seeds);
     case Surprise::no_fault_struck:
         if (result.faults_struck > 0) return surprise.detail;
-        return fmt::format("no fault found what it was to strike: {}", surprise.detail);
+        return fmt::format("no fault found its target: {}", surprise.detail);
     case Surprise::trial_inconclusive:
-        return "a trial ended in a cap before it could be judged" +
+        return "a trial hit a limit before it could be judged" +
                (surprise.detail.empty() ? "" : ": " + surprise.detail);
     case Surprise::too_few_behaviours:
         return fmt::format("{} showed only {}{}{}", seeds,
                            counted(result.distinct_behaviours, "distinct behaviour"),
                            surprise.detail.empty() ? "" : ": ", surprise.detail);
     case Surprise::overloaded:
-        return fmt::format("no trial was run: {}. --seeds 1 runs one all the same",
-                           surprise.detail);
+        return fmt::format("no trial was run: {}. --seeds 1 runs one anyway", surprise.detail);
     }
     return surprise.detail;
 }
@@ -157,9 +154,9 @@ std::string why_lines(const SurpriseReport& surprise, const Trial* trial, const 
 }
 
 /// The causal chain in sentences. The last one would say what the block begins with.
-std::string why_sentences(const Explained& explained, const Look& look) {
+std::string why_sentences(const ExplainedCase& explained, const Look& look) {
     std::vector<Sentence> chain =
-        sentences(explained.trial(), explained.broken(), explained.explanation);
+        sentences(trial_of(explained), explained.broken(), explained.explanation);
     if (chain.size() > 1) chain.pop_back();
     return sentence_lines(chain, std::string(story_indent, ' ') + "why ", story_indent + 13, look);
 }
@@ -169,7 +166,7 @@ std::string labelled_line(std::string_view label, const std::string& text) {
 }
 
 /// What keeps the promise: the nearest value, else the trial without a fault.
-std::string nearest_pass(const Explained& explained) {
+std::string nearest_pass(const ExplainedCase& explained) {
     if (explained.explanation.hints == scenarios::Hints::hidden) return {};
     if (!explained.explanation.passing.empty()) {
         const scenarios::Variation& nearest = explained.explanation.passing.front();
@@ -188,7 +185,7 @@ std::string nearest_pass(const Explained& explained) {
 }
 
 std::string replay_lines(const SurpriseReport& surprise, const std::optional<Replays>& replays,
-                         const Explained* explained) {
+                         const ExplainedCase* explained) {
     std::string text;
     if (explained != nullptr && explained->page) text += labelled_line("open", *explained->page);
     if (explained != nullptr && explained->file) {
@@ -217,24 +214,24 @@ std::string brief(const SurpriseReport& surprise, const StoryResult& result) {
     case Surprise::promise_vacuous: return fmt::format("{} was never tested", surprise.name);
     case Surprise::path_unreached: return fmt::format("{} was not reached", surprise.name);
     case Surprise::no_fault_struck:
-        return result.faults_struck == 0 ? "no fault struck" : "a fault comes too late";
-    case Surprise::trial_inconclusive: return "a trial ended in a cap";
+        return result.faults_struck == 0 ? "no fault fired" : "a fault comes too late";
+    case Surprise::trial_inconclusive: return "a trial hit a limit";
     case Surprise::too_few_behaviours:
         return fmt::format("only {}", counted(result.distinct_behaviours, "behaviour"));
-    case Surprise::overloaded: return "not tried, for its workers cannot keep up";
+    case Surprise::overloaded: return "not run: its workers cannot keep up";
     }
     return surprise.name;
 }
 
 std::string surprise_block(std::span<const SurpriseReport> surprises, const StoryResult& result,
                            const Trial* trial, const std::optional<Replays>& replays,
-                           const Look& look, const Explained* explained) {
+                           const Look& look, const ExplainedCase* explained) {
     sim::ensure(!surprises.empty(), "a block tells of a surprise");
     const std::string margin(story_indent, ' ');
     const SurpriseReport& first = surprises.front();
     std::string text = heading(surprises, result, look, explained);
     const std::optional<Trial> shrunk =
-        explained == nullptr ? std::nullopt : std::optional(explained->trial());
+        explained == nullptr ? std::nullopt : std::optional(trial_of(*explained));
     const std::string breach = breach_text(first.name, shrunk ? &*shrunk : trial);
     text += breach.empty()
                 ? paragraph(margin, margin, story_indent, sentence(first, result, nullptr), look)

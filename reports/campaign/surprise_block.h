@@ -17,11 +17,9 @@ namespace redeliver::reports {
 std::string brief(const scenarios::SurpriseReport& surprise, const scenarios::StoryResult& result);
 
 /// The same as a sentence, with what the trial of its seed shows of it, if there is one:
-/// `run-2 has 2 replies: exactly_one_reply was to hold and broke in 12 of 200 seeds`.
+/// `run-2 has 2 replies: exactly_one_reply should hold, but broke in 12 of 200 seeds`.
 std::string sentence(const scenarios::SurpriseReport& surprise,
                      const scenarios::StoryResult& result, const Trial* trial);
-
-/// What the promise of this name says; nothing when there is none.
 
 /// How to see a surprise again: command lines.
 struct Replays {
@@ -45,6 +43,6 @@ struct Replays {
 std::string surprise_block(std::span<const scenarios::SurpriseReport> surprises,
                            const scenarios::StoryResult& result, const Trial* trial,
                            const std::optional<Replays>& replays, const Look& look,
-                           const Explained* explained = nullptr);
+                           const ExplainedCase* explained = nullptr);
 
 }  // namespace redeliver::reports

@@ -33,7 +33,7 @@ std::string labelled(std::string_view label, Tone tone, const std::string& text,
 }
 
 /// A command keeps to its line whatever its length: whoever copies it must get all of it.
-std::string command_line(const Explained& explained, const std::string& options) {
+std::string command_line(const ExplainedCase& explained, const std::string& options) {
     if (!explained.file) return {};
     return std::string(label_width, ' ') +
            scenarios::printable(replay_command(explained) + options) + "\n";
@@ -69,7 +69,7 @@ struct Size {
     std::size_t after;
 };
 
-std::vector<Size> sizes_of(const Explained& explained) {
+std::vector<Size> sizes_of(const ExplainedCase& explained) {
     const scenarios::Case& before = explained.original;
     const scenarios::Case& after = explained.shrunk.best;
     std::vector<Size> sizes = {
@@ -85,7 +85,7 @@ std::vector<Size> sizes_of(const Explained& explained) {
     return sizes;
 }
 
-std::string sizes(const Explained& explained, const Look& look) {
+std::string sizes(const ExplainedCase& explained, const Look& look) {
     std::vector<std::string> texts;
     for (const Size& each : sizes_of(explained))
         texts.push_back(from_to(each.before, each.after, each.noun));
@@ -93,7 +93,7 @@ std::string sizes(const Explained& explained, const Look& look) {
 }
 
 /// What was tried besides single moves, because these left more than two faults or messages.
-std::string choices_text(const Explained& explained) {
+std::string choices_text(const ExplainedCase& explained) {
     const std::uint64_t choices = explained.shrunk.choices;
     if (choices == 0) return "";
     return fmt::format("; keeping only two messages{} does not help either ({} choices tried)",
@@ -101,7 +101,7 @@ std::string choices_text(const Explained& explained) {
                        grouped(choices));
 }
 
-std::string minimality_text(const Explained& explained) {
+std::string minimality_text(const ExplainedCase& explained) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
     const std::string trials = counted(shrunk.trials, "trial");
     if (shrunk.minimality == Minimality::budget_ended)
@@ -124,7 +124,7 @@ std::string without_text(Holds without) {
     return "";
 }
 
-std::string fault_lines(const Explained& explained, std::size_t fault, const FaultNeed& need,
+std::string fault_lines(const ExplainedCase& explained, std::size_t fault, const FaultNeed& need,
                         const Look& look) {
     const bool needed = need.need == FaultNeed::Need::needed;
     const std::string text = fmt::format(
@@ -135,7 +135,8 @@ std::string fault_lines(const Explained& explained, std::size_t fault, const Fau
            command_line(explained, without_option(fault));
 }
 
-std::string schedule_lines(const Explained& explained, const FaultNeed& need, const Look& look) {
+std::string schedule_lines(const ExplainedCase& explained, const FaultNeed& need,
+                           const Look& look) {
     const bool needed = need.need == FaultNeed::Need::needed;
     const std::string text =
         fmt::format("the schedule: {}; {}", schedule_text(explained.shrunk.best.plan.schedule),
@@ -160,7 +161,7 @@ std::string variation_text(const Variation& variation) {
     return text + ": " + price_text(variation.price);
 }
 
-std::string variation_lines(const Explained& explained, const Look& look) {
+std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     const Explanation& explanation = explained.explanation;
     if (explanation.hints == scenarios::Hints::hidden) return {};
     std::string text;
@@ -181,7 +182,7 @@ std::string variation_lines(const Explained& explained, const Look& look) {
 
 // ------------------------------------------------------------------ the last chance
 
-std::string chance_text(const Explained& explained) {
+std::string chance_text(const ExplainedCase& explained) {
     const scenarios::LastChance& chance = explained.explanation.last_chance;
     const scenarios::Recording& recording = *explained.result.recording;
     const sim::Step& step = *find_step(recording, chance.after);
@@ -203,7 +204,7 @@ std::string no_chance_text(const scenarios::LastChance& chance) {
         chance.back_to);
 }
 
-std::string chance_lines(const Explained& explained, const Look& look) {
+std::string chance_lines(const ExplainedCase& explained, const Look& look) {
     const scenarios::LastChance& chance = explained.explanation.last_chance;
     if (chance.after == sim::no_step)
         return labelled("last chance", Tone::plain, no_chance_text(chance), look);
@@ -211,7 +212,7 @@ std::string chance_lines(const Explained& explained, const Look& look) {
            command_line(explained, chance_options(chance));
 }
 
-std::string how_to_keep(const Explained& explained, const Look& look) {
+std::string how_to_keep(const ExplainedCase& explained, const Look& look) {
     if (explained.file) return "";
     Look narrower = look;
     narrower.width = std::min(look.width, readable_width);
@@ -222,13 +223,14 @@ std::string how_to_keep(const Explained& explained, const Look& look) {
                narrower);
 }
 
-std::string lines_at_margin(const Explained& explained, const Look& look) {
+std::string lines_at_margin(const ExplainedCase& explained, const Look& look) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
     std::string text = labelled("shrunk", Tone::plain,
                                 sizes(explained, look) + "; " + minimality_text(explained), look);
     text += command_line(explained, "") + "\n";
-    text += sentence_lines(sentences(explained.trial(), explained.broken(), explained.explanation),
-                           "", label_width, look);
+    text +=
+        sentence_lines(sentences(trial_of(explained), explained.broken(), explained.explanation),
+                       "", label_width, look);
     text += "\n";
     for (std::size_t fault = 0; fault < explained.explanation.faults.size(); ++fault)
         text += fault_lines(explained, fault, explained.explanation.faults[fault], look);
@@ -245,51 +247,46 @@ std::string lines_at_margin(const Explained& explained, const Look& look) {
 
 }  // namespace
 
-std::string shrunk_from(const Explained& explained, const Look& look) {
+std::string shrunk_from(const ExplainedCase& explained, const Look& look) {
     std::vector<std::string> texts;
     for (const Size& each : sizes_of(explained) | std::views::take(2))
         if (each.after < each.before) texts.push_back(from_to(each.before, each.after, each.noun));
     return with_arrows(fmt::format("{}", fmt::join(texts, ", ")), look.charset);
 }
 
-std::string smallness(const Explained& explained) {
+std::string smallness(const ExplainedCase& explained) {
     return sizes(explained, {.charset = Charset::ascii}) + "; " + minimality_text(explained);
 }
 
-Trial Explained::trial() const {
-    return {shrunk.best.scenario, shrunk.best.plan, shrunk.best.seed, result};
+Trial trial_of(const ExplainedCase& explained) {
+    const scenarios::Case& best = explained.shrunk.best;
+    return {best.scenario, best.plan, best.seed, explained.result};
 }
 
-const scenarios::PromiseVerdict& Explained::broken() const {
-    const auto found = std::ranges::find(result.verdicts, shrunk.breakage.promise,
-                                         &scenarios::PromiseVerdict::name);
-    sim::ensure(found != result.verdicts.end(), "a broken promise was judged");
-    return *found;
-}
-
-std::string replay_command(const Explained& explained) {
+std::string replay_command(const ExplainedCase& explained) {
     sim::ensure(explained.file.has_value(), "a command names the file of the shrunk case");
     return system_of(explained.original.scenario).program() + " replay " +
            shell_word(*explained.file);
 }
 
-std::string replay_without(const Explained& explained, std::size_t fault) {
+std::string replay_without(const ExplainedCase& explained, std::size_t fault) {
     return replay_command(explained) + without_option(fault);
 }
 
-std::string replay_without_schedule(const Explained& explained) {
+std::string replay_without_schedule(const ExplainedCase& explained) {
     return replay_command(explained) + without_schedule_option;
 }
 
-std::string replay_with(const Explained& explained, const Variation& variation) {
+std::string replay_with(const ExplainedCase& explained, const Variation& variation) {
     return replay_command(explained) + with_option(variation);
 }
 
-std::string replay_chance(const Explained& explained) {
+std::string replay_chance(const ExplainedCase& explained) {
     return replay_command(explained) + chance_options(explained.explanation.last_chance);
 }
 
-std::string explanation_lines(const Explained& explained, const Look& look, std::size_t margin) {
+std::string explanation_lines(const ExplainedCase& explained, const Look& look,
+                              std::size_t margin) {
     Look narrower = look;
     narrower.width = std::min(look.width, readable_width) - std::min(look.width, margin);
     const std::string lines = lines_at_margin(explained, narrower);
@@ -301,7 +298,7 @@ std::string explanation_lines(const Explained& explained, const Look& look, std:
     return text;
 }
 
-std::string explanation_text(const Explained& explained, const Look& look) {
+std::string explanation_text(const ExplainedCase& explained, const Look& look) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
     return painted(Tone::strong, scenarios::printable(shrunk.best.scenario.name), look) +
            fmt::format(", seed {}: {} breaks\n", shrunk.best.seed, shrunk.breakage.promise) +

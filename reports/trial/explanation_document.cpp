@@ -49,7 +49,7 @@ std::string_view word(Variation::Origin origin) {
 }
 
 /// The command that shows something again; without a file there is none.
-void add_command(Json& json, const Explained& explained,
+void add_command(Json& json, const ExplainedCase& explained,
                  const std::function<std::string()>& command) {
     if (explained.file) json.add("command", command());
 }
@@ -61,7 +61,7 @@ Json size_json(const scenarios::Case& of) {
             {"workers", system.worker.count},  {"relays", system.relay.count}};
 }
 
-Json promise_json(const Explained& explained) {
+Json promise_json(const ExplainedCase& explained) {
     const scenarios::PromiseVerdict& broken = explained.broken();
     const auto content = explained.shrunk.breakage.content;
     return {{"name", broken.name},
@@ -74,7 +74,7 @@ Json promise_json(const Explained& explained) {
                      : Json()}};
 }
 
-Json fault_json(const Explained& explained, std::size_t fault) {
+Json fault_json(const ExplainedCase& explained, std::size_t fault) {
     Json json = {{"number", fault + 1},
                  {"text", fault_text(explained.shrunk.best.plan.faults[fault])}};
     if (fault >= explained.explanation.faults.size()) {
@@ -88,7 +88,7 @@ Json fault_json(const Explained& explained, std::size_t fault) {
     return json;
 }
 
-Json schedule_json(const Explained& explained) {
+Json schedule_json(const ExplainedCase& explained) {
     const auto& need = explained.explanation.schedule;
     if (!need) return Json();
     Json json = {{"text", schedule_text(explained.shrunk.best.plan.schedule)},
@@ -98,7 +98,7 @@ Json schedule_json(const Explained& explained) {
     return json;
 }
 
-Json variation_json(const Explained& explained, const Variation& variation) {
+Json variation_json(const ExplainedCase& explained, const Variation& variation) {
     Json json = {{"setting", variation.setting},
                  {"was", variation.was},
                  {"origin", word(variation.origin)},
@@ -112,7 +112,7 @@ Json variation_json(const Explained& explained, const Variation& variation) {
     return json;
 }
 
-Json chance_json(const Explained& explained) {
+Json chance_json(const ExplainedCase& explained) {
     const scenarios::LastChance& chance = explained.explanation.last_chance;
     const bool is_halved = chance.search == scenarios::LastChance::Search::halving;
     Json json = {{"search", is_halved ? "halving" : "every_step"},
@@ -126,7 +126,7 @@ Json chance_json(const Explained& explained) {
     return json;
 }
 
-Json shrunk_json(const Explained& explained) {
+Json shrunk_json(const ExplainedCase& explained) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
     Json json = {{"minimality", word(shrunk.minimality)},
                  {"trials", shrunk.trials},
@@ -142,11 +142,11 @@ Json shrunk_json(const Explained& explained) {
 
 }  // namespace
 
-std::string explanation_document(const Explained& explained) {
+std::string explanation_document(const ExplainedCase& explained) {
     const scenarios::Case& best = explained.shrunk.best;
     const Explanation& explanation = explained.explanation;
     Json told = Json::list();
-    for (const Sentence& each : sentences(explained.trial(), explained.broken(), explanation))
+    for (const Sentence& each : sentences(trial_of(explained), explained.broken(), explanation))
         told.add(sentence_json(each));
     Json faults = Json::list();
     for (std::size_t fault = 0; fault < best.plan.faults.size(); ++fault)

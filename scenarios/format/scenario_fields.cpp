@@ -139,10 +139,9 @@ void reject_faults_of_nobody(Fields& in, const Scenario& scenario) {
         if (can_strike(info.kind, members)) possible.push_back(info.name);
     for (const auto& [kind, intensity] : scenario.faults.random)
         if (intensity.most > 0 && !can_strike(kind, members))
-            in.reject("random",
-                      fmt::format("found \"{}\", which can strike nobody in {}; allowed: {}",
-                                  info_of(kind).name, system_of(scenario).name(),
-                                  fmt::join(possible, ", ")));
+            in.reject("random", fmt::format("found \"{}\", which has no target in {}; allowed: {}",
+                                            info_of(kind).name, system_of(scenario).name(),
+                                            fmt::join(possible, ", ")));
 }
 
 }  // namespace

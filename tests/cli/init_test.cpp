@@ -184,7 +184,7 @@ TEST(Overload, IsNotWorkedThroughToShowWhatIsKnown) {
         "workload": {"arrivals": {"rate": "40/s", "lasts": "10m"}}})");
     const Finished finished = run_program({.arguments = {"run", story}});
     EXPECT_EQ(finished.exit_code, 2) << finished.out;
-    EXPECT_THAT(finished.out, HasSubstr("UNPROVEN: not tried, for its workers cannot keep up\n"));
+    EXPECT_THAT(finished.out, HasSubstr("UNPROVEN: not run: its workers cannot keep up\n"));
     EXPECT_THAT(finished.out, HasSubstr("no trial was run: your workers manage 0.29 a second, 40 "
                                         "arrive. --seeds 1"));
 }

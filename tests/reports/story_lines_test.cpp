@@ -72,7 +72,7 @@ TEST(StoryLines, CountWhatWasExcusedOfWhatIsJudged) {
     forgetful.promises[1].excused = 7;
     EXPECT_THAT(
         notes_of(forgetful, {}, Charset::ascii),
-        testing::ElementsAre("excused, since a server forgot the message: no_run_lost 1,200"));
+        testing::ElementsAre("excused, because a server lost the message: no_run_lost 1,200"));
     EXPECT_THAT(notes_of(result("short"), {}, Charset::ascii), testing::IsEmpty());
 }
 

@@ -72,13 +72,14 @@ TEST_F(SurpriseBlock, SaysThatAMistakeWasNotShown) {
     const std::string text =
         block({Surprise::promise_unbroken, "work_is_executed_once", "", {}}, nullptr);
     EXPECT_THAT(text, HasSubstr("FAIL  strict\n"));
-    EXPECT_THAT(text, HasSubstr("work_is_executed_once was to break and broke in 12 of 200 seeds"));
+    EXPECT_THAT(text,
+                HasSubstr("work_is_executed_once should break, but broke in 12 of 200 seeds"));
 }
 
 TEST_F(SurpriseBlock, CallsWhatWasNotShownUnproven) {
     const std::string text = block({Surprise::path_unreached, "order_broken", "", {}}, nullptr);
     EXPECT_THAT(text, HasSubstr("UNPROVEN  strict\n"));
-    EXPECT_THAT(text, HasSubstr("the rare path order_broken was to be reached"));
+    EXPECT_THAT(text, HasSubstr("the rare path order_broken was not reached"));
 }
 
 TEST_F(SurpriseBlock, HasASentenceForEverySurprise) {

@@ -223,7 +223,7 @@ TEST(OwnSystem, RefusesFaultsThatCouldStrikeNobody) {
             apply_setting(scenario, "faults.random." + kind + "=[1,1]");
             ADD_FAILURE() << kind;
         } catch (const scenarios::BadInput& error) {
-            EXPECT_THAT(error.what(), HasSubstr("\"" + kind + "\", which can strike nobody in shop"));
+            EXPECT_THAT(error.what(), HasSubstr("\"" + kind + "\", which has no target in shop"));
         }
     }
 }

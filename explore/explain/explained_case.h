@@ -7,22 +7,22 @@
 #include "explore/shrink/shrink.h"
 #include "explore/trial/trial.h"
 #include "explore/trial/trial_budget.h"
-#include "reports/trial/explanation.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::cli {
+namespace redeliver::explore {
 
-/// A case made small and explained, with all that reports::Explained refers to.
+/// A case that breaks a promise, shrunk and explained.
 struct ExplainedCase {
     scenarios::Case original;
     scenarios::Shrunk shrunk;
     scenarios::Explanation explanation;
-    scenarios::TrialResult result;
-    std::optional<std::string> file = {};  ///< Where the shrunk case was written, if it was.
+    scenarios::TrialResult result;  ///< Of the shrunk case, with its recording.
+    /// Where the shrunk case was written. Without a file, reports cannot print commands for it.
+    std::optional<std::string> file = {};
+    /// Where its page was written, with the step at which it opens.
+    std::optional<std::string> page = {};
 
-    std::optional<std::string> page = {};  ///< Where its page is, if that was.
-
-    reports::Explained view() const { return {original, shrunk, explanation, result, file, page}; }
+    const scenarios::PromiseVerdict& broken() const;
 };
 
 /// Shrinks a broken case and tries what would have kept its promise. Nothing when it does not break
@@ -31,7 +31,7 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
                                           const scenarios::ShrinkOptions& shrinking,
                                           const scenarios::ExplainOptions& explaining);
 
-/// What somebody waits for who did not ask for it: a second or two, as a rule, and twenty at most.
+/// The budget for an explanation that the user did not ask for: usually a second or two.
 inline constexpr scenarios::Patience brief = {.trials = 3'000, .events = 4'000'000, .time = {}};
 
 std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, scenarios::Case broken,
@@ -39,4 +39,4 @@ std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, sce
                                              const scenarios::Patience& patience,
                                              scenarios::Hints hints);
 
-}  // namespace redeliver::cli
+}  // namespace redeliver::explore

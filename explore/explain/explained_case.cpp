@@ -1,8 +1,18 @@
-#include "cli/explained_case.h"
+#include "explore/explain/explained_case.h"
 
+#include <algorithm>
 #include <utility>
 
-namespace redeliver::cli {
+#include "sim/ensure.h"
+
+namespace redeliver::explore {
+
+const scenarios::PromiseVerdict& ExplainedCase::broken() const {
+    const auto found = std::ranges::find(result.verdicts, shrunk.breakage.promise,
+                                         &scenarios::PromiseVerdict::name);
+    sim::ensure(found != result.verdicts.end(), "a broken promise was judged");
+    return *found;
+}
 
 std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenarios::Case broken,
                                           const scenarios::ShrinkOptions& shrinking,
@@ -27,4 +37,4 @@ std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, sce
                         {.patience = patience, .hints = hints});
 }
 
-}  // namespace redeliver::cli
+}  // namespace redeliver::explore

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "explore/explain/explained_case.h"
+#include "explore/search/campaign.h"
+
+namespace redeliver::explore {
+
+/// A trial with all its steps, and the plan that it followed.
+struct RecordedTrial {
+    scenarios::Plan plan;
+    scenarios::TrialResult result;
+};
+
+/// Everything that is known about the unexpected results of one seed.
+struct Diagnosis {
+    std::vector<scenarios::SurpriseReport> surprises;  ///< At least one.
+    std::optional<RecordedTrial> trial = {};           ///< Absent if no single seed shows them.
+    std::optional<ExplainedCase> explained = {};       ///< Of the first surprise.
+};
+
+/// A story's surprises, grouped by seed. Those that no single seed shows come last.
+std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
+    const scenarios::StoryResult& result);
+
+/// Diagnoses the unexpected results of a run. All stories share one budget for explanations.
+class Investigator {
+public:
+    /// Called often during an explanation, with the budget that is left. It may throw
+    /// scenarios::Interrupted to end the explanation.
+    using Watch = std::function<void(const scenarios::Scenario&, const scenarios::Patience& left)>;
+
+    Investigator(const scenarios::Patience& budget, scenarios::Hints hints, Watch watch)
+        : left_(budget), hints_(hints), watch_(std::move(watch)) {}
+
+    RecordedTrial record(const scenarios::Scenario& story, std::uint64_t seed);
+
+    /// Explains the first surprise only if `explains` is set, it is a broken promise, and some of
+    /// the budget is left.
+    Diagnosis diagnose(const scenarios::Scenario& story,
+                       std::vector<scenarios::SurpriseReport> surprises, bool explains);
+
+    /// Runs further trials at the cost of the budget. A time limit or `Watch` may end them early.
+    void spend(const scenarios::Scenario& story,
+               const std::function<void(scenarios::TrialRunner&)>& work);
+
+    /// Whether an explanation used up the budget.
+    bool ran_out() const { return ran_out_; }
+
+private:
+    scenarios::Patience left_;
+    scenarios::Hints hints_;
+    Watch watch_;
+    bool ran_out_ = false;
+    scenarios::TrialRunner runner_;
+};
+
+}  // namespace redeliver::explore
