@@ -1,0 +1,28 @@
+# A broker and a system that the project does not know, written as a user would write them.
+add_executable(toy toy/toy.cpp toy/toy_log.cpp toy/toy_log_info.cpp)
+target_link_libraries(toy PRIVATE redeliver::own)
+set_target_properties(toy PROPERTIES UNITY_BUILD ON)
+embed_files(toy FUNCTION embedded_toy_stories FOLDER toy/stories FILES
+    leader-acknowledges.json
+    majority-acknowledges.json)
+add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.py $<TARGET_FILE:toy>)
+
+# Systems that once got wrong verdicts.
+add_executable(wrong_verdicts verdicts/systems.cpp)
+target_link_libraries(wrong_verdicts PRIVATE redeliver::own)
+add_test(NAME Seam.Verdicts
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.py $<TARGET_FILE:wrong_verdicts>)
+foreach(program IN ITEMS toy wrong_verdicts)
+    target_compile_options(${program} PRIVATE -O0)
+endforeach()
+
+# All of search and reports links without Redis, PostgreSQL and chat. The libraries are named by their
+# files, because as targets they would bring the built-in systems with them.
+add_executable(link_without_systems no_systems.cpp)
+target_include_directories(link_without_systems PRIVATE ${PROJECT_SOURCE_DIR})
+add_dependencies(link_without_systems redeliver_reports redeliver_explore redeliver_story)
+target_link_libraries(link_without_systems PRIVATE
+    -Wl,--whole-archive $<TARGET_FILE:redeliver_reports> $<TARGET_FILE:redeliver_explore>
+    $<TARGET_FILE:redeliver_story> -Wl,--no-whole-archive
+    redeliver_promises ZLIB::ZLIB Threads::Threads)
+add_test(NAME Seam.LinksWithoutSystems COMMAND link_without_systems)
