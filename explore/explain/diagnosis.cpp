@@ -66,7 +66,9 @@ void Investigator::spend(const scenarios::Scenario& story,
     });
     try {
         work(runner_);
-    } catch (const scenarios::Interrupted&) {}  // What was found by then stays.
+    } catch (const scenarios::Interrupted&) {  // NOLINT(bugprone-empty-catch)
+        // The caller keeps what was found by then.
+    }
     runner_.attend({});
     count_down();
 }

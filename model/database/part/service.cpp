@@ -117,7 +117,8 @@ void DatabaseService::relent(std::string_view words) {
         if (takers_ == 0) return;
         if (--takers_ == 0) server_.close_taken_connections();
     } else if (lock_holders_ > 0) {
-        if (--lock_holders_ == 0) submit_for_stranger(database::Commit{});
+        --lock_holders_;
+        if (lock_holders_ == 0) submit_for_stranger(database::Commit{});
     }
 }
 
