@@ -16,7 +16,7 @@ const browser = await Browser.start(program);
 /** What is read without any script: the verdict, a line for each story, what was found. */
 async function check_words(tab, report) {
     const heading = await tab.value(`document.querySelector("h1").textContent`);
-    assert.equal(/did as/.test(heading) && !/not/.test(heading), report.as_expected, heading);
+    assert.equal(/gave (its|their) expected/.test(heading), report.as_expected, heading);
     const names = await tab.value(`[...document.querySelectorAll(".tale summary b")].map((each) => each.textContent)`);
     assert.deepEqual(names.sort(), report.stories.map(({name}) => name).sort(), "stories");
     const found = await tab.value(`document.querySelectorAll(".found").length`);
