@@ -108,7 +108,7 @@ void RedisProtocol::execute(ConnectionId connection) {
     Response reply = call(connection, client);
 
     const std::string command = upper_case(client.words.front());
-    if (command == "MULTI" && reply.bytes == ok) client.transaction.emplace();
+    if (command == "MULTI" && reply.bytes == ok) client.transaction = Transaction{};
     if (command == "EXEC" || command == "DISCARD" || command == "RESET") client.transaction.reset();
     if (reply.bytes.starts_with("-ERR unknown command")) unknown_commands_.insert(command);
     if (may_write) {
