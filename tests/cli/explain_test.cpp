@@ -148,7 +148,7 @@ TEST_P(ExplainedBy, CommandsThatShowEachFaultNeeded) {
     for (const Json& fault : document()["faults"]) {
         SCOPED_TRACE(fault.dump());
         EXPECT_EQ(fault["need"], "needed");  // None is left over in a case that is 1-minimal.
-        EXPECT_EQ(verdict(carried_out(fault["command"])), fault["without"]);
+        EXPECT_EQ(verdict(carried_out(fault["command"])), fault["without"].get<std::string>());
     }
 }
 
