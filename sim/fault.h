@@ -131,7 +131,7 @@ inline constexpr Duration max_drift = std::chrono::milliseconds{500};
 struct Fault {
     When when;
     What what;
-    /// A node by name, or a selector such as `leader`; empty for whoever performs the step
+    /// A node by name, or a selector such as `leader`; empty for the node that does the step
     /// (required for AtInstant).
     std::string target = {};
     bool operator==(const Fault&) const = default;

@@ -79,7 +79,7 @@ public:
 
     /// Instead of `await`: sends the request begun, and frees its connection for more. See Ticket.
     void send(Process& self, ExchangeId id, Duration timeout);
-    /// Of a request that was sent in this way: whether its fate is known.
+    /// Whether the outcome of a request that was sent in this way is known.
     bool is_decided(ExchangeId id) const;
     /// Blocks until it is, and lets go of the request.
     Fate collect(Process& self, ExchangeId id);
@@ -214,7 +214,7 @@ private:
         Address address{};
         Sent as_sent{};  // The same as steps tell it.
         StepNumber sent = no_step;
-        StepNumber arrived = no_step;   // Of a reply that came before it was waited for.
+        StepNumber arrived = no_step;   // Set if the reply came before the wait.
         Process* waiting = nullptr;     // The client, while it waits,
         Instant waits_until{};          // and until when.
         Agenda::Ticket ticket{};        // Of that deadline.

@@ -252,7 +252,7 @@ std::string leased_sentence(const StepContext& context) {
     return fmt::format("{} asks for the lease of {}: {}", line.who, context.subject(), line.detail);
 }
 
-/// Of the broker and of the database: `redis forgets run-2: the entry is gone`.
+/// Data that a server lost: `redis forgets run-2: the entry is gone`.
 std::string forgot_sentence(const StepContext& context) {
     const std::string run = context.subject();
     return fmt::format("{} forgets{}: {}", context.who(), run.empty() ? "" : " " + run,

@@ -144,10 +144,10 @@ private:
     std::set<std::string, std::less<>> tables_;
 
     std::vector<NamedMessage> messages_;
-    std::map<std::string, sim::Subject, std::less<>> by_key_;  // Of the named messages.
-    std::set<std::string> contents_;  // Of the named messages, where that is known.
+    std::map<std::string, sim::Subject, std::less<>> by_key_;  // Named messages only.
+    std::set<std::string> contents_;                           // Known contents of named messages.
     std::function<void(const Arrival&)> send_;
-    std::uint32_t series_ = 0;                         // Of the workload.
+    std::uint32_t series_ = 0;                         // The workload series.
     std::vector<const scenarios::Message*> arrivals_;  // In the order of their instants.
     std::size_t next_message_ = 0;
     properties::Inputs inputs_;

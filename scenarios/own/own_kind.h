@@ -92,7 +92,7 @@ private:
     std::string program_ = "redeliver";
     Backstage::Make make_;
     Traits traits_;
-    mutable std::recursive_mutex mutex_;  // Of the next two.
+    mutable std::recursive_mutex mutex_;  // Guards the next two members.
     mutable std::map<std::map<std::string, std::string>, Declared> known_;
     mutable std::map<std::map<std::string, std::string>, Duration> claimed_after_;
     Declared usual_;
