@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "sim/agenda.h"
 #include "sim/choices.h"
@@ -102,6 +103,10 @@ public:
     /// Starts another process on the same node, at once but not before this one blocks.
     void spawn(Body body);
 
+    /// A trial does not wait for the sleeps and deadlines of a process that is in the background,
+    /// such as one that sends heartbeats. Returns what was set before.
+    bool set_background(bool is_background) { return std::exchange(is_background_, is_background); }
+
     bool is_dying() const { return dying_; }
 
     /// Whether this address lies past the end of its stack.
@@ -146,6 +151,7 @@ private:
     bool heeds_end_ = false;      // It asks whether to go on.
     bool leads_ = false;          // See World::lead.
     bool has_alarm_ = false;      // Its deadline is its own, and no request's.
+    bool is_background_ = false;
     bool returns_once_ = false;   // From what it waits for, though it is dying.
     std::uint32_t refusals_ = 0;  // Calls since it was killed.
     std::exception_ptr failure_;

@@ -259,7 +259,8 @@ bool World::is_at_rest(Instant until) const {
         const auto kind = static_cast<EventKind>(event.kind);
         if ((kind != EventKind::wake && kind != EventKind::deadline) || event.at <= until) return;
         const Process& process = *processes_[event.index];
-        const bool is_asleep = kind == EventKind::wake || process.has_alarm_;
+        const bool is_asleep =
+            (kind == EventKind::wake || process.has_alarm_) && !process.is_background_;
         is_anybody_asleep |=
             is_asleep && !process.is_over_ && process.wait_generation_ == event.extra;
     });
@@ -455,6 +456,7 @@ Process& World::spawn(NodeId id, Body body) {
     process.last_step_ = cause_;
     process.refusals_ = 0;
     process.heeds_end_ = process.returns_once_ = process.has_alarm_ = false;
+    process.is_background_ = false;
     process.is_over_ = process.dying_ = process.is_doing_ = process.may_close_ = false;
     process.fiber_.start(stacks_, &Process::run_body, &process);
     at(id).processes.push_back(&process);
