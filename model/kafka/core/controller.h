@@ -1,0 +1,47 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/kafka/core/metadata.h"
+
+namespace redeliver::model::kafka {
+
+/// The KRaft controller: broker sessions, elections, the ISR and the eligible leader replicas.
+class Controller {
+public:
+    /// All brokers start registered and unfenced, each with its id as its incarnation and epoch.
+    Controller(const ClusterConfig& config, std::int32_t brokers, Instant now);
+
+    const Metadata& metadata() const { return metadata_; }
+
+    /// Each element of `replicas` is a partition, with its preferred leader first.
+    TopicId create_topic(std::string name, const TopicConfig& config,
+                         const std::vector<std::vector<BrokerId>>& replicas);
+    void add_partitions(TopicId topic, const std::vector<std::vector<BrokerId>>& replicas);
+
+    struct Registration {
+        Error error = Error::none;
+        std::int64_t broker_epoch = -1;
+    };
+    /// A broker has started again after a crash. It stays fenced until its first heartbeat.
+    Registration register_broker(BrokerId broker, std::uint64_t incarnation, Instant now);
+    /// Extends the broker's session, and unfences it.
+    Error heartbeat(BrokerId broker, std::int64_t broker_epoch, Instant now);
+    IsrAnswer alter_partition(BrokerId leader, std::int64_t broker_epoch, TopicPartition partition,
+                              const IsrChange& change);
+
+    /// The first instant at which `expire` has something to do.
+    std::optional<Instant> next_deadline() const;
+    /// Fences the brokers whose session has ended, and elects new leaders.
+    void expire(Instant now);
+    /// Another controller has taken over. It has the metadata, and starts all sessions again.
+    void fail_over(Instant now);
+
+private:
+    Metadata metadata_;
+};
+
+}  // namespace redeliver::model::kafka

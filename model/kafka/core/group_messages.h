@@ -1,0 +1,99 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "model/kafka/core/types.h"
+
+/// The requests that the group coordinator takes, and its answers.
+namespace redeliver::model::kafka {
+
+/// Chosen by the caller for a request that may have to wait, and repeated with its answer.
+using RequestId = std::uint64_t;
+
+struct JoinGroup {
+    struct Protocol {
+        std::string name;
+        std::string metadata = {};  ///< Only the members can read it.
+    };
+    std::string group;
+    std::string member_id = {};  ///< Empty for a new member, which gets one in the answer.
+    std::string client_id = {};  ///< The start of a new member's id.
+    std::optional<std::string> instance_id = {};
+    Duration session_timeout{};
+    Duration rebalance_timeout{};
+    std::string protocol_type = "consumer";
+    std::vector<Protocol> protocols = {};
+};
+
+struct JoinAnswer {
+    struct Member {
+        std::string id;
+        std::optional<std::string> instance_id = {};
+        std::string metadata = {};
+    };
+    Error error = Error::none;
+    Epoch generation = no_epoch;
+    std::string protocol = {};
+    std::string leader = {};
+    std::string member_id = {};
+    std::vector<Member> members = {};  ///< Only the leader gets them.
+};
+
+/// Who sends a request. In the consumer protocol the generation is the member's epoch.
+struct GroupMember {
+    std::string group;
+    std::string member_id = {};
+    Epoch generation = no_epoch;
+    std::optional<std::string> instance_id = {};
+};
+
+struct SyncGroup {
+    struct Assignment {
+        std::string member_id;
+        std::string assignment = {};  ///< Only the members can read it.
+    };
+    GroupMember member;
+    std::vector<Assignment> assignments = {};
+};
+
+struct SyncAnswer {
+    Error error = Error::none;
+    std::string assignment = {};
+};
+
+struct DelayedAnswer {
+    RequestId request = 0;
+    std::variant<JoinAnswer, SyncAnswer> answer;
+};
+
+/// ConsumerGroupHeartbeat (KIP-848). What is left out has not changed.
+struct ConsumerHeartbeat {
+    static constexpr Epoch joins = 0;
+    static constexpr Epoch leaves = -1;
+
+    GroupMember member;  ///< The client chooses its id.
+    std::optional<Duration> rebalance_timeout = {};
+    std::optional<std::vector<TopicId>> topics = {};
+    std::optional<std::string> assignor = {};  ///< `uniform` or `range`.
+    std::optional<std::vector<TopicPartition>> owned = {};
+};
+
+struct ConsumerHeartbeatAnswer {
+    Error error = Error::none;
+    Epoch member_epoch = 0;
+    Duration heartbeat_interval{};
+    std::optional<std::vector<TopicPartition>> assignment = {};  ///< Sorted.
+};
+
+struct PartitionOffset {
+    TopicPartition partition;
+    Offset offset = no_offset;
+    Error error = Error::none;  ///< Only in the answer to OffsetFetch.
+    bool operator==(const PartitionOffset&) const = default;
+};
+
+}  // namespace redeliver::model::kafka

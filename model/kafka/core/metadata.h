@@ -1,0 +1,88 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "model/kafka/core/types.h"
+
+namespace redeliver::model::kafka {
+
+/// How a follower finds the records that it must drop after a change of leader.
+enum class Truncation : std::uint8_t {
+    high_watermark,  ///< Before Kafka 0.11: everything past its own high watermark.
+    leader_epoch     ///< Everything past the point where its epochs and the leader's diverge.
+};
+
+/// The settings of all brokers. The defaults are those of Kafka 4.4.
+struct ClusterConfig {
+    Duration replica_lag_time_max = std::chrono::seconds{30};
+    Duration broker_session_timeout = std::chrono::seconds{9};
+    Truncation truncation = Truncation::leader_epoch;
+    /// KIP-966. Without it, the last replica in the ISR leads again even if it has lost records.
+    bool has_eligible_leader_replicas = true;
+};
+
+struct TopicConfig {
+    std::int32_t min_insync_replicas = 1;
+    bool allows_unclean_election = false;
+    /// `flush.messages`: a replica flushes once it has so many unflushed records. 0 means never.
+    std::int64_t flush_messages = 0;
+    Duration retention = std::chrono::hours{7 * 24};
+};
+
+struct PartitionState {
+    std::vector<BrokerId> replicas;
+    BrokerId leader = no_broker;
+    Epoch leader_epoch = 0;
+    Epoch partition_epoch = 0;
+    std::vector<BrokerId> isr = {};
+    std::vector<BrokerId> elr = {};  ///< Eligible leader replicas.
+    std::vector<BrokerId> last_known_elr = {};
+    bool operator==(const PartitionState&) const = default;
+};
+
+struct Topic {
+    std::string name;
+    TopicConfig config = {};
+    std::vector<PartitionState> partitions = {};
+};
+
+struct BrokerState {
+    std::int64_t epoch = -1;  ///< It changes with every registration.
+    bool is_fenced = true;
+};
+
+/// What the controller has decided. Each broker acts on its own copy, which may be out of date.
+struct Metadata {
+    std::uint64_t version = 0;         ///< It grows with every change.
+    std::vector<BrokerState> brokers;  ///< Broker 1 comes first.
+    std::vector<Topic> topics;         ///< By TopicId.
+
+    const BrokerState& broker(BrokerId id) const {
+        return brokers[static_cast<std::size_t>(id - 1)];
+    }
+    const PartitionState& partition(TopicPartition which) const {
+        return topics[which.topic].partitions[static_cast<std::size_t>(which.partition)];
+    }
+};
+
+/// A leader's request for another ISR (AlterPartition).
+struct IsrChange {
+    struct Member {
+        BrokerId broker = no_broker;
+        std::int64_t broker_epoch = -1;
+    };
+    Epoch leader_epoch = no_epoch;
+    Epoch partition_epoch = no_epoch;
+    std::vector<Member> isr = {};
+};
+
+/// The controller's answer. The state is valid if there is no error.
+struct IsrAnswer {
+    Error error = Error::none;
+    PartitionState state = {};
+};
+
+}  // namespace redeliver::model::kafka

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace redeliver::model::kafka {
+
+enum class Partitioner : std::uint8_t {
+    murmur2,  ///< The Java client.
+    crc32,    ///< librdkafka.
+    fnv1a     ///< sarama.
+};
+
+/// The partition of a key that is not empty.
+std::int32_t partition_of(std::string_view key, std::int32_t partitions, Partitioner partitioner);
+
+}  // namespace redeliver::model::kafka
