@@ -1,40 +1,25 @@
 #pragma once
 
-#include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
-#include <string_view>
+#include <variant>
 #include <vector>
 
+#include "model/kafka/core/classic_group.h"
+#include "model/kafka/core/consumer_group.h"
+#include "model/kafka/core/group_config.h"
 #include "model/kafka/core/group_messages.h"
+#include "model/kafka/core/group_offsets.h"
 
 namespace redeliver::model::kafka {
 
-/// The defaults are those of Kafka 4.4.
-struct GroupConfig {
-    Duration initial_rebalance_delay = std::chrono::seconds{3};
-    Duration consumer_session_timeout = std::chrono::seconds{45};
-    Duration consumer_heartbeat_interval = std::chrono::seconds{5};
-    Duration offsets_retention = std::chrono::hours{7 * 24};
-};
-
-/// A group as DescribeGroups shows it.
-struct GroupDescription {
-    struct Member {
-        std::string id;
-        std::string metadata = {};                    ///< In the classic protocol.
-        std::string assignment = {};                  ///< In the classic protocol.
-        std::vector<TopicPartition> partitions = {};  ///< In the consumer protocol.
-    };
-    std::string name;
-    bool is_classic = true;
-    std::string_view state;  ///< Kafka's word: `Stable`.
-    Epoch generation = 0;
-    std::vector<Member> members = {};
-};
-
 /// Consumer groups in both protocols, and their offsets.
+///
+/// A group changes its protocol only while it is empty, as with the migration policy `disabled`.
+/// Where an error depends on the version of a request, it is that of OffsetCommit 9 and
+/// TxnOffsetCommit 3.
 class GroupCoordinator {
 public:
     explicit GroupCoordinator(const GroupConfig& config);
@@ -68,18 +53,51 @@ public:
     enum class Stability : std::uint8_t { any, stable };
     PartitionOffset committed(const std::string& group, TopicPartition partition,
                               Stability stability = Stability::any) const;
+    /// OffsetFetch without a list of partitions.
+    std::vector<PartitionOffset> all_committed(const std::string& group,
+                                               Stability stability = Stability::any) const;
+    /// Checks the member that OffsetFetch 9 may name.
+    Error validate_fetch(const GroupMember& member) const;
 
     /// Ends a member's session at once. False if there is no such member.
     bool expel(const std::string& group, const std::string& member_id, Instant now);
     std::vector<GroupDescription> describe() const;
 
-    /// The first instant at which `expire` has something to do.
+    /// When to call `expire`, which has nothing to do before. It may have nothing to do then
+    /// either, because a heartbeat does not search for the next session that will end.
     std::optional<Instant> next_deadline() const;
     /// Ends sessions and rebalances that have timed out, and deletes offsets that have expired.
     void expire(Instant now);
     /// Another broker has become the coordinator. It has what was written to the offsets topic,
     /// starts all sessions again, and never answers the requests that were waiting.
     void fail_over(Instant now);
+
+private:
+    struct Group {
+        std::variant<ClassicGroup, ConsumerGroup> membership;
+        GroupOffsets offsets = {};
+
+        ClassicGroup* classic() { return std::get_if<ClassicGroup>(&membership); }
+        ConsumerGroup* consumer() { return std::get_if<ConsumerGroup>(&membership); }
+        bool is_empty() const;
+    };
+
+    Group* find(const std::string& name);
+    /// Adds an empty classic group.
+    Group& create(const std::string& name, Instant now);
+    /// `producer` is `no_producer` outside a transaction.
+    Error store(const GroupMember& member, const std::vector<PartitionOffset>& offsets,
+                ProducerId producer, Instant now);
+    void delete_expired_offsets(Instant now);
+    void schedule_retention_check(Instant now);
+
+    GroupConfig config_;
+    std::vector<std::int32_t> partitions_by_topic_;
+    std::map<std::string, Group> groups_;
+    ReadyAnswers answers_;
+    std::uint64_t member_ids_ = 0;  ///< How many were given out.
+    Instant loaded_at_{};           ///< Retention is checked at fixed intervals from here.
+    Instant retention_check_ = no_deadline;
 };
 
 }  // namespace redeliver::model::kafka

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct JoinGroup {
     struct Protocol {
         std::string name;
         std::string metadata = {};  ///< Only the members can read it.
+        bool operator==(const Protocol&) const = default;
     };
     std::string group;
     std::string member_id = {};  ///< Empty for a new member, which gets one in the answer.
@@ -74,6 +76,8 @@ struct DelayedAnswer {
 struct ConsumerHeartbeat {
     static constexpr Epoch joins = 0;
     static constexpr Epoch leaves = -1;
+    /// A static member stops, and keeps its partitions until its session ends.
+    static constexpr Epoch leaves_temporarily = -2;
 
     GroupMember member;  ///< The client chooses its id.
     std::optional<Duration> rebalance_timeout = {};
@@ -94,6 +98,21 @@ struct PartitionOffset {
     Offset offset = no_offset;
     Error error = Error::none;  ///< Only in the answer to OffsetFetch.
     bool operator==(const PartitionOffset&) const = default;
+};
+
+/// A group as DescribeGroups shows it.
+struct GroupDescription {
+    struct Member {
+        std::string id;
+        std::string metadata = {};                    ///< In the classic protocol.
+        std::string assignment = {};                  ///< In the classic protocol.
+        std::vector<TopicPartition> partitions = {};  ///< In the consumer protocol.
+    };
+    std::string name;
+    bool is_classic = true;
+    std::string_view state;  ///< Kafka's word: `Stable`.
+    Epoch generation = 0;
+    std::vector<Member> members = {};
 };
 
 }  // namespace redeliver::model::kafka

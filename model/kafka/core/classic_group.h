@@ -1,0 +1,151 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/kafka/core/group_config.h"
+#include "model/kafka/core/group_messages.h"
+
+namespace redeliver::model::kafka {
+
+/// Answers to JoinGroup and SyncGroup that the caller has not taken yet.
+class ReadyAnswers {
+public:
+    template <typename Answer>
+    void add(RequestId request, Answer answer) {
+        // In place, because GCC 12 warns falsely when it moves the variant.
+        DelayedAnswer& added = answers_.emplace_back();
+        added.request = request;
+        added.answer = std::move(answer);
+    }
+    std::vector<DelayedAnswer> take() { return std::exchange(answers_, {}); }
+
+private:
+    std::vector<DelayedAnswer> answers_;
+};
+
+/// A group in the classic protocol. All members join, the leader computes the assignment, and all
+/// members sync to get their part of it.
+///
+/// Where Kafka's choice depends on a hash, the smallest member id or protocol name wins.
+class ClassicGroup {
+public:
+    /// What a call needs from the coordinator.
+    struct Context {
+        Instant now;
+        ReadyAnswers& answers;
+    };
+
+    explicit ClassicGroup(const GroupConfig& config);
+
+    /// `member_ids` counts the ids that were given out. If a member sends a request again while it
+    /// waits, the first one is never answered.
+    void join(RequestId request, const JoinGroup& join, std::uint64_t& member_ids, Context context);
+    void sync(RequestId request, const SyncGroup& sync, Context context);
+    Error heartbeat(const GroupMember& sender, Instant now);
+    /// A static member can be named by its instance id alone.
+    Error leave(const GroupMember& sender, Context context);
+
+    /// A commit that is accepted counts as a heartbeat.
+    Error accept_commit(const GroupMember& sender, Instant now);
+    Error validate_transactional_commit(const GroupMember& sender);
+    /// Since when an offset counts as unused. The subscriptions are opaque here, so a group with
+    /// members keeps all its offsets, whereas Kafka expires those of topics that none subscribes
+    /// to.
+    std::optional<Instant> unused_since(Instant committed_at) const;
+
+    bool is_empty() const { return state_ == State::empty; }
+    GroupDescription describe() const;
+
+    /// No timer ends before this.
+    Instant next_deadline() const { return earliest_; }
+    void expire(Context context);
+    /// Goes back to the last generation that was stable or empty.
+    void fail_over(Instant now);
+
+private:
+    enum class State : std::uint8_t { empty, preparing_rebalance, completing_rebalance, stable };
+
+    struct Member {
+        std::optional<std::string> instance_id = {};
+        Duration session_timeout{};
+        Duration rebalance_timeout{};
+        std::vector<JoinGroup::Protocol> protocols = {};
+        std::string assignment = {};
+        std::optional<RequestId> waiting_join = {};
+        std::optional<RequestId> waiting_sync = {};
+        Instant session_deadline = no_deadline;
+        bool is_new = false;     ///< It has not been part of a generation yet.
+        bool owes_sync = false;  ///< It has not sent SyncGroup in this generation.
+
+        const JoinGroup::Protocol* protocol(const std::string& name) const;
+        void update(RequestId request, const JoinGroup& join);
+    };
+    using Members = std::map<std::string, Member>;
+
+    /// What Kafka writes to the offsets topic.
+    struct Metadata {
+        Epoch generation = 0;
+        std::string protocol_type = {};  ///< Empty if the group has only been used for offsets.
+        std::string protocol = {};
+        std::string leader = {};
+        Members members = {};
+        Instant empty_since{};
+    };
+
+    /// The first rebalance of an empty group waits for more members, as long as more arrive.
+    struct InitialDelay {
+        Duration current{};
+        Duration remaining{};
+    };
+
+    struct Sender {
+        Error error = Error::none;
+        Member* member = nullptr;
+    };
+    Sender identify(const std::string& member_id, const std::optional<std::string>& instance_id);
+    /// Also checks the generation.
+    Sender identify(const GroupMember& sender);
+    Members::iterator find_instance(const std::optional<std::string>& instance_id);
+    bool supports(const JoinGroup& join) const;
+    bool is_common(const std::string& protocol) const;
+    std::string select_protocol() const;
+    Duration rebalance_timeout() const;
+    bool have_all_joined() const;
+    JoinAnswer join_answer(const std::string& member_id) const;
+
+    void add_member(RequestId request, const JoinGroup& join, const std::string& id,
+                    Context context);
+    void replace_static_member(RequestId request, const JoinGroup& join, Members::iterator old,
+                               const std::string& id, Context context);
+    void rejoin(RequestId request, const JoinGroup& join, Context context);
+    Members::iterator remove(Members::iterator member, Context context);
+
+    /// Starts a rebalance, or completes the join phase of the current one if it can.
+    void rebalance(Context context);
+    void prepare_rebalance(Context context);
+    void complete_join(Context context);
+    void answer_syncs(Error error, Context context);
+
+    void start_timer(Instant& timer, Instant deadline);
+    void renew_session(Member& member, Instant now);
+    void end_session(Members::iterator member, Context context);
+    void end_join_phase(Context context);
+    void end_sync_phase(Context context);
+
+    Duration initial_rebalance_delay_;
+    State state_ = State::empty;
+    Metadata current_;
+    Metadata stored_;
+    std::optional<InitialDelay> initial_delay_;
+    bool has_new_member_ = false;           ///< One arrived during the initial delay.
+    bool has_lost_sync_ = false;            ///< A static member was replaced before it synced.
+    Instant phase_deadline_ = no_deadline;  ///< For all members to join, or to sync.
+    Instant earliest_ = no_deadline;
+};
+
+}  // namespace redeliver::model::kafka
