@@ -5,7 +5,16 @@ add_folder_library(kafka_core
         core/classic_rebalance.cpp
         core/consumer_group.cpp
         core/consumer_reconciliation.cpp
+        core/controller.cpp
+        core/election.cpp
+        core/epoch_cache.cpp
         core/group_coordinator.cpp
         core/group_offsets.cpp
+        core/log.cpp
+        core/partitioner.cpp
+        core/producer_state.cpp
+        core/replica.cpp
+        core/replica_leader.cpp
+        core/transaction_coordinator.cpp
         core/types.cpp
     USES sim)

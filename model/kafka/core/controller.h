@@ -41,7 +41,25 @@ public:
     void fail_over(Instant now);
 
 private:
+    struct Session {
+        std::uint64_t incarnation = 0;
+        /// A broker has a session exactly while it is not fenced.
+        std::optional<Instant> last_heartbeat = {};
+    };
+
+    bool is_known(BrokerId broker) const;
+    BrokerState& state_of(BrokerId broker);
+    Session& session_of(BrokerId broker);
+    /// The broker whose session ends first, or `no_broker`.
+    BrokerId longest_silent() const;
+    void fence(BrokerId broker, BrokerId unclean);
+    void set_isr(const TopicConfig& topic, PartitionState& partition, std::vector<BrokerId> isr,
+                 BrokerId unclean);
+
+    ClusterConfig config_;
     Metadata metadata_;
+    std::vector<Session> sessions_;  ///< Broker 1 comes first.
+    std::int64_t last_broker_epoch_;
 };
 
 }  // namespace redeliver::model::kafka

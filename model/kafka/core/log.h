@@ -1,37 +1,77 @@
 #pragma once
 
+#include <cstdint>
 #include <deque>
-#include <optional>
+#include <utility>
 #include <vector>
 
+#include "model/kafka/core/epoch_cache.h"
+#include "model/kafka/core/producer_state.h"
 #include "model/kafka/core/records.h"
 
 namespace redeliver::model::kafka {
 
-/// A transaction whose records a `read_committed` consumer must skip.
-struct AbortedTransaction {
-    ProducerId producer = no_producer;
-    Offset first_offset = 0;
-    Offset marker_offset = 0;
+/// A batch that a replica no longer has.
+struct RemovedBatch {
+    enum class Cause : std::uint8_t { truncation, power_loss, retention };
+    Cause cause{};
+    RecordBatch batch;
 };
 
 /// One replica's copy of a partition, with its leader epochs and the state of its producers.
+/// It has no segments: retention deletes single batches.
 class Log {
 public:
-    Offset start_offset() const;
+    Offset start_offset() const { return start_offset_; }
     /// The next offset to write.
-    Offset end_offset() const;
+    Offset end_offset() const { return end_offset_; }
     /// Consumers read below it.
-    Offset high_watermark() const;
+    Offset high_watermark() const { return high_watermark_; }
     /// The high watermark, or the start of the first transaction that is still open if that is
     /// less.
     Offset last_stable_offset() const;
     /// A power loss keeps what is below it.
-    Offset flushed_offset() const;
+    Offset flushed_offset() const { return flushed_offset_; }
 
-    const std::deque<RecordBatch>& batches() const;
+    const std::deque<RecordBatch>& batches() const { return batches_; }
     /// The batch that holds this offset, or the first one after it.
     std::deque<RecordBatch>::const_iterator find(Offset offset) const;
+    /// Whole batches from the one that holds `from`, none of which passes `to`. It stops after the
+    /// batch that reaches `max_records`.
+    std::vector<RecordBatch> read(Offset from, Offset to, std::int32_t max_records) const;
+
+    const EpochCache& epochs() const { return epochs_; }
+    const ProducerState& producers() const { return producers_; }
+
+    /// The batch must start at the end of the log.
+    void append(RecordBatch batch);
+    void begin_epoch(Epoch epoch) { epochs_.assign(epoch, end_offset_); }
+    /// The value is kept between the start and the end of the log. It may go down.
+    void set_high_watermark(Offset offset);
+    void flush() { flushed_offset_ = end_offset_; }
+    /// Removes the batch that holds this offset, and all later ones.
+    void truncate(Offset offset, RemovedBatch::Cause cause);
+    /// Removes everything. The next batch will have this offset.
+    void restart_at(Offset offset, RemovedBatch::Cause cause);
+    /// Moves the start of the log up to this offset, which must not pass the high watermark.
+    void delete_before(Offset offset);
+    /// Loads the log after a crash, with the high watermark of the last checkpoint.
+    void recover(Offset high_watermark);
+    std::vector<RemovedBatch> take_removed() { return std::exchange(removed_, {}); }
+
+private:
+    void rebuild_producers();
+
+    std::deque<RecordBatch> batches_;
+    Offset start_offset_ = 0;
+    Offset end_offset_ = 0;
+    Offset high_watermark_ = 0;
+    Offset flushed_offset_ = 0;
+    EpochCache epochs_;
+    ProducerState producers_;
+    /// The state that the deleted batches have left. A truncation replays the log on top of it.
+    ProducerState producers_at_start_;
+    std::vector<RemovedBatch> removed_;
 };
 
 }  // namespace redeliver::model::kafka

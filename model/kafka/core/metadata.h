@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -39,9 +41,19 @@ struct PartitionState {
     Epoch partition_epoch = 0;
     std::vector<BrokerId> isr = {};
     std::vector<BrokerId> elr = {};  ///< Eligible leader replicas.
+    /// With eligible leader replicas, the last leader of a partition that has none.
     std::vector<BrokerId> last_known_elr = {};
     bool operator==(const PartitionState&) const = default;
 };
+
+inline bool has_broker(const std::vector<BrokerId>& brokers, BrokerId broker) {
+    return std::ranges::find(brokers, broker) != brokers.end();
+}
+
+/// `min.insync.replicas`, but no more than the partition has replicas.
+inline std::size_t effective_min_isr(const TopicConfig& topic, const PartitionState& partition) {
+    return std::min(static_cast<std::size_t>(topic.min_insync_replicas), partition.replicas.size());
+}
 
 struct Topic {
     std::string name;
@@ -73,10 +85,12 @@ struct IsrChange {
     struct Member {
         BrokerId broker = no_broker;
         std::int64_t broker_epoch = -1;
+        bool operator==(const Member&) const = default;
     };
     Epoch leader_epoch = no_epoch;
     Epoch partition_epoch = no_epoch;
     std::vector<Member> isr = {};
+    bool operator==(const IsrChange&) const = default;
 };
 
 /// The controller's answer. The state is valid if there is no error.

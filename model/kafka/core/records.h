@@ -41,4 +41,9 @@ struct RecordBatch {
     Offset end_offset() const { return base_offset + count; }
 };
 
+/// The sequence of the batch after one of `count` records. Sequences wrap around after 2^31 - 1.
+constexpr std::int32_t sequence_after(std::int32_t base_sequence, std::int32_t count) {
+    return static_cast<std::int32_t>((std::int64_t{base_sequence} + count) & 0x7fff'ffff);
+}
+
 }  // namespace redeliver::model::kafka

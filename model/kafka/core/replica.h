@@ -23,13 +23,12 @@ struct FollowerFetch {
     Epoch leader_epoch = no_epoch;  ///< As the follower knows it.
     Offset offset = 0;
     Epoch last_fetched_epoch = no_epoch;
+    /// It stands for `replica.fetch.max.bytes`: a megabyte of small records.
+    std::int32_t max_records = 10'000;
 };
 
 struct FetchResult {
-    struct Divergence {
-        Epoch epoch = no_epoch;
-        Offset end_offset = no_offset;
-    };
+    using Divergence = EpochEnd;
     Error error = Error::none;
     /// Whole batches, so the first may start before the offset that was asked for.
     std::vector<RecordBatch> batches = {};
@@ -38,13 +37,7 @@ struct FetchResult {
     Offset last_stable_offset = 0;
     std::optional<Divergence> divergence = {};     ///< Only for a follower.
     std::vector<AbortedTransaction> aborted = {};  ///< Only for `read_committed`.
-};
-
-/// A batch that a replica no longer has.
-struct RemovedBatch {
-    enum class Cause : std::uint8_t { truncation, power_loss, retention };
-    Cause cause{};
-    RecordBatch batch;
+    Offset end_offset = 0;
 };
 
 /// One partition on one broker, as its leader or as a follower.
@@ -52,13 +45,13 @@ class Replica {
 public:
     Replica(BrokerId self, const ClusterConfig& cluster, const TopicConfig& topic);
 
-    const Log& log() const;
-    bool is_leader() const;
+    const Log& log() const { return log_; }
+    bool is_leader() const { return state_.leader == self_; }
     /// As this broker knows it. After a crash it knows no leader until the next `apply`.
-    const PartitionState& state() const;
-    /// The broker has learned the partition's state. It may be unchanged, or older than the answer
-    /// to an ISR change.
-    void apply(const PartitionState& state, Instant now);
+    const PartitionState& state() const { return state_; }
+    /// The broker has new metadata, and `state` is this partition in it. The state may be
+    /// unchanged, or older than the answer to an ISR change.
+    void apply(const PartitionState& state, const Metadata& metadata, Instant now);
 
     // As the leader.
 
@@ -87,9 +80,9 @@ public:
 
     // The disk.
 
-    void flush();
+    void flush() { log_.flush(); }
     /// Saves the high watermark, which a crash otherwise sets back.
-    void checkpoint();
+    void checkpoint() { checkpointed_high_watermark_ = log_.high_watermark(); }
     /// Deletes the batches below the high watermark that are older than the topic's retention.
     void apply_retention(Instant now);
     /// The process has died. The operating system still has what was not flushed.
@@ -97,7 +90,58 @@ public:
     /// The machine has died, and what was not flushed is gone.
     void lose_power();
     /// The batches that were removed since the last call.
-    std::vector<RemovedBatch> take_removed();
+    std::vector<RemovedBatch> take_removed() { return log_.take_removed(); }
+
+private:
+    static constexpr Instant long_ago{Duration::min() / 2};
+
+    /// What the leader knows of another replica.
+    struct Follower {
+        BrokerId id = no_broker;
+        BrokerState registration = {};  ///< From the leader's metadata.
+        std::optional<std::int64_t> fetched_with_broker_epoch = {};
+        Offset end_offset = no_offset;
+        Offset leader_end_at_last_fetch = no_offset;
+        Instant last_fetch = long_ago;
+        Instant last_caught_up = long_ago;
+
+        /// A fenced broker may not join the ISR, nor one whose fetch is from before its restart.
+        bool is_eligible() const;
+    };
+    struct Proposal {
+        IsrChange change;
+        BrokerId joining = no_broker;
+        /// The controller has refused it as out of date. Only new metadata ends it.
+        bool awaits_metadata = false;
+    };
+
+    void forget_state();
+    void write(RecordBatch batch);
+    FetchResult offsets(Error error) const;
+
+    void begin_leader_epoch(bool was_leader, Instant now);
+    void note_registrations(const Metadata& metadata);
+    bool is_under_min_isr() const;
+    bool is_caught_up(const Follower& follower, Instant now) const;
+    bool is_in_maximal_isr(BrokerId broker) const;
+    void propose(const std::vector<BrokerId>& isr, BrokerId joining, const Metadata& metadata);
+    void advance_high_watermark(Instant now);
+
+    void truncate_to(EpochEnd leaders);
+
+    BrokerId self_;
+    ClusterConfig cluster_;
+    TopicConfig topic_;
+    Log log_;
+    Offset checkpointed_high_watermark_ = 0;
+
+    PartitionState state_;
+    Epoch partition_epoch_in_metadata_ = no_epoch;
+
+    // Only a leader has these.
+    Offset epoch_start_offset_ = no_offset;
+    std::vector<Follower> followers_;
+    std::optional<Proposal> proposal_;
 };
 
 }  // namespace redeliver::model::kafka

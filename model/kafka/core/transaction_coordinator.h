@@ -1,7 +1,11 @@
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "model/kafka/core/types.h"
@@ -27,7 +31,7 @@ public:
     };
     /// InitProducerId. An empty id asks for an idempotent producer. A known id fences its previous
     /// producer, and aborts its open transaction first. `current` is set by a producer that only
-    /// wants its own epoch raised.
+    /// wants its own epoch raised. Retry after `concurrent_transactions`.
     Initialized init_producer(const std::string& transactional_id, Duration timeout,
                               ProducerEpoch current, Instant now);
     Error add_partitions(const std::string& transactional_id, ProducerEpoch producer,
@@ -35,6 +39,8 @@ public:
     Error add_offsets(const std::string& transactional_id, ProducerEpoch producer,
                       const std::string& group, Instant now);
     /// What a broker asks before it accepts a write into a transaction (KIP-890, first part).
+    /// The errors are those that the broker passes on: a fenced producer gets
+    /// `invalid_producer_epoch`, and a write that was not added gets `invalid_txn_state`.
     Error verify(const std::string& transactional_id, ProducerEpoch producer,
                  TopicPartition partition) const;
     Error verify(const std::string& transactional_id, ProducerEpoch producer,
@@ -43,13 +49,40 @@ public:
                           TransactionResult result, Instant now);
 
     /// All transactions that wait for `markers_written`, in the order in which they were decided.
-    const std::vector<Markers>& pending_markers() const;
+    const std::vector<Markers>& pending_markers() const { return pending_markers_; }
     void markers_written(const std::string& transactional_id);
 
     /// The first instant at which `expire` has something to do.
     std::optional<Instant> next_deadline() const;
     /// Aborts the transactions that have timed out. Kafka looks for them every ten seconds.
     void expire(Instant now);
+
+private:
+    enum class State : std::uint8_t { empty, ongoing, preparing, complete };
+    struct Transaction {
+        ProducerEpoch producer = {};
+        /// The values before the last InitProducerId, by which a retry of it is recognised.
+        ProducerId previous_id = no_producer;
+        std::int16_t previous_epoch = -1;
+        Duration timeout{};
+        State state = State::empty;
+        TransactionResult result{};  ///< While preparing or complete.
+        Instant aborts_at{};         ///< While ongoing.
+        std::set<TopicPartition> partitions = {};
+        std::set<std::string> groups = {};
+    };
+
+    /// Whether this producer may write to its transaction now.
+    Error check(const std::string& transactional_id, ProducerEpoch producer) const;
+    Error raise_epoch(Transaction& transaction, ProducerEpoch current);
+    Transaction& begin(const std::string& transactional_id, Instant now);
+    void decide(const std::string& transactional_id, TransactionResult result);
+    void fence_and_abort(const std::string& transactional_id);
+
+    ProducerId next_producer_id_ = 0;
+    std::map<std::string, Transaction> transactions_;
+    std::set<std::pair<Instant, std::string>> deadlines_;
+    std::vector<Markers> pending_markers_;
 };
 
 }  // namespace redeliver::model::kafka

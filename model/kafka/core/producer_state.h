@@ -1,0 +1,80 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "model/kafka/core/records.h"
+
+namespace redeliver::model::kafka {
+
+/// A transaction whose records a `read_committed` consumer must skip.
+struct AbortedTransaction {
+    ProducerId producer = no_producer;
+    Offset first_offset = 0;
+    Offset marker_offset = 0;
+};
+
+/// What one log knows of its idempotent and transactional producers. It follows from the batches
+/// alone, so a follower that becomes the leader recognises the same duplicates.
+/// Producers never expire here. Kafka forgets one after a day without a write.
+class ProducerState {
+public:
+    /// This is why an idempotent producer may have only five requests in flight.
+    static constexpr std::size_t batches_to_retain = 5;
+
+    /// The base offset of this batch, if it is among the last ones that its producer has written.
+    std::optional<Offset> find_duplicate(const RecordBatch& batch) const;
+    /// Checks the epoch and the sequence of a batch that is no duplicate.
+    Error validate(const RecordBatch& batch) const;
+    /// The log has seen a later epoch of this producer.
+    bool is_fenced(ProducerEpoch producer) const;
+    /// A leader verifies a transactional write with the coordinator unless this is true.
+    bool has_open_transaction(ProducerEpoch producer) const;
+
+    /// The start of the first transaction that is open, or whose marker is not yet replicated.
+    std::optional<Offset> first_unstable_offset() const;
+    /// The aborted transactions that overlap these offsets, in the order of their markers.
+    std::vector<AbortedTransaction> aborted_between(Offset from, Offset to) const;
+
+    /// Takes in a batch that has its offsets.
+    void append(const RecordBatch& batch);
+    /// The transactions whose markers are below the high watermark become stable.
+    void stabilize(Offset high_watermark);
+    /// Forgets the aborted transactions that retention has deleted.
+    void forget_aborted_before(Offset start_offset);
+
+private:
+    struct Written {
+        std::int32_t base_sequence = -1;
+        std::int32_t count = 0;
+        Offset base_offset = no_offset;
+    };
+    struct Producer {
+        std::int16_t epoch = -1;
+        std::int32_t next_sequence = 0;
+        std::array<Written, batches_to_retain> written = {};  ///< The newest comes first.
+        Offset transaction_start = no_offset;
+    };
+    struct Unstable {
+        Offset first_offset = 0;
+        Offset marker_offset = no_offset;
+    };
+    struct Aborted {
+        AbortedTransaction transaction;
+        /// All transactions that are aborted later start here or later, so a search can stop.
+        Offset later_ones_from = 0;
+    };
+
+    const Producer* find(ProducerId id) const;
+    void end_transaction(Producer& producer, const RecordBatch& marker);
+
+    std::map<ProducerId, Producer> producers_;
+    std::vector<Unstable> unstable_;  ///< By first offset.
+    std::vector<Aborted> aborted_;    ///< By marker offset.
+};
+
+}  // namespace redeliver::model::kafka
