@@ -30,8 +30,8 @@ Error ConsumerGroup::validate(const ConsumerHeartbeat& request) {
     if (sender.group.empty() || sender.member_id.empty() || sender.generation < lowest)
         return Error::invalid_request;
     if (sender.generation == ConsumerHeartbeat::joins &&
-        (!request.rebalance_timeout || !request.topics ||
-         (request.owned && !request.owned->empty())))
+        (!request.rebalance_timeout || !request.topics || !request.owned ||
+         !request.owned->empty()))
         return Error::invalid_request;
     if (request.assignor && request.assignor != "uniform" && request.assignor != "range")
         return Error::unsupported_assignor;

@@ -97,6 +97,8 @@ private:
     bool update(Member& member, const ConsumerHeartbeat& request, Context context);
     /// The number of partitions of each subscribed topic that exists.
     std::map<TopicId, std::int32_t> subscribed_topics(Context context) const;
+    /// The majority of those that name an assignor decides, and a tie means `uniform`. In Kafka a
+    /// tie depends on hash tables, and can start a new epoch at every heartbeat.
     bool prefers_range() const;
     void compute_target(Context context);
 

@@ -72,7 +72,8 @@ struct DelayedAnswer {
     std::variant<JoinAnswer, SyncAnswer> answer;
 };
 
-/// ConsumerGroupHeartbeat (KIP-848). What is left out has not changed.
+/// ConsumerGroupHeartbeat (KIP-848). What is left out has not changed. A member that joins must
+/// send its rebalance timeout, its topics, and an empty list of owned partitions.
 struct ConsumerHeartbeat {
     static constexpr Epoch joins = 0;
     static constexpr Epoch leaves = -1;
