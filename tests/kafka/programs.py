@@ -1,0 +1,215 @@
+"""Reads the suites, and builds and runs their programs. Everything that is built stays in build/kafka."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import threading
+import tomllib
+from dataclasses import dataclass
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+BUILD = ROOT / "build/kafka"
+COMPILER = [os.environ.get("CXX", "g++"), "-std=c++20", "-O0", "-D_GLIBCXX_ASSERTIONS"]
+# The second compiler of the JVM takes more time than it saves here.
+JVM_OPTIONS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+SECONDS_FOR_A_SCRIPT = 120
+
+Script = list[str]
+
+
+class Failure(Exception):
+    """Ends the test, with a text that says why."""
+
+
+@dataclass(frozen=True)
+class WrongModel:
+    """The model with `token` replaced, at the one place in `file` where `context` stands."""
+
+    name: str
+    file: str
+    context: str
+    token: str
+    replacement: str
+
+    def text(self) -> str:
+        source = (ROOT / self.file).read_text()
+        if source.count(self.context) != 1 or self.context.count(self.token) != 1:
+            raise Failure(f"`{self.context}` must be in {self.file} once, and hold `{self.token}` once")
+        return source.replace(self.context, self.context.replace(self.token, self.replacement))
+
+
+@dataclass(frozen=True)
+class Suite:
+    name: str
+    java_class: str  # With its package.
+    sources: list[str]  # Patterns for the C++ files of the program, from tests/kafka.
+    arguments: list[str]  # For the C++ program, before `answer` or `scripts`.
+    scripts: int
+    short_scripts: int
+    cells: dict[str, list[str]]
+    wrong_models: list[WrongModel]
+
+
+def all_suites() -> dict[str, Suite]:
+    suites = {}
+    for file in sorted(HERE.glob("suites/*.toml")):
+        fields = {"arguments": [], **tomllib.loads(file.read_text())}
+        fields["wrong_models"] = [WrongModel(**wrong) for wrong in fields["wrong_models"]]
+        suites[file.stem] = Suite(name=file.stem, **fields)
+    return suites
+
+
+def run(*command: str | Path) -> str:
+    done = subprocess.run(command, capture_output=True, check=False, encoding="utf-8", cwd=ROOT)
+    if done.returncode:
+        raise Failure(f"{command[0]} ended with {done.returncode}:\n{done.stderr or done.stdout}")
+    return done.stdout
+
+
+def digest(files: list[Path], *more: object) -> str:
+    return hashlib.sha256(repr(([file.read_text() for file in files], more)).encode()).hexdigest()[:16]
+
+
+def with_includes(files: list[Path]) -> list[Path]:
+    found = list(files)
+    for file in found:
+        included = (ROOT / name for name in re.findall(r'^#include "(.+)"', file.read_text(), re.MULTILINE))
+        found.extend(header for header in included if header not in found)
+    return found
+
+
+def compile_as_one(sources: list[Path], wrong: WrongModel | None) -> Path:
+    """Returns an object file. It is compiled again only if a file that it reads has changed."""
+    read = with_includes(sources)
+    if wrong and ROOT / wrong.file not in read:
+        wrong = None
+    output = BUILD / f"{digest(read, COMPILER, wrong)}.o"
+    if output.exists():
+        return output
+    BUILD.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=BUILD) as name:
+        overlay = Path(name)
+        if wrong:
+            (overlay / wrong.file).parent.mkdir(parents=True)
+            (overlay / wrong.file).write_text(wrong.text())
+        unit = overlay / "unit.cpp"
+        unit.write_text("".join(f'#include "{source.relative_to(ROOT)}"\n' for source in sources))
+        run(*COMPILER, "-I", overlay, "-I", ROOT, "-c", unit, "-o", overlay / "unit.o")
+        (overlay / "unit.o").rename(output)
+    return output
+
+
+class Model:
+    """The C++ program of a suite."""
+
+    def __init__(self, suite: Suite, wrong: WrongModel | None = None) -> None:
+        units = [
+            [ROOT / "sim/ensure.cpp"],
+            sorted(ROOT.glob("model/kafka/core/*.cpp")),
+            sorted(file for pattern in suite.sources for file in HERE.glob(pattern)),
+        ]
+        objects = [compile_as_one(unit, wrong) for unit in units]
+        program = BUILD / digest([], objects)
+        if not program.exists():
+            run(*COMPILER, *objects, "-lfmt", "-o", program)
+        self.command = [str(program), *suite.arguments]
+
+    def scripts(self, first: int, count: int) -> list[Script]:
+        scripts: list[Script] = []
+        for line in run(*self.command, "scripts", str(first), str(count)).splitlines():
+            if line.split()[0] == "reset":
+                scripts.append([])
+            scripts[-1].append(line)
+        if len(scripts) != count:
+            raise Failure(f"the program wrote {len(scripts)} scripts instead of {count}")
+        return scripts
+
+    def answer(self, scripts: list[Script]) -> list[list[str]]:
+        """If the program crashes, that is its answer to the rest of the script."""
+        answers: list[list[str]] = []
+        while len(answers) < len(scripts):
+            batch = scripts[len(answers) : len(answers) + 100]
+            done = subprocess.run(
+                [*self.command, "answer"],
+                input="".join(f"{line}\n" for script in batch for line in script),
+                capture_output=True,
+                check=False,
+                encoding="utf-8",
+                timeout=SECONDS_FOR_A_SCRIPT,
+            )
+            lines = done.stdout.splitlines()
+            crash = f"ended with {done.returncode}: {' '.join(done.stderr.split())}"
+            for script in batch:
+                answered, lines = lines[: len(script)], lines[len(script) :]
+                answers.append(answered + [crash] * (len(script) - len(answered)))
+                if len(answered) < len(script):
+                    break
+        return answers
+
+
+def class_path() -> str:
+    """Fetches Kafka's jars and compiles real/, unless that has been done."""
+    pom = HERE / "pom.xml"
+    jars = BUILD / f"jars-{digest([pom])}"
+    if not jars.exists():
+        partial = BUILD / "jars.partial"
+        shutil.rmtree(partial, ignore_errors=True)
+        run("mvn", "-q", "-B", "-f", pom, "dependency:copy-dependencies", f"-DoutputDirectory={partial}")
+        partial.rename(jars)
+    sources = sorted(HERE.glob("real/**/*.java"))
+    classes = BUILD / f"classes-{digest([pom, *sources])}"
+    if not classes.exists():
+        partial = BUILD / "classes.partial"
+        shutil.rmtree(partial, ignore_errors=True)
+        options = [f"-J{option}" for option in JVM_OPTIONS]
+        run("javac", *options, "-nowarn", "-proc:none", "-d", partial, "-cp", f"{jars}/*", *sources)
+        partial.rename(classes)
+    return f"{classes}:{jars}/*"
+
+
+class Kafka:
+    """The Java class of a suite, in a JVM that keeps its files in `folder`."""
+
+    def __init__(self, suite: Suite, folder: Path) -> None:
+        properties = [f"-Djava.io.tmpdir={folder}", "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"]
+        self.errors = folder / "stderr"
+        with self.errors.open("w") as errors:
+            self.jvm = subprocess.Popen(
+                ["java", *JVM_OPTIONS, *properties, "-cp", class_path(), suite.java_class],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                encoding="utf-8",
+            )
+
+    def __enter__(self) -> Kafka:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.jvm.kill()
+        self.jvm.wait()
+
+    def answer(self, script: Script) -> list[str]:
+        """A script must fit into a pipe (64 KiB), because it is written before its answers are read."""
+        assert self.jvm.stdin and self.jvm.stdout
+        watchdog = threading.Timer(SECONDS_FOR_A_SCRIPT, self.jvm.kill)
+        watchdog.start()
+        try:
+            self.jvm.stdin.write("".join(f"{line}\n" for line in script))
+            self.jvm.stdin.flush()
+            answers = [self.jvm.stdout.readline() for _ in script]
+        except BrokenPipeError:
+            answers = [""]
+        finally:
+            watchdog.cancel()
+        if "" in answers:
+            lines = "\n".join(script[: answers.index("") + 1])
+            raise Failure(f"the JVM ended or hung at the last of:\n{lines}\n{self.errors.read_text()}")
+        return [answer.rstrip("\n") for answer in answers]
