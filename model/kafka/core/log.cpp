@@ -64,6 +64,7 @@ void Log::restart_at(Offset offset, RemovedBatch::Cause cause) {
     start_offset_ = end_offset_ = high_watermark_ = flushed_offset_ = offset;
     epochs_ = {};
     producers_ = producers_at_start_ = {};
+    snapshot_offsets_.clear();
 }
 
 void Log::delete_before(Offset offset) {
@@ -84,16 +85,20 @@ void Log::delete_before(Offset offset) {
 void Log::recover(Offset high_watermark) {
     set_high_watermark(high_watermark);
     epochs_.truncate_from_end(end_offset_);
-    // A transaction whose marker is above the older high watermark is unstable again.
-    rebuild_producers();
+    producers_.reduce_to_snapshot();
+    snapshot_offsets_ = {end_offset_};
 }
 
 void Log::rebuild_producers() {
+    std::erase_if(snapshot_offsets_, [&](Offset offset) { return offset > end_offset_; });
+    const Offset snapshot = snapshot_offsets_.empty() ? no_offset : snapshot_offsets_.back();
     producers_ = producers_at_start_;
     for (const RecordBatch& batch : batches_) {
         producers_.append(batch);
         if (batch.marker) producers_.stabilize(high_watermark_);
+        if (batch.end_offset() == snapshot) producers_.reduce_to_snapshot();
     }
+    snapshot_offsets_.push_back(end_offset_);
 }
 
 }  // namespace redeliver::model::kafka

@@ -55,7 +55,8 @@ public:
     void restart_at(Offset offset, RemovedBatch::Cause cause);
     /// Moves the start of the log up to this offset, which must not pass the high watermark.
     void delete_before(Offset offset);
-    /// Loads the log after a crash, with the high watermark of the last checkpoint.
+    /// Loads the log after a crash, with the high watermark of the last checkpoint. From then on,
+    /// only the last of the batches that a producer has written so far counts as a duplicate.
     void recover(Offset high_watermark);
     std::vector<RemovedBatch> take_removed() { return std::exchange(removed_, {}); }
 
@@ -71,6 +72,8 @@ private:
     ProducerState producers_;
     /// The state that the deleted batches have left. A truncation replays the log on top of it.
     ProducerState producers_at_start_;
+    /// Kafka saves the producers' state after a restart or a truncation, with less in it.
+    std::vector<Offset> snapshot_offsets_;
     std::vector<RemovedBatch> removed_;
 };
 

@@ -92,6 +92,11 @@ void ProducerState::stabilize(Offset high_watermark) {
     });
 }
 
+void ProducerState::reduce_to_snapshot() {
+    for (auto& [id, producer] : producers_) producer.written = {producer.written.front()};
+    std::erase_if(unstable_, [](const Unstable& each) { return each.marker_offset != no_offset; });
+}
+
 void ProducerState::forget_aborted_before(Offset start_offset) {
     const auto kept = std::ranges::partition_point(aborted_, [&](const Aborted& each) {
         return each.transaction.marker_offset < start_offset;

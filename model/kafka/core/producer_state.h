@@ -44,6 +44,8 @@ public:
     void append(const RecordBatch& batch);
     /// The transactions whose markers are below the high watermark become stable.
     void stabilize(Offset high_watermark);
+    /// Keeps what Kafka writes to a snapshot: open transactions, and each producer's last batch.
+    void reduce_to_snapshot();
     /// Forgets the aborted transactions that retention has deleted.
     void forget_aborted_before(Offset start_offset);
 

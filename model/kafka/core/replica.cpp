@@ -62,7 +62,11 @@ void Replica::apply(const PartitionState& state, const Metadata& metadata, Insta
 }
 
 void Replica::write(RecordBatch batch) {
+    if (batch.is_transactional || batch.marker) unverified_.erase(batch.producer.id);
     log_.append(std::move(batch));
+}
+
+void Replica::flush_if_due() {
     if (topic_.flush_messages > 0 &&
         log_.end_offset() - log_.flushed_offset() >= topic_.flush_messages)
         log_.flush();
@@ -95,6 +99,7 @@ void Replica::fetched(const FollowerFetch& fetch, const FetchResult& result) {
 
     for (const RecordBatch& batch : result.batches)
         write(batch.base_offset < fetch.offset ? tail_of_batch(batch, fetch.offset) : batch);
+    flush_if_due();
     log_.set_high_watermark(result.high_watermark);
     log_.delete_before(result.start_offset);
 }
@@ -124,6 +129,7 @@ void Replica::apply_retention(Instant now) {
 
 void Replica::crash() {
     forget_state();
+    unverified_.clear();
     log_.recover(checkpointed_high_watermark_);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -15,6 +16,12 @@ struct AppendResult {
     Offset end_offset = no_offset;
     /// The batch was in the log already, and these are its offsets.
     bool is_duplicate = false;
+};
+
+struct Verification {
+    Error error = Error::none;
+    /// The broker must ask `TransactionCoordinator::verify` before it appends the batch.
+    bool is_needed = false;
 };
 
 struct FollowerFetch {
@@ -55,6 +62,9 @@ public:
 
     // As the leader.
 
+    /// Call it before `append` for a producer's transactional batch. If the coordinator then
+    /// refuses the batch, the producer's later batches cannot overtake it.
+    Verification start_verification(const RecordBatch& batch);
     /// Appends a producer's batch, or a marker of the transaction coordinator.
     AppendResult append(RecordBatch batch, Acks acks, Instant now);
     /// The answer to an `acks=all` append that ends at this offset. Nothing while it must wait.
@@ -114,9 +124,16 @@ private:
         /// The controller has refused it as out of date. Only new metadata ends it.
         bool awaits_metadata = false;
     };
+    /// The lowest sequence of a producer that has waited for the coordinator's answer.
+    struct Unverified {
+        std::int16_t epoch = -1;
+        std::int32_t sequence = 0;
+    };
 
     void forget_state();
     void write(RecordBatch batch);
+    void flush_if_due();
+    Error validate(const RecordBatch& batch) const;
     FetchResult offsets(Error error) const;
 
     void begin_leader_epoch(bool was_leader, Instant now);
@@ -134,6 +151,7 @@ private:
     TopicConfig topic_;
     Log log_;
     Offset checkpointed_high_watermark_ = 0;
+    std::map<ProducerId, Unverified> unverified_;
 
     PartitionState state_;
     Epoch partition_epoch_in_metadata_ = no_epoch;

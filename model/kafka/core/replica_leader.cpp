@@ -57,6 +57,26 @@ void Replica::advance_high_watermark(Instant now) {
     if (replicated > log_.high_watermark()) log_.set_high_watermark(replicated);
 }
 
+Verification Replica::start_verification(const RecordBatch& batch) {
+    if (!is_leader()) return {.error = Error::not_leader_or_follower};
+    if (log_.producers().is_fenced(batch.producer)) return {.error = Error::invalid_producer_epoch};
+    if (log_.producers().has_open_transaction(batch.producer)) return {};
+    Unverified& lowest = unverified_[batch.producer.id];
+    if (batch.producer.epoch > lowest.epoch ||
+        (batch.producer.epoch == lowest.epoch && batch.base_sequence < lowest.sequence))
+        lowest = {batch.producer.epoch, batch.base_sequence};
+    return {.is_needed = true};
+}
+
+Error Replica::validate(const RecordBatch& batch) const {
+    const auto lowest = unverified_.find(batch.producer.id);
+    const bool overtakes = lowest != unverified_.end() && !batch.marker &&
+                           batch.base_sequence > lowest->second.sequence;
+    if (overtakes && !log_.producers().is_fenced(batch.producer))
+        return Error::out_of_order_sequence_number;
+    return log_.producers().validate(batch);
+}
+
 AppendResult Replica::append(RecordBatch batch, Acks acks, Instant now) {
     if (!is_leader()) return {.error = Error::not_leader_or_follower};
     if (acks == Acks::all && is_under_min_isr()) return {.error = Error::not_enough_replicas};
@@ -66,13 +86,14 @@ AppendResult Replica::append(RecordBatch batch, Acks acks, Instant now) {
         result = {.base_offset = *earlier, .end_offset = *earlier + batch.count};
         result.is_duplicate = true;
     } else {
-        result.error = log_.producers().validate(batch);
+        result.error = validate(batch);
         if (result.error != Error::none) return result;
         batch.base_offset = log_.end_offset();
         batch.leader_epoch = state_.leader_epoch;
         batch.appended_at = now;
         result = {.base_offset = batch.base_offset, .end_offset = batch.end_offset()};
         write(std::move(batch));
+        flush_if_due();
     }
     advance_high_watermark(now);
     return result;
@@ -191,7 +212,7 @@ const IsrChange* Replica::pending_isr_change() const {
 }
 
 void Replica::isr_change_answered(const IsrChange& change, const IsrAnswer& answer, Instant now) {
-    if (!proposal_ || proposal_->change != change) return;
+    if (!pending_isr_change() || proposal_->change != change) return;
     switch (answer.error) {
     case Error::none:
         state_ = answer.state;

@@ -31,12 +31,15 @@ TransactionCoordinator::Initialized TransactionCoordinator::init_producer(
     if (is_new) {
         transaction.producer = {next_producer_id_++, 0};
     } else {
+        if (transaction.state == State::preparing) return {Error::concurrent_transactions};
         const bool had_previous_id =
             current.id == transaction.previous_id && current.epoch >= last_producer_epoch;
         if (current.id != no_producer && current.id != transaction.producer.id && !had_previous_id)
             return {Error::producer_fenced};
-        if (transaction.state == State::ongoing) fence_and_abort(transactional_id);
-        if (transaction.state == State::preparing) return {Error::concurrent_transactions};
+        if (transaction.state == State::ongoing) {
+            fence_and_abort(transactional_id);
+            return {Error::concurrent_transactions};
+        }
         if (const Error error = raise_epoch(transaction, current); error != Error::none)
             return {error};
     }
@@ -47,8 +50,11 @@ TransactionCoordinator::Initialized TransactionCoordinator::init_producer(
 
 Error TransactionCoordinator::raise_epoch(Transaction& transaction, ProducerEpoch current) {
     ProducerEpoch& producer = transaction.producer;
-    if (current.id != no_producer && current.epoch != producer.epoch)
+    if (current.id != no_producer && current.epoch != producer.epoch) {
+        // Kafka tries to raise an epoch that is used up before it compares the two, and fails.
+        if (producer.epoch >= last_producer_epoch) return Error::unknown_server_error;
         return current.epoch == transaction.previous_epoch ? Error::none : Error::producer_fenced;
+    }
     transaction.previous_epoch = current.id == no_producer ? std::int16_t{-1} : producer.epoch;
     if (producer.epoch < last_producer_epoch) {
         ++producer.epoch;
@@ -69,6 +75,15 @@ Error TransactionCoordinator::check(const std::string& transactional_id,
     return entry->second.state == State::preparing ? Error::concurrent_transactions : Error::none;
 }
 
+// While markers are being written, even a producer that is fenced is told to try again.
+Error TransactionCoordinator::check_addition(const std::string& transactional_id,
+                                             ProducerEpoch producer) const {
+    const auto entry = transactions_.find(transactional_id);
+    if (entry != transactions_.end() && entry->second.state == State::preparing)
+        return Error::concurrent_transactions;
+    return check(transactional_id, producer);
+}
+
 TransactionCoordinator::Transaction& TransactionCoordinator::begin(
     const std::string& transactional_id, Instant now) {
     Transaction& transaction = transactions_.at(transactional_id);
@@ -85,7 +100,7 @@ Error TransactionCoordinator::add_partitions(const std::string& transactional_id
                                              ProducerEpoch producer,
                                              const std::vector<TopicPartition>& partitions,
                                              Instant now) {
-    const Error error = check(transactional_id, producer);
+    const Error error = check_addition(transactional_id, producer);
     if (error == Error::none)
         begin(transactional_id, now).partitions.insert(partitions.begin(), partitions.end());
     return error;
@@ -94,7 +109,7 @@ Error TransactionCoordinator::add_partitions(const std::string& transactional_id
 Error TransactionCoordinator::add_offsets(const std::string& transactional_id,
                                           ProducerEpoch producer, const std::string& group,
                                           Instant now) {
-    const Error error = check(transactional_id, producer);
+    const Error error = check_addition(transactional_id, producer);
     if (error == Error::none) begin(transactional_id, now).groups.insert(group);
     return error;
 }
@@ -119,14 +134,14 @@ Error TransactionCoordinator::end_transaction(const std::string& transactional_i
                                               ProducerEpoch producer, TransactionResult result,
                                               Instant /*now*/) {
     const Error error = check(transactional_id, producer);
-    if (error != Error::none && error != Error::concurrent_transactions) return error;
+    if (error != Error::none) return error;
     const Transaction& transaction = transactions_.at(transactional_id);
     if (transaction.state == State::ongoing) {
         decide(transactional_id, result);
         return Error::none;
     }
-    const bool is_retry = transaction.state != State::empty && transaction.result == result;
-    return is_retry ? error : Error::invalid_txn_state;
+    const bool is_retry = transaction.state == State::complete && transaction.result == result;
+    return is_retry ? Error::none : Error::invalid_txn_state;
 }
 
 void TransactionCoordinator::decide(const std::string& transactional_id, TransactionResult result) {

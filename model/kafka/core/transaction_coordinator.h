@@ -74,6 +74,7 @@ private:
 
     /// Whether this producer may write to its transaction now.
     Error check(const std::string& transactional_id, ProducerEpoch producer) const;
+    Error check_addition(const std::string& transactional_id, ProducerEpoch producer) const;
     Error raise_epoch(Transaction& transaction, ProducerEpoch current);
     Transaction& begin(const std::string& transactional_id, Instant now);
     void decide(const std::string& transactional_id, TransactionResult result);
