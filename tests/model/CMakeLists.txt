@@ -17,6 +17,12 @@ add_layer_tests(model
         database/sql_test.cpp
         database/transaction_test.cpp
         database/value_test.cpp
+        kafka/election_test.cpp
+        kafka/idempotence_test.cpp
+        kafka/isr_test.cpp
+        kafka/log_test.cpp
+        kafka/partitioner_test.cpp
+        kafka/transactions_test.cpp
         redis/arguments_test.cpp
         redis/blocking_test.cpp
         redis/body_test.cpp

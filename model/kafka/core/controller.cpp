@@ -45,11 +45,13 @@ void Controller::add_partitions(TopicId topic, const std::vector<std::vector<Bro
             sim::ensure(is_known(id), "replicas are on brokers that exist");
             if (!state_of(id).is_fenced) partition.isr.push_back(id);
         }
-        // Kafka refuses a partition whose brokers are all fenced. Here it waits for the first one.
-        if (partition.isr.empty())
+        // Kafka refuses a partition whose brokers are all fenced. Here it starts offline.
+        if (partition.isr.empty()) {
             partition.isr = brokers;
-        else
+            if (config_.has_eligible_leader_replicas) partition.last_known_elr = {brokers.front()};
+        } else {
             partition.leader = partition.isr.front();
+        }
         metadata_.topics[topic].partitions.push_back(std::move(partition));
     }
     ++metadata_.version;
