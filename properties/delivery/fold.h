@@ -38,6 +38,8 @@ class DeliveryPromise {
 public:
     virtual ~DeliveryPromise() = default;
 
+    /// The sender has been handed the message. It may be handed it again.
+    virtual void on_sent(sim::Subject /*message*/) {}
     virtual void on_broker(model::Meaning /*meaning*/, const Occurrence& /*when*/) {}
     /// `change` is negative when an effect is undone, as when a row is deleted.
     virtual void on_effect(const Occurrence& /*when*/, int /*change*/) {}

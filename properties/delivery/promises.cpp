@@ -44,7 +44,7 @@ void EffectCount::on_effect(const Occurrence& when, int change) {
     Effects& effects = effects_[when.message];
     effects.count += change;
     if (change <= 0) return;
-    if (!effects.first_at) effects.first_at = when.at;
+    if (!std::exchange(effects.had_one, true)) effects.first_at = when.at;
     if (effects.count > 1 && wants_ != Wants::at_least_one) violate(when, "has a second " + event_);
 }
 
@@ -59,36 +59,39 @@ void EffectCount::at_end(sim::Instant) {
 void Completion::on_broker(Meaning meaning, const Occurrence& when) {
     State& state = states_[when.message];
     state.is_published |= meaning == Meaning::published;
+    state.is_acknowledged |= meaning == Meaning::accepted;
     if (meaning != Meaning::dead_lettered) return;
-    if (!state.is_done()) {
-        state.done_at = when.at;
-        on_done(when);
-    }
+    if (!state.is_done()) on_done(when);
     state.is_dead = true;
 }
 
 void Completion::on_effect(const Occurrence& when, int change) {
     State& state = states_[when.message];
-    if (change > 0 && !state.is_done()) {
-        state.done_at = when.at;
-        on_done(when);
-    }
+    if (change > 0 && !state.is_done()) on_done(when);
+    if (change > 0 && state.effects <= 0) state.effect_at = when.at;
     state.effects += change;
 }
 
 void NoneLost::at_end(sim::Instant) {
     states().for_each([&](sim::Subject message, const State& state) {
-        if (!state.is_published) return;
+        if (!state.is_owed()) return;
         matters();
-        if (!state.is_done()) owe(message, "was published and has no " + event());
+        if (!state.is_done())
+            owe(message,
+                fmt::format("was {} and has no {}",
+                            state.is_acknowledged ? "acknowledged" : "published", event()));
     });
 }
 
 void SettledAfterEffect::on_broker(Meaning meaning, const Occurrence& when) {
     Completion::on_broker(meaning, when);
+    std::uint32_t& copies = copies_[when.message];
+    if (meaning == Meaning::published) ++copies;
+    if ((meaning == Meaning::settled || meaning == Meaning::dropped) && copies > 0) --copies;
     if (meaning != Meaning::settled) return;
     matters();
-    if (!states().get(when.message).is_done()) violate(when, "is settled before its " + event());
+    if (copies == 0 && !states().get(when.message).is_done())
+        violate(when, "is settled before its " + event());
 }
 
 void DoneWithin::on_done(const Occurrence& when) {
@@ -106,25 +109,32 @@ void DoneWithin::at_end(sim::Instant) {
     }
 }
 
+void InOrder::enter(sim::Subject message) {
+    State& state = states_[message];
+    if (state.rank == 0) state.rank = ++ranked_;
+}
+
+void InOrder::on_sent(sim::Subject message) {
+    if (order_ == Of::sending) enter(message);
+}
+
 void InOrder::on_broker(Meaning meaning, const Occurrence& when) {
-    State& state = states_[when.message];
-    if (meaning == Meaning::published && state.published == sim::no_step)
-        state.published = when.step;
+    if (order_ == Of::publication && meaning == Meaning::published) enter(when.message);
 }
 
 void InOrder::on_effect(const Occurrence& when, int change) {
     State& state = states_[when.message];
-    if (change <= 0 || state.published == sim::no_step || std::exchange(state.has_effect, true))
-        return;
+    if (change <= 0 || state.rank == 0 || std::exchange(state.has_effect, true)) return;
     const auto [latest, is_first] =
         latest_.try_emplace(inputs_.messages.get(when.message).key, when.message);
     if (is_first) return;
     matters();
-    if (states_.get(latest->second).published < state.published)
+    if (states_.get(latest->second).rank < state.rank)
         latest->second = when.message;
     else
-        violate(when, fmt::format("has its {} after {}, which was published later", event_,
-                                  name_of_(latest->second)));
+        violate(when, fmt::format("has its {} after {}, which was {} later", event_,
+                                  name_of_(latest->second),
+                                  order_ == Of::sending ? "sent" : "published"));
 }
 
 void DeadLettersDeserved::on_broker(Meaning meaning, const Occurrence& when) {

@@ -17,7 +17,8 @@ public:
     enum class Wants : std::uint8_t { at_most_one, at_least_one, exactly_one };
     struct Effects {
         std::int32_t count = 0;
-        std::optional<sim::Instant> first_at = {};
+        bool had_one = false;
+        sim::Instant first_at{};
     };
 
     EffectCount(const Inputs& inputs, Wants wants, std::string event)
@@ -46,11 +47,13 @@ public:
     void on_effect(const Occurrence& when, int change) override;
 
     struct State {
-        sim::Instant done_at{};
+        sim::Instant effect_at{};  ///< Of the first effect that was not undone.
         bool is_published = false;
+        bool is_acknowledged = false;
         bool is_dead = false;
         std::int32_t effects = 0;
 
+        bool is_owed() const { return is_published || is_acknowledged; }
         bool is_done() const { return is_dead || effects > 0; }
     };
     const MessageTable<State>& states() const { return states_; }
@@ -64,7 +67,8 @@ private:
     MessageTable<State> states_;
 };
 
-/// Every message that a broker has accepted has its effect or is dead-lettered in the end.
+/// Every message that was published, or acknowledged to its sender, has its effect or is
+/// dead-lettered in the end.
 class NoneLost final : public Completion {
 public:
     using Completion::Completion;
@@ -73,7 +77,7 @@ private:
     void at_end(sim::Instant now) override;
 };
 
-/// No message is settled before it has its effect or is dead-lettered.
+/// The last copy of a message is not settled before the message has its effect or is dead-lettered.
 class SettledAfterEffect final : public Completion {
 public:
     using Completion::Completion;
@@ -81,6 +85,8 @@ public:
 
 private:
     bool needs_the_end() const override { return false; }
+
+    MessageTable<std::uint32_t> copies_;  // Published, and neither settled nor dropped.
 };
 
 /// Every message has its effect or is dead-lettered within a time after it was sent.
@@ -98,29 +104,35 @@ private:
 };
 
 /// Messages with the same key have their first effects in the order in which they were first
-/// published.
+/// published, or first sent.
 class InOrder final : public DeliveryPromise {
 public:
     using NameOf = std::function<std::string(sim::Subject)>;
+    enum class Of : std::uint8_t { publication, sending };
 
-    InOrder(const Inputs& inputs, NameOf name_of, std::string event)
-        : inputs_(inputs), name_of_(std::move(name_of)), event_(std::move(event)) {}
+    InOrder(const Inputs& inputs, NameOf name_of, std::string event, Of order = Of::publication)
+        : inputs_(inputs), name_of_(std::move(name_of)), event_(std::move(event)), order_(order) {}
 
+    void on_sent(sim::Subject message) override;
     void on_broker(model::Meaning meaning, const Occurrence& when) override;
     void on_effect(const Occurrence& when, int change) override;
 
 private:
     struct State {
-        sim::StepNumber published = sim::no_step;
+        std::uint32_t rank = 0;  ///< Its place in the order, from 1.
         bool has_effect = false;
     };
     bool needs_the_end() const override { return false; }
 
+    void enter(sim::Subject message);
+
     const Inputs& inputs_;
     NameOf name_of_;
     std::string event_;
+    Of order_;
+    std::uint32_t ranked_ = 0;
     MessageTable<State> states_;
-    /// For each key, the last published of the messages that have an effect.
+    /// For each key, the last in that order of the messages that have an effect.
     std::map<std::uint32_t, sim::Subject> latest_;
 };
 

@@ -36,8 +36,10 @@ std::optional<std::uint64_t> decode_number(const Value& value, NumberRange range
 }
 
 std::optional<sim::Duration> decode_duration(const Value& value, DurationRange range) {
-    if (value.kind != Value::Kind::text) return {};
-    const auto duration = parse_duration(value.text);
+    if (value.kind != Value::Kind::text && value.kind != Value::Kind::number) return {};
+    auto duration = value.kind == Value::Kind::text ? parse_duration(value.text) : std::nullopt;
+    const bool is_number = value.text.find_first_not_of("0123456789") == std::string::npos;
+    if (is_number && range.takes_milliseconds) duration = parse_duration(value.text + "ms");
     if (!duration || *duration < range.least || *duration > range.most) return {};
     return duration;
 }
@@ -66,8 +68,9 @@ std::string not_in(const Value& value, DurationRange range) {
     const bool is_allowed = meant && *meant >= range.least && *meant <= range.most;
     return fmt::format(
         "found {}, allowed are durations from \"{}\" to \"{}\": a whole number and its unit, us, "
-        "ms, s, m or h{}",
+        "ms, s, m or h{}{}",
         describe(value), duration_text(range.least), duration_text(range.most),
+        range.takes_milliseconds ? ", or a number of milliseconds" : "",
         is_allowed ? fmt::format("; write \"{}\"", duration_text(*meant)) : "");
 }
 

@@ -23,6 +23,7 @@ struct NumberRange {
 struct DurationRange {
     sim::Duration least = sim::Duration::zero();
     sim::Duration most = max_duration;
+    bool takes_milliseconds = false;  ///< A plain number is allowed as well.
 };
 
 /// The members of one JSON object, in their order.

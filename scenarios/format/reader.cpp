@@ -168,8 +168,10 @@ void Reader::hashes(std::string_view key, std::vector<std::uint32_t>& values) {
 std::size_t Reader::choose(std::string_view key, std::size_t current, Words words) {
     const Value* const found = take(key);
     if (found == nullptr) return current;
-    const auto word =
-        found->kind == Value::Kind::text ? std::ranges::find(words, found->text) : words.end();
+    // Words such as "1" and "true" may be written without their quotes.
+    const bool is_plain = found->kind == Value::Kind::text || found->kind == Value::Kind::number ||
+                          found->kind == Value::Kind::boolean;
+    const auto word = is_plain ? std::ranges::find(words, found->text) : words.end();
     if (word == words.end())
         fail(*found, pointer_to(key),
              fmt::format("found {}{}", describe(*found), advice(found->text, words)));

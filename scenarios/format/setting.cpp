@@ -60,20 +60,30 @@ std::vector<std::string_view> keys_in(const Value& object) {
     return keys;
 }
 
-/// Paths begin at `/system` or at the outermost object.
-void make_absolute(std::vector<std::string_view>& keys, const Value& scenario,
-                   const std::string& file) {
+/// Paths begin at `/system` or at the outermost object. The settings of a redeliver::System are not
+/// nested, so a dot in their path is part of the name.
+std::vector<std::string_view> absolute_keys(std::string_view path, const Value& scenario,
+                                            const std::string& file) {
+    constexpr std::string_view system_prefix = "system.";
+    std::vector<std::string_view> keys = keys_of(path, file);
+    const Value& system = *scenario.find("system");
+    const bool is_flat = system.find("kind") != nullptr;
+    if (is_flat && keys.size() > 1 && system.find(path) != nullptr) return {"system", path};
+    if (is_flat && path.starts_with(system_prefix))
+        return {"system", path.substr(system_prefix.size())};
     std::vector<std::string_view> outermost = keys_in(scenario);
     for (const char* const optional : {"repaired_by", "schedule"})
         if (scenario.find(optional) == nullptr) outermost.emplace_back(optional);
-    if (std::ranges::find(outermost, keys.front()) != outermost.end()) return;
-    std::vector<std::string_view> valid = keys_in(*scenario.find("system"));
+    if (std::ranges::find(outermost, keys.front()) != outermost.end()) return keys;
+    if (is_flat) keys = {path};
+    std::vector<std::string_view> valid = keys_in(system);
     if (std::ranges::find(valid, keys.front()) == valid.end()) {
         valid.insert(valid.end(), outermost.begin(), outermost.end());
         refuse(file, fmt::format("unknown key '{}'{}", printable(keys.front(), 60),
                                  json::advice(keys.front(), valid)));
     }
     keys.insert(keys.begin(), "system");
+    return keys;
 }
 
 /// The child of this key, made if need be: whether it may exist is for the reader to say.
@@ -140,8 +150,8 @@ void apply_setting(Scenario& scenario, std::string_view setting) {
         had.faults.absent.insert(had.faults.absent.end(), nodes.begin(), nodes.end());
     }
     Value whole = written(had);
-    std::vector<std::string_view> keys = keys_of(setting.substr(0, equals), file);
-    make_absolute(keys, whole, file);
+    const std::vector<std::string_view> keys =
+        absolute_keys(setting.substr(0, equals), whole, file);
     Value value = value_of(setting.substr(equals + 1), file);
     forget_lines(value);
     if (actor_name_at(keys, scenario.system) != nullptr && value.kind == Value::Kind::text)

@@ -19,7 +19,7 @@ namespace redeliver::own {
 namespace {
 
 thread_local Backstage* being_made = nullptr;
-thread_local Backstage* on_stage = nullptr;  // The one whose trial runs, or is to run next.
+thread_local std::vector<Backstage*> on_stage;  // Those whose trials can run on this thread.
 
 /// What an exception that nobody catches is noted as.
 constexpr std::string_view thrown = "throws";
@@ -27,8 +27,6 @@ constexpr std::string_view thrown = "throws";
 constexpr const char* one_source =
     "a system has either one workload() or messages that it names itself";
 
-/// Who sends the messages from outside.
-constexpr std::string_view outside = "outside";
 constexpr Duration between_messages = std::chrono::milliseconds{10};
 
 sim::World::Configuration world_of(const scenarios::Scenario& scenario, std::uint64_t seed,
@@ -45,8 +43,11 @@ sim::World::Configuration world_of(const scenarios::Scenario& scenario, std::uin
 
 Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
                      const scenarios::Plan& plan, std::uint64_t seed, sim::StackPool& stacks,
-                     sim::World::Budget budget)
-    : scenario_(scenario), plan_(plan), world_(world_of(scenario, seed, budget), stacks) {
+                     sim::World::Budget budget, const Declared* known)
+    : scenario_(scenario),
+      plan_(plan),
+      world_(world_of(scenario, seed, budget), stacks),
+      known_(known) {
     struct Making {
         explicit Making(Backstage& backstage) { being_made = &backstage; }
         ~Making() { being_made = nullptr; }
@@ -56,31 +57,26 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
         system_ = make();
     }
     look_at_keys();
-    declared_.operations = world_.operations();
-    declared_.promises = promises_.infos();
+    if (is_declaring()) {
+        declared_.operations = world_.operations();
+        declared_.promises = promises_.infos();
+    }
     for (const model::Part* const part : parts_)
         for (const std::string& selector : part->selectors()) {
             declared_.selectors.push_back(selector);
             world_.add_selector(selector, [part, selector] { return part->select(selector); });
         }
-    if (!messages_.empty() || send_) {
-        const auto boot = [this](sim::World& world, sim::NodeId node) {
-            world.spawn(node, [this](sim::Process& self) {
-                run(self, [&] { send_ ? send_workload(self) : send_named_messages(self); });
-            });
-        };
-        add_node({.name = std::string(outside), .boot = boot}, scenarios::Role::user);
-    }
+    if (!messages_.empty() || has_workload()) add_sender();
     plan_messages();
     world_.recorder().add_sink(*this);
     world_.arm(plan.faults, sim::at(faults_until(scenario)));
     world_.follow(plan.schedule);
-    on_stage = this;
+    on_stage.push_back(this);
 }
 
 Backstage::~Backstage() {
     world_.stop();
-    if (on_stage == this) on_stage = nullptr;
+    std::erase(on_stage, this);
 }
 
 Backstage& Backstage::current() {
@@ -127,52 +123,77 @@ void Backstage::run(sim::Process& self, const std::function<void()>& body) {
 }
 
 void Backstage::spawn(std::function<void()> body) {
-    Backstage* const backstage = on_stage;
-    sim::Process::current()->spawn(
-        [backstage, body = std::move(body)](sim::Process& self) { backstage->run(self, body); });
+    sim::Process& parent = *sim::Process::current();
+    const auto found = std::ranges::find(on_stage, &parent.world(),
+                                         [](const Backstage* each) { return &each->world_; });
+    sim::ensure(found != on_stage.end(), "a trial runs on the thread that made it");
+    parent.spawn([backstage = *found, body = std::move(body)](sim::Process& self) {
+        backstage->run(self, body);
+    });
 }
 
-std::string Backstage::value_of(DeclaredSetting declared) {
-    const auto set = scenario_.settings.find(declared.setting.path);
-    declared_.settings.push_back(std::move(declared));
-    return set == scenario_.settings.end() ? declared_.settings.back().setting.usual : set->second;
+const std::string* Backstage::value_of(std::string_view setting) const {
+    for (const auto& [name, value] : scenario_.settings)
+        if (name == setting) return &value;
+    return nullptr;
+}
+
+std::size_t Backstage::setting_named(std::string_view name, std::string_view call) const {
+    const std::vector<DeclaredSetting>& all = declared().settings;
+    for (std::size_t index = 0; index < all.size(); ++index)
+        if (all[index].setting.path == name) return index;
+    throw std::logic_error(fmt::format("{}(\"{}\") names no setting", call, name));
+}
+
+Refusal Backstage::refusal(std::string_view setting, std::string why) const {
+    const DeclaredSetting& refused = declared().settings[setting_named(setting, "refuse")];
+    return {setting, refused.value_in(scenario_.settings), why};
+}
+
+void Backstage::wait_for(Duration time) {
+    if (being_made != this) throw std::logic_error("call wait_for() in the system's constructor");
+    declared_.longest_wait = std::max(declared_.longest_wait, time);
 }
 
 void Backstage::add_message(const std::string& about, std::function<void()> send,
                             std::string says) {
-    if (send_) throw std::logic_error(one_source);
+    if (has_workload()) throw std::logic_error(one_source);
     if (!says.empty()) contents_.insert(std::move(says));
     messages_.push_back({world_.subject(about), std::move(send)});
     by_key_.emplace(about, messages_.back().subject);
     declared_.messages.push_back(world_.text(messages_.back().subject));
 }
 
-void Backstage::add_workload(std::string prefix, std::function<void(const Arrival&)> send) {
-    if (send_ || !messages_.empty()) throw std::logic_error(one_source);
+void Backstage::add_workload(std::string prefix, std::string sender, std::function<void()> body) {
+    if (has_workload() || !messages_.empty()) throw std::logic_error(one_source);
     declared_.workload = prefix;
     series_ = world_.add_series(std::move(prefix));
-    send_ = std::move(send);
+    sender_ = std::move(sender);
+    send_workload_ = std::move(body);
+}
+
+std::optional<Arrival> Backstage::next_arrival(sim::Process& self) { return arrivals_.next(self); }
+
+void Backstage::add_sender() {
+    const auto boot = [this](sim::World& world, sim::NodeId node) {
+        arrivals_.restart(node);
+        world.spawn(node, [this](sim::Process& self) {
+            run(self, [&] { has_workload() ? send_workload_() : send_named_messages(self); });
+        });
+    };
+    // A sender with a name of its own is part of the system, so it gets the faults of any actor.
+    add_node({.name = sender_, .boot = boot},
+             sender_ == outside ? scenarios::Role::user : scenarios::Role::actor);
 }
 
 void Backstage::plan_messages() {
-    for (const scenarios::Message& each : plan_.messages) {
-        if (send_) arrivals_.push_back(&each);
+    if (has_workload()) return arrivals_.plan(plan_.messages, series_, inputs_);
+    for (const scenarios::Message& each : plan_.messages)
         if (each.number >= 1 && each.number <= messages_.size())
             messages_[each.number - 1].is_planned = true;
-    }
     for (const NamedMessage& message : messages_) {
         inputs_.messages[message.subject].is_known = true;
         if (message.is_planned) inputs_.planned.push_back(message.subject);
-    }
-    std::ranges::stable_sort(arrivals_, {}, &scenarios::Message::at);
-    for (const scenarios::Message* const each : arrivals_) {
-        const sim::Subject id =
-            inputs_.planned.emplace_back(sim::subject_of(series_, each->number));
-        inputs_.messages[id] = {.is_known = true,
-                                .always_fails = each->content == model::Content::poison ||
-                                                each->content == model::Content::killer,
-                                .key = each->session,
-                                .sent_at = each->at};
     }
 }
 
@@ -199,19 +220,38 @@ void Backstage::look_at_keys() const {
                     messages_.size(), by_key_.begin()->first));
 }
 
-void Backstage::meet(std::string_view event, std::string_view type) {
-    const auto known = types_.find(event);
-    if (known == types_.end())
-        types_.emplace(event, type);
-    else if (known->second != type)
-        throw std::logic_error(fmt::format("two kinds of events are called {}: {} and {}", event,
-                                           known->second, type));
+Backstage::KnownEvent& Backstage::meet(const EventKind& kind) {
+    if (kind.index >= events_.size()) events_.resize(kind.index + 1);
+    KnownEvent& event = events_[kind.index];
+    if (event.is_met) return event;
+    for (const EventKind* const other : met_)
+        if (other->name == kind.name && other->full_name != kind.full_name)
+            throw std::logic_error(fmt::format("two kinds of events are called {}: {} and {}",
+                                               kind.name, other->full_name, kind.full_name));
+    met_.push_back(&kind);
+    return event = {.is_met = true, .channel = promises_.channel(kind.name)};
+}
+
+void Backstage::add_table(const std::string& name) {
+    tables_.push_back({name, promises_.channel("row in " + name)});
+}
+
+Backstage::Table& Backstage::table_named(std::string_view name, std::string_view use) {
+    const auto found = std::ranges::find(tables_, name, &Table::name);
+    if (found == tables_.end())
+        throw std::logic_error(fmt::format("{} the table '{}', which no database has", use, name));
+    return *found;
+}
+
+void Backstage::count_rows(std::string_view table, const EventKind& kind, const void* value) {
+    std::vector<RowEvent>& events = table_named(table, "counts_as() names").counts_as;
+    const PromiseBook::Channel channel = meet(kind).channel;
+    if (std::ranges::count(events, channel, &RowEvent::channel) == 0)
+        events.push_back({channel, value});
 }
 
 void Backstage::add_promise(const PromiseTerms& terms) {
-    if (!terms.table.empty() && !tables_.contains(terms.table))
-        throw std::logic_error(
-            fmt::format("a promise is about the table '{}', which no database has", terms.table));
+    if (!terms.table.empty()) table_named(terms.table, "a promise is about");
     promises_.add(terms);
 }
 
@@ -234,32 +274,33 @@ Moment Backstage::note(std::string_view event, const std::optional<std::string>&
     return {step, world_.now(), whom};
 }
 
-Moment Backstage::note(std::string_view event, std::string_view type, MessageId about,
-                       model::Stored stored) {
-    sim::Process* const self = recorder_of(event);
-    if (self == nullptr) return {};
-    stored.type = world_.intern(type);
-    return {self->record(about, stored), world_.now(), about};
+void Backstage::store(const EventKind& kind, MessageId about, model::Stored stored,
+                      const void* value) {
+    KnownEvent& event = meet(kind);
+    sim::Process* const self = recorder_of(kind.name);
+    if (self == nullptr) return;
+    if (event.type == sim::Name::none) event.type = world_.intern(kind.full_name);
+    stored.type = event.type;
+    const sim::StepNumber step = self->record(about, stored);
+    if (step != sim::no_step)
+        promises_.on_event(event.channel, {step, world_.now(), about}, 1, value);
 }
 
 void Backstage::note_decision(std::string_view setting, MessageId about) {
-    const auto declared = std::ranges::find_if(
-        declared_.settings,
-        [&](const DeclaredSetting& each) { return each.setting.path == setting; });
-    if (declared == declared_.settings.end())
-        throw std::logic_error(fmt::format("decided(\"{}\") names no setting", setting));
+    const std::size_t index = setting_named(setting, "decided");
     sim::Process* const self = recorder_of("a decision");
     if (self == nullptr) return;
-    const auto set = scenario_.settings.find(declared->setting.path);
-    const bool is_default = set == scenario_.settings.end();
-    self->record(about, model::Chose{.setting = world_.intern(setting),
-                                     .value = world_.intern(is_default ? declared->setting.usual
-                                                                       : set->second),
-                                     .is_default = is_default ? 1U : 0U});
+    decisions_.resize(declared().settings.size());
+    model::Chose& decision = decisions_[index];
+    if (decision.setting == sim::Name::none)
+        decision = {.setting = world_.intern(setting),
+                    .value = world_.intern(declared().settings[index].value_in(scenario_.settings)),
+                    .is_default = value_of(setting) == nullptr ? 1U : 0U};
+    self->record(about, decision);
 }
 
 std::optional<sim::Subject> Backstage::message(std::string_view about) const {
-    if (send_) {
+    if (has_workload()) {
         const std::uint32_t number =
             number_in(world_.series()[series_ - sim::first_free_series], about);
         return number == 0 ? std::nullopt : std::optional(sim::subject_of(series_, number));
@@ -269,25 +310,28 @@ std::optional<sim::Subject> Backstage::message(std::string_view about) const {
     return found->second;
 }
 
-void Backstage::note_row(sim::NodeId server, const RowNote& row, sim::Subject about, int more) {
+void Backstage::note_row(std::size_t table, RowChange change, const Moment& moment) {
+    using enum RowChange;
     ++noted_;
-    const std::string event = fmt::format("row in {}", row.table);
-    const sim::StepNumber step =
-        world_.record(server, about,
-                      model::Noted{.what = world_.intern(std::string(row.what) + event),
-                                   .how = world_.intern(row.says)});
-    if (more != 0) promises_.on_event(event, {step, world_.now(), about}, more, nullptr);
+    if (change == updated || change == reverted) return;
+    const int more = change == inserted || change == restored ? 1 : -1;
+    promises_.on_event(tables_[table].channel, moment, more, nullptr);
+    // A DELETE does not undo an event: if it did, a cleanup job could hide a duplicate.
+    if (change == deleted || change == restored) return;
+    for (const RowEvent& event : tables_[table].counts_as)
+        promises_.on_event(event.channel, moment, more, event.value);
 }
 
 void Backstage::observe(const sim::Step& step) {
     if (!model::is_run(step.subject)) return;
     last_progress_ = step.at;
+    // An arrival reads as accepted in reports, but no broker has acknowledged anything yet.
+    if (step.kind == model::MessageArrived::kind) return promises_.on_sent(step.subject);
     if (const model::Meaning meaning = kinds_.meaning(step.kind); meaning != model::Meaning::none)
         promises_.on_broker(meaning, {step.number, step.at, step.subject});
 }
 
 // After a crash, the sender starts again with the message that it was sending, as a producer would.
-
 void Backstage::send_named_messages(sim::Process& self) {
     for (; next_message_ < messages_.size(); ++next_message_) {
         const NamedMessage& message = messages_[next_message_];
@@ -295,25 +339,9 @@ void Backstage::send_named_messages(sim::Process& self) {
         if (!message.is_planned) continue;
         sim::Instant& sent_at = inputs_.messages[message.subject].sent_at;
         if (sent_at == sim::Instant{}) sent_at = self.now();
+        promises_.on_sent(message.subject);
         message.send();
         ++sent_;
-    }
-}
-
-void Backstage::send_workload(sim::Process& self) {
-    for (; sent_ < arrivals_.size(); ++sent_) {
-        const scenarios::Message& message = *arrivals_[sent_];
-        if (message.at > self.now()) self.sleep_until(message.at);
-        const Arrival arrival{.id = inputs_.planned[sent_],
-                              .number = message.number,
-                              .key = message.session,
-                              .content = message.content,
-                              .failures = message.failures};
-        for (std::uint32_t time = 0; time < message.submissions; ++time) {
-            self.record(arrival.id, model::MessageArrived{
-                                        arrival.key, static_cast<std::uint32_t>(arrival.content)});
-            send_(arrival);
-        }
     }
 }
 
@@ -323,7 +351,7 @@ scenarios::Judged Backstage::judge(sim::Ending ending) {
     scenarios::Judged judged;
     judged.verdicts =
         promises_.conclude(was_cut_off, std::ranges::all_of(messages_, &NamedMessage::is_planned));
-    judged.outcomes = promises_.outcomes(sent_);
+    judged.outcomes = promises_.outcomes(sent());
     for (std::size_t i = 0; i < totals_.size(); ++i)
         judged.totals.push_back({declared_.totals[i], totals_[i]});
     for (std::size_t i = 0; i < paths_.size(); ++i)

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "scenarios/own/arrival_feed.h"
+#include "scenarios/own/declared_setting.h"
 #include "scenarios/own/promise_book.h"
 #include "scenarios/own/system.h"
 #include "scenarios/story/system_kind.h"
@@ -17,12 +19,8 @@
 
 namespace redeliver::own {
 
-/// A value that the constructor of a system asked for.
-struct DeclaredSetting {
-    enum class Kind : std::uint8_t { duration, number, word } kind = Kind::duration;
-    scenarios::Setting setting;
-    std::int64_t least = 0;
-};
+/// The node that sends the messages, unless the system names another.
+inline constexpr std::string_view outside = "outside";
 
 /// What the constructor of a system said.
 struct Declared {
@@ -37,13 +35,17 @@ struct Declared {
     std::vector<std::string_view> totals;
     std::vector<properties::RarePathInfo> paths;
     std::vector<std::string> operations;
+    Duration longest_wait{};  ///< See System::wait_for.
 };
 
 /// What became of a row of the database.
-struct RowNote {
-    std::string_view what;  ///< `deleted `; nothing of a new one.
-    std::string_view table;
-    std::string_view says;
+enum class RowChange : std::uint8_t {
+    inserted,
+    updated,
+    deleted,
+    lost,      ///< The database has lost its INSERT,
+    reverted,  ///< its UPDATE,
+    restored   ///< or its DELETE.
 };
 
 /// One trial of a redeliver::System: the world that it is made in, and what it is promised.
@@ -51,9 +53,18 @@ class Backstage final : public scenarios::Deployment, private sim::StepSink {
 public:
     using Make = std::function<std::unique_ptr<System>()>;
 
-    /// The scenario and the plan must outlive it.
+    /// A type of event in this trial.
+    struct KnownEvent {
+        bool is_met = false;
+        PromiseBook::Channel channel = 0;
+        sim::Name type = sim::Name::none;  ///< Interned when the first is stored.
+    };
+
+    /// The scenario and the plan must outlive it, and so must `known`: what the system declares
+    /// with the scenario's settings. Without that it is only made to find this out.
     Backstage(const Make& make, const scenarios::Scenario& scenario, const scenarios::Plan& plan,
-              std::uint64_t seed, sim::StackPool& stacks, sim::World::Budget budget);
+              std::uint64_t seed, sim::StackPool& stacks, sim::World::Budget budget,
+              const Declared* known);
     ~Backstage() override;
 
     /// The one whose system is being made; throws std::logic_error outside of that.
@@ -62,7 +73,8 @@ public:
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
 
-    const Declared& declared() const { return declared_; }
+    const Declared& declared() const { return known_ != nullptr ? *known_ : declared_; }
+    bool is_declaring() const { return known_ == nullptr; }
 
     // For the system and its parts.
 
@@ -74,17 +86,26 @@ public:
 
     sim::NodeId add_node(sim::NodeSpec spec, scenarios::Role role,
                          const model::Part* part = nullptr);
-    /// Promises may be about the rows of this table.
-    void add_table(std::string name) { tables_.insert(std::move(name)); }
+    /// Promises may be about the rows of this table. Tables are numbered in this order, from 0.
+    void add_table(const std::string& name);
+    /// `value` stands for the event in promises that look at it.
+    void count_rows(std::string_view table, const EventKind& kind, const void* value);
     /// Of the failovers that this trial may have.
     Duration longest_lag(std::string_view server) const;
-    std::string value_of(DeclaredSetting declared);
+    void declare(DeclaredSetting setting) { declared_.settings.push_back(std::move(setting)); }
+    /// Null if the setting has its default.
+    const std::string* value_of(std::string_view setting) const;
+    Refusal refusal(std::string_view setting, std::string why) const;
+    void wait_for(Duration time);
     /// `says` is all that is in it, where that is known.
     void add_message(const std::string& about, std::function<void()> send, std::string says = {});
-    void add_workload(std::string prefix, std::function<void(const Arrival&)> send);
+    void add_workload(std::string prefix, std::string sender, std::function<void()> body);
+    bool has_workload() const { return static_cast<bool>(send_workload_); }
+    std::optional<Arrival> next_arrival(sim::Process& self);
     std::uint64_t& add_total(std::string name);
     std::uint64_t& add_rare_path(std::string name, std::string meaning);
-    void meet(std::string_view event, std::string_view type);
+    /// Throws std::logic_error if another type has the same name, without its scope.
+    KnownEvent& meet(const EventKind& kind);
     /// An actor claims messages that have been idle for so long.
     void note_patience(Duration patience) { claim_thresholds_.insert(patience); }
     void add_promise(const PromiseTerms& terms);
@@ -93,8 +114,8 @@ public:
     /// Records a step of the process that runs. The moment has no step if that process is dying.
     Moment note(std::string_view event, const std::optional<std::string>& about,
                 const std::string& says);
-    Moment note(std::string_view event, std::string_view type, MessageId about,
-                model::Stored stored);
+    /// The same for an event that is kept as its bytes. It also shows `value` to the promises.
+    void store(const EventKind& kind, MessageId about, model::Stored stored, const void* value);
     void note_decision(std::string_view setting, MessageId about);
     /// Of what is about nothing, none.
     sim::Subject subject(const std::optional<std::string>& about) {
@@ -102,14 +123,14 @@ public:
     }
     /// The message of this name, if there is one.
     std::optional<sim::Subject> message(std::string_view about) const;
-    /// Of the table there are `more` rows about this now than there were.
-    void note_row(sim::NodeId server, const RowNote& row, sim::Subject about, int more);
+    /// Shows the promises a change of a row, which has been recorded as this step.
+    void note_row(std::size_t table, RowChange change, const Moment& moment);
 
     // For the referee.
 
     /// When anything last happened about a message.
     sim::Instant last_progress() const { return last_progress_; }
-    std::uint64_t sent() const { return sent_; }
+    std::uint64_t sent() const { return has_workload() ? arrivals_.sent() : sent_; }
     bool is_claim_threshold(Duration time) const { return claim_thresholds_.contains(time); }
     Duration longest_patience() const {
         return claim_thresholds_.empty() ? Duration{} : *claim_thresholds_.rbegin();
@@ -127,37 +148,55 @@ private:
         bool is_planned = false;
     };
 
+    struct RowEvent {
+        PromiseBook::Channel channel = 0;
+        const void* value = nullptr;
+    };
+    struct Table {
+        std::string name;
+        PromiseBook::Channel channel = 0;
+        std::vector<RowEvent> counts_as = {};
+    };
+
     void look_at_keys() const;
+    void add_sender();
+    /// `use` says what names the table, for the error if there is none.
+    Table& table_named(std::string_view name, std::string_view use);
+    /// Its place among the declared settings. `call` is for the error if there is none.
+    std::size_t setting_named(std::string_view name, std::string_view call) const;
     void plan_messages();
     void observe(const sim::Step& step) override;
     void send_named_messages(sim::Process& self);
-    void send_workload(sim::Process& self);
     /// Null if the process that runs is dying.
     static sim::Process* recorder_of(std::string_view event);
 
     const scenarios::Scenario& scenario_;
     const scenarios::Plan& plan_;
     sim::World world_;
+    const Declared* known_;
     Declared declared_;
     std::vector<const model::Part*> parts_;
     model::StepTable kinds_;
-    std::set<std::string, std::less<>> tables_;
+    std::vector<Table> tables_;
+    std::vector<model::Chose> decisions_;  // By setting, from its first decision on.
 
     std::vector<NamedMessage> messages_;
     std::map<std::string, sim::Subject, std::less<>> by_key_;  // Named messages only.
     std::set<std::string> contents_;                           // Known contents of named messages.
-    std::function<void(const Arrival&)> send_;
-    std::uint32_t series_ = 0;                         // The workload series.
-    std::vector<const scenarios::Message*> arrivals_;  // In the order of their instants.
+    std::string sender_{outside};
+    std::function<void()> send_workload_;
+    std::uint32_t series_ = 0;  // The workload series.
+    ArrivalFeed arrivals_;
     std::size_t next_message_ = 0;
     properties::Inputs inputs_;
 
-    std::map<std::string, std::string, std::less<>> types_;  // Of the events, by their names.
+    std::vector<const EventKind*> met_;
+    std::vector<KnownEvent> events_;  // By EventKind::index.
     PromiseBook promises_{world_, inputs_};
     std::deque<std::uint64_t> totals_;
     std::deque<std::uint64_t> paths_;
     std::uint64_t noted_ = 0;
-    std::uint64_t sent_ = 0;
+    std::uint64_t sent_ = 0;  // Named messages only.
     std::uint64_t throws_ = 0;
     std::set<Duration> claim_thresholds_;
     sim::Instant last_progress_{};

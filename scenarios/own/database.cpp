@@ -34,40 +34,86 @@ public:
           connection_(self.world().network().connect(self.node(), server.node())),
           timeout_(timeout) {}
 
-    Outcome<SqlAnswer> send(const own::Query& query) {
+    Outcome<SqlAnswer> query(std::string_view sql, std::span<const SqlValue> parameters) {
+        const own::Query query = server_.sql().query(sql, parameters);
         const own::OneAtATime::Turn turn(turns_);
-        const database::AnyStatement& statement = query.statement;
+        const auto outcome = send(query.statement, {}, server_.message_in(query.values));
+        if (!outcome.arrived()) return Outcome<SqlAnswer>(outcome.fate());
+        return Outcome<SqlAnswer>(answer_of(query, outcome.value()));
+    }
+
+    Outcome<BatchAnswer> execute_batch(std::string_view sql, std::span<const SqlValue> parameters) {
+        const std::size_t width = server_.sql().parameter_count(sql);
+        if (width == 0 || parameters.size() % width != 0)
+            throw std::logic_error(
+                fmt::format("execute_batch() needs whole groups of parameters: found {} for a "
+                            "statement with {}",
+                            parameters.size(), width));
+        std::vector<database::Statement> batch;
+        batch.reserve(parameters.size() / width);
+        std::optional<sim::Subject> message;
+        for (; !parameters.empty(); parameters = parameters.subspan(width)) {
+            const own::Query& query = server_.sql().query(sql, parameters.first(width));
+            if (std::holds_alternative<database::Select>(query.statement))
+                throw std::logic_error(
+                    "execute_batch() takes INSERT, UPDATE or DELETE, not SELECT");
+            if (!message) message = server_.message_in(query.values);
+            batch.push_back(query.statement);
+        }
+        const own::OneAtATime::Turn turn(turns_);
+        if (is_cut_off_) return Outcome<BatchAnswer>(sim::Fate::refused);
+        if (!is_in_transaction_)
+            throw std::logic_error("execute_batch() needs a transaction: send BEGIN first");
+        if (batch.empty()) return Outcome<BatchAnswer>(BatchAnswer{});
+        const database::Statement first = batch.front();
+        const auto outcome = send(first, std::move(batch), message);
+        if (!outcome.arrived()) return Outcome<BatchAnswer>(outcome.fate());
+        BatchAnswer answer{.error = error_of(outcome.value())};
+        answer.affected.reserve(outcome->rows.size());
+        for (std::size_t row = 0; row < outcome->rows.size(); ++row)
+            answer.affected.push_back(static_cast<std::uint64_t>(outcome->rows[row][0].integer()));
+        return Outcome<BatchAnswer>(std::move(answer));
+    }
+
+private:
+    const own::Tables& tables() const { return server_.tables(); }
+
+    /// Sends the statement, or the batch that starts with it.
+    Outcome<database::Result> send(const database::Statement& statement,
+                                   std::vector<database::Statement> batch,
+                                   std::optional<sim::Subject> message) {
         const bool begins = std::holds_alternative<database::Begin>(statement);
         const bool ends = std::holds_alternative<database::Commit>(statement) ||
                           std::holds_alternative<database::Rollback>(statement);
         if (is_cut_off_) {
             is_cut_off_ = !begins && !ends;
-            if (!begins) return Outcome<SqlAnswer>(sim::Fate::refused);
+            if (!begins) return Outcome<database::Result>(sim::Fate::refused);
         }
-        if (const auto message = server_.message_in(query.values)) about_ = *message;
-        auto outcome = sim::request(
-            *sim::Process::current(), server_.exchanges(),
-            {.connection = connection_,
-             .operation = server_.operation_of(query.statement),
-             .subject = about_,
-             .timeout = timeout_,
-             .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
-                                              : sim::Network::Continuity::any_session},
-            [&](model::DatabaseRequest& slot) { slot.unprepared() = query.statement; });
+        if (message) about_ = *message;
+        auto outcome =
+            sim::request(*sim::Process::current(), server_.exchanges(),
+                         {.connection = connection_,
+                          .operation = server_.operation_of(statement),
+                          .subject = about_,
+                          .timeout = timeout_,
+                          .continuity = is_in_transaction_ ? sim::Network::Continuity::same_session
+                                                           : sim::Network::Continuity::any_session},
+                         [&](model::DatabaseRequest& slot) {
+                             slot.unprepared() = statement;
+                             slot.batch = std::move(batch);
+                         });
         if (!outcome.arrived()) is_cut_off_ = (begins || is_in_transaction_) && !ends;
         is_in_transaction_ = outcome.arrived() && !ends && (begins || is_in_transaction_);
         if (!is_in_transaction_) about_ = sim::Subject::none;
-        if (!outcome.arrived()) return Outcome<SqlAnswer>(outcome.fate());
-        return Outcome<SqlAnswer>(answer_of(query, outcome.value()));
+        return outcome;
     }
 
-    const own::Tables& tables() const { return server_.tables(); }
+    static std::string error_of(const database::Result& result) {
+        return result.ok() ? "" : fmt::format("{} {}", code(result.state), name(result.state));
+    }
 
-private:
     SqlAnswer answer_of(const own::Query& query, const database::Result& result) const {
-        SqlAnswer answer{.error = {}, .affected = result.affected};
-        if (!result.ok())
-            answer.error = fmt::format("{} {}", code(result.state), name(result.state));
+        SqlAnswer answer{.error = error_of(result), .affected = result.affected};
         const auto* const select = std::get_if<database::Select>(
             &static_cast<const database::AnyStatement&>(query.statement));
         if (select == nullptr || !result.ok()) return answer;
@@ -98,12 +144,18 @@ private:
 
 Outcome<SqlAnswer> DatabaseClient::query(std::string_view sql,
                                          std::initializer_list<SqlValue> parameters) {
-    return connection_->send(own::read_query(connection_->tables(), sql,
-                                             std::span(parameters.begin(), parameters.size())));
+    return connection_->query(sql, std::span(parameters.begin(), parameters.size()));
 }
 
-Database::Database(System& system, std::string_view tables)
-    : server_(std::make_unique<own::DatabaseServer>(system.backstage(), own::read_tables(tables))) {
+Outcome<BatchAnswer> DatabaseClient::execute_batch(std::string_view sql,
+                                                   std::span<const SqlValue> parameters) {
+    return connection_->execute_batch(sql, parameters);
+}
+
+Database::Database(System& system, std::string_view tables, const DatabaseOptions& options)
+    : server_(std::make_unique<own::DatabaseServer>(
+          system.backstage(), own::SqlCache::of(tables),
+          static_cast<std::size_t>(std::max(options.max_connections, 0)))) {
     if (system.world().find_node(model::postgres_node_name))
         throw std::logic_error("a system has one database at most");
     server_->attach(system.add_node(*server_,

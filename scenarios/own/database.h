@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,21 @@ struct SqlAnswer {
     const SqlValue& at(std::size_t row, std::string_view column) const;
 };
 
+/// What the server answered to a batch.
+struct BatchAnswer {
+    std::string error;  ///< Of the statement that ended the batch; empty if all succeeded.
+    /// For each statement that succeeded, the number of rows that it affected.
+    std::vector<std::uint64_t> affected = {};
+
+    bool ok() const { return error.empty(); }
+};
+
+struct DatabaseOptions {
+    /// How many clients can be connected at a time. PostgreSQL's default of 100 includes three that
+    /// are reserved for superusers.
+    int max_connections = 97;
+};
+
 class DatabaseConnection;
 
 /// A connection of the actor that made it, one statement at a time. Copies share it.
@@ -46,6 +62,10 @@ public:
     /// what follows up to its COMMIT or ROLLBACK, or the next BEGIN: the server has rolled back, or
     /// will.
     Outcome<SqlAnswer> query(std::string_view sql, std::initializer_list<SqlValue> parameters = {});
+    /// Runs an INSERT, UPDATE or DELETE once for each group of parameters, in one request, like
+    /// JDBC's executeBatch. It can wait for locks in the middle, and stops at the first error.
+    /// Faults address it by its first message. Throws std::logic_error outside a transaction.
+    Outcome<BatchAnswer> execute_batch(std::string_view sql, std::span<const SqlValue> parameters);
 
 private:
     std::shared_ptr<DatabaseConnection> connection_;
@@ -56,7 +76,7 @@ private:
 class Database {
 public:
     /// `tables` creates them: `CREATE TABLE payments (order_id text PRIMARY KEY, cents bigint)`.
-    Database(System& system, std::string_view tables);
+    Database(System& system, std::string_view tables, const DatabaseOptions& options = {});
     ~Database();
     Database(const Database&) = delete;
     Database& operator=(const Database&) = delete;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <chrono>
 #include <string>
 #include <utility>
 
@@ -18,32 +17,17 @@ namespace database = model::database;
 
 namespace {
 
-/// As PostgreSQL shows it: `2026-01-01 00:00:02.057000+00`.
-std::string instant_text(std::int64_t microseconds) {
-    const std::chrono::sys_time<std::chrono::microseconds> time{
-        std::chrono::microseconds{microseconds}};
-    const auto day = std::chrono::floor<std::chrono::days>(time);
-    const std::chrono::year_month_day date{day};
-    const std::chrono::hh_mm_ss clock{time - day};
-    return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:06}+00",
-                       static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
-                       static_cast<unsigned>(date.day()), clock.hours().count(),
-                       clock.minutes().count(), clock.seconds().count(),
-                       clock.subseconds().count());
-}
-
-std::string column_text(const database::Value& value, const ColumnTraits& traits = {}) {
-    if (value.is_null()) return "null";
-    if (value.is_text()) return std::string(value.text());
-    return traits.is_instant ? instant_text(value.integer()) : std::to_string(value.integer());
-}
-
 /// What can be done to each table.
 constexpr std::array<std::string_view, 4> verbs = {"INSERT", "SELECT", "UPDATE", "DELETE"};
 
+/// How each RowChange reads in front of `row in payments`.
+constexpr std::array<std::string_view, 6> row_changes = {"",      "changed ", "deleted ",
+                                                         "lost ", "older ",   "older "};
+
 /// Keeps what a crash or a failover can take back, for any fault may be tried.
-database::Configuration forgetful_server(const Backstage& backstage) {
+database::Configuration forgetful_server(const Backstage& backstage, std::size_t connections) {
     database::Configuration configuration;
+    configuration.connection_limit = connections;
     configuration.retain =
         configuration.wal_flush_interval + backstage.longest_lag(scenarios::database_name);
     return configuration;
@@ -51,11 +35,14 @@ database::Configuration forgetful_server(const Backstage& backstage) {
 
 }  // namespace
 
-DatabaseServer::DatabaseServer(Backstage& backstage, Tables tables)
-    : DatabaseService(backstage.world(), tables.schema, forgetful_server(backstage), Replica::lags),
+DatabaseServer::DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql,
+                               std::size_t max_connections)
+    : DatabaseService(backstage.world(), sql->tables().schema,
+                      forgetful_server(backstage, max_connections), Replica::lags),
       backstage_(backstage),
-      tables_(std::move(tables)) {
-    for (const database::Table& table : tables_.schema.tables)
+      sql_(std::move(sql)),
+      names_(tables().schema.tables.size()) {
+    for (const database::Table& table : tables().schema.tables)
         for (const std::string_view verb : verbs)
             operations_.push_back(world().operation(fmt::format("{} {}", verb, table.name)));
 }
@@ -79,26 +66,28 @@ sim::OperationKind DatabaseServer::operation_of(const database::Statement& state
 
 std::optional<sim::Subject> DatabaseServer::message_in(database::RowView values) const {
     for (const database::Value& value : values)
-        if (const auto message = backstage_.message(column_text(value))) return message;
+        if (const auto message = value.is_text() ? backstage_.message(value.text())
+                                                 : backstage_.message(column_text(value)))
+            return message;
     return {};
 }
 
 std::string DatabaseServer::cell_text(std::size_t table, std::size_t column,
                                       const database::Value& value) const {
-    return column_text(value, tables_.traits[table][column]);
+    return column_text(value, tables().traits[table][column]);
 }
 
 void DatabaseServer::report(const database::Event& event) {
     std::visit(
         sim::overloaded{
             [&](const database::RowInserted& inserted) {
-                note("", inserted.table, inserted.row, 1);
+                note(RowChange::inserted, inserted.table, inserted.row);
             },
             [&](const database::RowUpdated& updated) {
-                note("changed ", updated.table, updated.after, 0);
+                note(RowChange::updated, updated.table, updated.after);
             },
             [&](const database::RowDeleted& deleted) {
-                note("deleted ", deleted.table, deleted.row, -1);
+                note(RowChange::deleted, deleted.table, deleted.row);
             },
             [&](const database::Forgotten& forgotten) { forget(forgotten); },
             [&](const database::RolledBack& rolled_back) { report_rollback(rolled_back); },
@@ -107,19 +96,56 @@ void DatabaseServer::report(const database::Event& event) {
 }
 
 void DatabaseServer::forget(const database::Forgotten& forgotten) {
-    if (forgotten.kept.empty()) return note("lost ", forgotten.table, forgotten.lost, -1);
-    note("older ", forgotten.table, forgotten.kept, forgotten.lost.empty() ? 1 : 0);
+    if (forgotten.kept.empty()) return note(RowChange::lost, forgotten.table, forgotten.lost);
+    note(forgotten.lost.empty() ? RowChange::restored : RowChange::reverted, forgotten.table,
+         forgotten.kept);
 }
 
-void DatabaseServer::note(std::string_view what, database::TableId id, database::RowView row,
-                          int more) {
-    const database::Table& table = tables_.schema.tables[index(id)];
+void DatabaseServer::note(RowChange change, database::TableId id, database::RowView row) {
+    const std::optional<sim::Subject> message = message_in(row);
+    // Fingerprints of systems with named messages include the first field as a subject in any case.
+    const sim::Subject about = message && backstage_.has_workload()
+                                   ? *message
+                                   : message.value_or(world().subject(column_text(row.front())));
+    const std::optional<RowChanged> step =
+        backstage_.has_workload() ? packed(change, index(id), row, about) : std::nullopt;
+    const sim::StepNumber number =
+        step ? world().record(node(), about, *step)
+             : world().record(node(), about, as_text(change, index(id), row));
+    backstage_.note_row(index(id), change, {number, world().now(), about});
+}
+
+sim::Name DatabaseServer::title(RowChange change, std::size_t table) {
+    sim::Name& name = names_[table].titles[static_cast<std::size_t>(change)];
+    if (name == sim::Name::none)
+        name =
+            world().intern(fmt::format("{}row in {}", row_changes[static_cast<std::size_t>(change)],
+                                       tables().schema.tables[table].name));
+    return name;
+}
+
+std::optional<RowChanged> DatabaseServer::packed(RowChange change, std::size_t table,
+                                                 database::RowView row, sim::Subject about) {
+    if (names_[table].columns == sim::Name::none) {
+        std::string columns;
+        for (const database::Column& column : tables().schema.tables[table].columns) {
+            if (column.name.find('=') != std::string::npos) return {};
+            columns += column.name + '=';
+        }
+        names_[table].columns = world().intern(columns);
+    }
+    RowChanged step{.what = title(change, table), .columns = names_[table].columns, .fields = {}};
+    if (!pack_row(step, row, tables().traits[table], about, world())) return {};
+    return step;
+}
+
+model::Noted DatabaseServer::as_text(RowChange change, std::size_t table, database::RowView row) {
     std::string says;
     for (std::size_t column = 0; column < row.size(); ++column)
-        says += fmt::format("{}{}={}", says.empty() ? "" : " ", table.columns[column].name,
-                            column_text(row[column], tables_.traits[index(id)][column]));
-    const sim::Subject about = message_in(row).value_or(world().subject(column_text(row.front())));
-    backstage_.note_row(node(), {.what = what, .table = table.name, .says = says}, about, more);
+        says += fmt::format("{}{}={}", says.empty() ? "" : " ",
+                            tables().schema.tables[table].columns[column].name,
+                            cell_text(table, column, row[column]));
+    return {.what = title(change, table), .how = world().intern(says)};
 }
 
 }  // namespace redeliver::own

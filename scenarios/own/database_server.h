@@ -1,25 +1,29 @@
 #pragma once
 
+#include <array>
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <vector>
 
 #include "model/database/part/service.h"
 #include "model/database/server/snapshot.h"
-#include "scenarios/own/sql.h"
+#include "scenarios/own/backstage.h"
+#include "scenarios/own/row_step.h"
+#include "scenarios/own/sql_cache.h"
 #include "sim/operation.h"
 
 namespace redeliver::own {
-
-class Backstage;
 
 /// The database of a system of one's own. Whatever is committed to its tables is told as steps, and
 /// counts for promises about rows.
 class DatabaseServer final : public model::DatabaseService {
 public:
-    DatabaseServer(Backstage& backstage, Tables tables);
+    DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql,
+                   std::size_t max_connections);
 
-    const Tables& tables() const { return tables_; }
+    const Tables& tables() const { return sql_->tables(); }
+    SqlCache& sql() { return *sql_; }
 
     /// `INSERT payments`, `COMMIT`
     sim::OperationKind operation_of(const model::database::Statement& statement) const;
@@ -31,12 +35,23 @@ private:
                           const model::database::Value& value) const override;
     void report(const model::database::Event& event) override;
     void forget(const model::database::Forgotten& forgotten);
-    /// `more`: by how many rows there are more than before.
-    void note(std::string_view what, model::database::TableId id, model::database::RowView row,
-              int more);
+    void note(RowChange change, model::database::TableId id, model::database::RowView row);
+    /// `deleted row in payments`
+    sim::Name title(RowChange change, std::size_t table);
+    /// Nothing if the row does not fit into a step.
+    std::optional<RowChanged> packed(RowChange change, std::size_t table,
+                                     model::database::RowView row, sim::Subject about);
+    model::Noted as_text(RowChange change, std::size_t table, model::database::RowView row);
+
+    /// The texts of one table's steps, interned at their first use.
+    struct TableNames {
+        std::array<sim::Name, static_cast<std::size_t>(RowChange::restored) + 1> titles{};
+        sim::Name columns{};
+    };
 
     Backstage& backstage_;
-    Tables tables_;
+    std::shared_ptr<SqlCache> sql_;
+    std::vector<TableNames> names_;
     std::vector<sim::OperationKind> operations_;  ///< Of each table as many as there are verbs.
 };
 

@@ -12,6 +12,7 @@
 #include "scenarios/format/fields.h"
 #include "scenarios/json/units.h"
 #include "scenarios/own/own_referee.h"
+#include "scenarios/own/row_step.h"
 
 namespace redeliver::own {
 
@@ -28,6 +29,8 @@ namespace {
 /// circles.
 constexpr std::uint64_t most_events = 2'000'000;
 constexpr std::uint64_t events_each = 200;
+/// Heartbeats, polls and replica fetches of one node in a second: a request every 40 ms.
+constexpr std::uint64_t background_events = 100;
 
 /// `payer-1, payer-2 with redis, card.`
 std::string members_text(const std::vector<scenarios::Member>& members) {
@@ -49,6 +52,24 @@ bool has_same_shape(const Declared& one, const Declared& other) {
     return one.parts == other.parts && one.totals == other.totals &&
            std::ranges::equal(one.paths, other.paths, {}, name, name) &&
            one.promises.size() == other.promises.size();
+}
+
+std::vector<std::string> promises_to_hold(const std::vector<properties::PromiseInfo>& all,
+                                          std::optional<std::span<const std::string_view>> chosen) {
+    std::vector<std::string> names;
+    names.reserve(all.size());
+    for (const properties::PromiseInfo& each : all) names.emplace_back(each.name);
+    if (!chosen) return names;
+    for (const std::string_view name : *chosen)
+        if (std::ranges::count(names, name) == 0)
+            throw std::logic_error(
+                fmt::format("default_promises names '{}', but the promises are {}", name,
+                            fmt::join(names, ", ")));
+    // The first, nobody_throws, always stays: a trial with an exception must not pass.
+    std::erase_if(names, [&](const std::string& name) {
+        return name != all.front().name && std::ranges::count(*chosen, name) == 0;
+    });
+    return names;
 }
 
 }  // namespace
@@ -74,8 +95,8 @@ void listen_to_trials(TrialListener listener) { trial_listener = std::move(liste
 OwnKind::OwnKind(std::string name, Backstage::Make make, const Traits& traits)
     : name_(std::move(name)), make_(std::move(make)), traits_(traits), usual_(declared({})) {
     for (const DeclaredSetting& each : usual_.settings) settings_.push_back(each.setting);
-    for (const properties::PromiseInfo& each : usual_.promises)
-        promise_names_.emplace_back(each.name);
+    promise_names_ = promises_to_hold(usual_.promises, traits.default_promises);
+    if (usual_.workload) steps_.add(row_steps());
     for (const model::PartInfo* const part : usual_.parts) steps_.add(part->steps, part->replies);
 }
 
@@ -92,7 +113,7 @@ const Declared& OwnKind::declared(const std::map<std::string, std::string>& sett
     scenario.settings = settings;
     const scenarios::Plan nothing{.messages = {}, .faults = {}};
     sim::StackPool stacks;
-    const Backstage backstage(make_, scenario, nothing, 1, stacks, {});
+    const Backstage backstage(make_, scenario, nothing, 1, stacks, {}, nullptr);
     if (!settings.empty() && !has_same_shape(backstage.declared(), usual_))
         throw std::logic_error(fmt::format(
             "the settings of {} must not change its parts, promises, totals or rare paths", name_));
@@ -107,16 +128,27 @@ std::vector<std::string> OwnKind::operations(const Scenario& scenario) const {
     return declared(scenario.settings).operations;
 }
 
-std::set<Duration> OwnKind::durations(const Scenario& scenario) const {
-    std::set<Duration> waits;
+Durations OwnKind::durations(const Scenario& scenario) const {
+    Durations all;
     for (const DeclaredSetting& each : usual_.settings) {
-        if (each.kind != DeclaredSetting::Kind::duration) continue;
-        const auto set = scenario.settings.find(each.setting.path);
-        const std::string& value =
-            set == scenario.settings.end() ? each.setting.usual : set->second;
-        waits.insert(scenarios::json::parse_duration(value).value_or(0s));
+        if (each.timer == About::Timer::no) continue;
+        const Duration value =
+            scenarios::json::parse_duration(each.value_in(scenario.settings)).value_or(0s);
+        if (each.timer == About::Timer::yes) all.timers.insert(value);
+        // Zero switches a threshold off.
+        if (each.timer == About::Timer::threshold && value > 0s) all.thresholds.insert(value);
     }
-    return waits;
+    return all;
+}
+
+QuietLimits OwnKind::quiet_limits(const Scenario& scenario) const {
+    const Durations all = durations(scenario);
+    QuietLimits limits;
+    limits.at_rest = std::max(scenario.quiet, 2 * longest_of(all.timers));
+    limits.with_work_left = limits.at_rest + declared(scenario.settings).longest_wait;
+    if (!all.thresholds.empty())
+        limits.with_work_left = std::max(limits.with_work_left, 2 * longest_of(all.thresholds));
+    return limits;
 }
 
 Duration OwnKind::claimed_after(const Scenario& scenario) const {
@@ -137,10 +169,14 @@ Duration OwnKind::claimed_after(const Scenario& scenario) const {
 }
 
 scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
-    std::set<Duration> waits = durations(scenario);
-    // Otherwise no pause would last until somebody else takes the message.
-    if (const Duration claimed = claimed_after(scenario); claimed > longest_of(waits))
-        waits.insert(claimed);
+    const Durations declared = durations(scenario);
+    std::set<Duration> waits = declared.thresholds;
+    if (waits.empty()) {
+        waits = declared.timers;
+        // Otherwise no pause would last until somebody else takes the message.
+        if (const Duration claimed = claimed_after(scenario); claimed > longest_of(waits))
+            waits.insert(claimed);
+    }
     scenarios::Thresholds thresholds{.worker_request = 1s,
                                      .shortest_request = 1s,
                                      .longest_request = 1s,
@@ -150,39 +186,11 @@ scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
 }
 
 void OwnKind::fields(scenarios::json::Fields& in, Scenario& scenario) const {
-    std::map<std::string, std::string>& settings = scenario.settings;
-    for (const DeclaredSetting& each : usual_.settings) {
-        const std::string& path = each.setting.path;
-        const auto set = settings.find(path);
-        std::string value = set == settings.end() ? each.setting.usual : set->second;
-        switch (each.kind) {
-        case DeclaredSetting::Kind::duration: {
-            Duration duration = scenarios::json::parse_duration(value).value_or(0s);
-            in.duration(path, duration, {.least = Duration{each.least}});
-            value = scenarios::json::duration_text(duration);
-            break;
-        }
-        case DeclaredSetting::Kind::number: {
-            auto number = static_cast<std::uint64_t>(std::stoll(value));
-            in.number(path, number,
-                      {static_cast<std::uint64_t>(each.least), std::uint64_t{1} << 30});
-            value = std::to_string(number);
-            break;
-        }
-        case DeclaredSetting::Kind::word: {
-            const std::vector<std::string>& words = each.setting.words;
-            const std::vector<std::string_view> views(words.begin(), words.end());
-            const auto current =
-                static_cast<std::size_t>(std::ranges::find(words, value) - words.begin());
-            value = words[in.choose(path, current, views)];
-            break;
-        }
-        }
-        if (value == each.setting.usual) {
-            settings.erase(path);
-        } else {
-            settings[path] = value;
-        }
+    for (const DeclaredSetting& each : usual_.settings) each.field(in, scenario.settings);
+    try {
+        declared(scenario.settings);
+    } catch (const Refusal& refusal) {
+        in.reject(refusal.setting(), refusal.what());
     }
 }
 
@@ -219,14 +227,29 @@ std::optional<std::uint32_t> OwnKind::message_about(const Scenario& scenario,
     return static_cast<std::uint32_t>(found - messages.begin()) + 1;
 }
 
+std::uint64_t OwnKind::event_limit(const Scenario& scenario, const scenarios::Plan& plan) const {
+    const std::uint64_t limit = std::max(most_events, events_each * plan.messages.size());
+    const auto has_background = [](const model::PartInfo* part) {
+        return !part->background.empty();
+    };
+    if (std::ranges::none_of(usual_.parts, has_background)) return limit;
+    // Background traffic goes on for as long as the trial does, whatever becomes of the messages.
+    Duration busy = faults_until(scenario);
+    for (const scenarios::Message& message : plan.messages)
+        busy = std::max(busy, message.at.time_since_epoch());
+    const auto seconds =
+        static_cast<std::uint64_t>((busy + quiet_limits(scenario).with_work_left) / 1s);
+    return limit + background_events * seconds * declared(scenario.settings).members.size();
+}
+
 std::unique_ptr<scenarios::Deployment> OwnKind::deploy(const Scenario& scenario,
                                                        const scenarios::Plan& plan,
                                                        std::uint64_t seed, sim::StackPool& stacks,
                                                        sim::World::Budget budget) const {
-    budget.events =
-        std::min(budget.events, std::max(most_events, events_each * plan.messages.size()));
+    budget.events = std::min(budget.events, event_limit(scenario, plan));
     if (trial_listener) trial_listener(scenario, plan, seed);
-    return std::make_unique<Backstage>(make_, scenario, plan, seed, stacks, budget);
+    return std::make_unique<Backstage>(make_, scenario, plan, seed, stacks, budget,
+                                       &declared(scenario.settings));
 }
 
 std::unique_ptr<scenarios::Referee> OwnKind::make_referee() const {

@@ -3,7 +3,9 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,21 @@ struct Traits {
     std::span<const scenarios::EmbeddedFile> stories = {};
     /// It keeps no global state, so its trials can run side by side.
     bool runs_in_threads = false;
+    /// The promises that must hold in a story that names none, besides `nobody_throws`. Without
+    /// such a list, all must hold.
+    std::optional<std::span<const std::string_view>> default_promises = {};
+};
+
+/// The durations that a system declares, with the values of one story. See About::Timer.
+struct Durations {
+    std::set<Duration> timers;
+    std::set<Duration> thresholds;
+};
+
+/// How long a trial may make no progress before it ends.
+struct QuietLimits {
+    Duration at_rest{};  ///< If no broker has a backlog and no process is busy.
+    Duration with_work_left{};
 };
 
 /// The longest of a system's durations, or a minute if it has none.
@@ -52,8 +69,8 @@ public:
     }
     std::vector<scenarios::Member> members(const scenarios::Scenario& scenario) const override;
     std::vector<std::string> operations(const scenarios::Scenario& scenario) const override;
-    /// Its settings that are durations.
-    std::set<Duration> durations(const scenarios::Scenario& scenario) const;
+    Durations durations(const scenarios::Scenario& scenario) const;
+    QuietLimits quiet_limits(const scenarios::Scenario& scenario) const;
     /// Runs the system once without faults, for a threshold may be a constant in its code.
     scenarios::Thresholds thresholds(const scenarios::Scenario& scenario) const override;
     void fields(scenarios::json::Fields& in, scenarios::Scenario& scenario) const override;
@@ -87,6 +104,8 @@ private:
     const Declared& declared(const std::map<std::string, std::string>& settings) const;
     /// The longest idle time that its actors claim by in a trial without faults.
     Duration claimed_after(const scenarios::Scenario& scenario) const;
+    std::uint64_t event_limit(const scenarios::Scenario& scenario,
+                              const scenarios::Plan& plan) const;
 
     std::string name_;
     std::string program_ = "redeliver";
@@ -113,6 +132,8 @@ OwnKind& kind_of() {
                 traits.stories = S::stories();
             if constexpr (requires { traits.runs_in_threads = S::runs_in_threads; })
                 traits.runs_in_threads = S::runs_in_threads;
+            if constexpr (requires { traits.default_promises.emplace(S::default_promises); })
+                traits.default_promises.emplace(S::default_promises);
             return traits;
         }());
     return kind;

@@ -20,11 +20,11 @@ constexpr Duration nap = 1s;
 void OwnReferee::watch(scenarios::Deployment& deployment, const scenarios::Scenario& scenario,
                        const scenarios::Plan& plan, Judges) {
     backstage_ = &dynamic_cast<Backstage&>(deployment);
-    durations_ = kind_.durations(scenario);
+    timers_ = kind_.durations(scenario).timers;
     messages_ = plan.messages.size();
     faults_until_ = sim::at(faults_until(scenario));
-    quiet_ = std::max(scenario.quiet, 2 * longest_of(durations_));
-    next_look_ = last_other_poll_ = {};
+    quiet_ = kind_.quiet_limits(scenario);
+    next_look_ = after_deadline_ = last_other_poll_ = {};
     looked_restful_.reset();
     deployment.world().recorder().add_sink(*this, sim::kinds_of<sim::Sent>);
 }
@@ -54,7 +54,7 @@ bool OwnReferee::may_end_early(sim::Instant now) const {
         std::ranges::count(members, scenarios::Role::broker, &scenarios::Member::role) == 0)
         return false;
     // With an empty backlog, a claim has nothing to wait for. Any other duration may be a timer.
-    return std::ranges::all_of(durations_, [&](Duration each) {
+    return std::ranges::all_of(timers_, [&](Duration each) {
         return backstage_->is_claim_threshold(each) || now >= progress + each + breather;
     });
 }
@@ -71,10 +71,15 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
             return sim::Ending::settled;
         looked_restful_ = is_at_rest ? std::optional(now) : std::nullopt;
     }
+    const bool is_at_rest = looked_restful_ > progress;
     // A worker may keep its idle threshold in a constant.
-    const Duration quiet = std::max(quiet_, 2 * backstage_->longest_patience());
-    if (now < std::max(progress, faults_until_) + quiet || backlog().next_deadline > now) return {};
-    return looked_restful_ > progress ? sim::Ending::settled : sim::Ending::quiet;
+    const Duration quiet = std::max(is_at_rest ? quiet_.at_rest : quiet_.with_work_left,
+                                    2 * backstage_->longest_patience());
+    if (now < std::max(progress, faults_until_) + quiet) return {};
+    if (const auto deadline = backlog().next_deadline; deadline > now)
+        after_deadline_ = *deadline + breather;
+    if (now < after_deadline_) return {};
+    return is_at_rest ? sim::Ending::settled : sim::Ending::quiet;
 }
 
 }  // namespace redeliver::own

@@ -11,7 +11,8 @@ namespace redeliver::own {
 ///
 /// Only a broker can say that it holds no work. So a trial ends within seconds only if the system
 /// has a broker, every backlog is empty, and nobody polls any other server. Otherwise it ends after
-/// the story's `quiet` time without progress, or twice the longest declared duration.
+/// the story's `quiet` time without progress, or twice the longest declared timer. While work is
+/// left, it also waits for thresholds, for System::wait_for and for the brokers' deadlines.
 class OwnReferee final : public scenarios::Referee, private sim::StepSink {
 public:
     explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
@@ -32,13 +33,15 @@ private:
 
     const OwnKind& kind_;
     Backstage* backstage_ = nullptr;
-    std::set<Duration> durations_;
+    std::set<Duration> timers_;
     std::size_t messages_ = 0;
     sim::Instant faults_until_{};
-    Duration quiet_{};
+    QuietLimits quiet_;
     /// The last poll of a server that is no broker.
     sim::Instant last_other_poll_{};
     mutable sim::Instant next_look_{};
+    /// A broker's deadline needs a moment to show as progress.
+    mutable sim::Instant after_deadline_{};
     mutable std::optional<sim::Instant> looked_restful_;
 };
 

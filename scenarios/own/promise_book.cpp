@@ -55,9 +55,12 @@ void PromiseBook::add(const PromiseTerms& terms) {
     using enum PromiseTerms::Wants;
     const std::string event = terms.table.empty() ? terms.event : "row in " + terms.table;
     const std::string stem = snake_case(terms.table.empty() ? terms.event : terms.table);
+    const Channel effect = channel(event);
     const auto promise = [&](std::string_view ending, std::string sentence,
                              std::unique_ptr<DeliveryPromise> fold) {
-        add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).event = event;
+        add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).effect =
+            effect;
+        audiences_[effect].entries.insert(entries_.size() - 1);
     };
     const auto count = [&](std::string_view ending, std::string sentence,
                            EffectCount::Wants wants) {
@@ -65,6 +68,15 @@ void PromiseBook::add(const PromiseTerms& terms) {
         const EffectCount* const counts = fold.get();
         promise(ending, std::move(sentence), std::move(fold));
         entries_.back().count = counts;
+    };
+    const auto ordered = [&](properties::InOrder::Of order, std::string_view verb) {
+        promise("in_order",
+                fmt::format("Messages with the same key have their first {} in the order in which "
+                            "they were {}.",
+                            event, verb),
+                std::make_unique<properties::InOrder>(
+                    inputs_, [this](sim::Subject message) { return world_.text(message); }, event,
+                    order));
     };
     switch (terms.wants) {
     case at_most_one:
@@ -81,14 +93,8 @@ void PromiseBook::add(const PromiseTerms& terms) {
             "none_lost",
             fmt::format("Every published message has a {} or is dead-lettered in the end.", event),
             std::make_unique<properties::NoneLost>(event));
-    case in_order:
-        return promise(
-            "in_order",
-            fmt::format("Messages with the same key have their first {} in the order in which they "
-                        "were published.",
-                        event),
-            std::make_unique<properties::InOrder>(
-                inputs_, [this](sim::Subject message) { return world_.text(message); }, event));
+    case in_order: return ordered(properties::InOrder::Of::publication, "published");
+    case in_sent_order: return ordered(properties::InOrder::Of::sending, "sent");
     case in_time:
         return promise("in_time",
                        fmt::format("Every message has a {} or is dead-lettered within {}.", event,
@@ -118,7 +124,16 @@ void PromiseBook::add(std::string name, std::string sentence, std::string_view e
     Entry& entry = known != entries_.end() ? *known
                                            : add(std::move(name), std::move(sentence),
                                                  std::make_unique<DeliveryPromise>());
-    entry.checks.emplace_back(event, std::move(found));
+    const Channel checked = channel(event);
+    entry.checks.emplace_back(checked, std::move(found));
+    audiences_[checked].entries.insert(static_cast<std::size_t>(&entry - entries_.data()));
+}
+
+PromiseBook::Channel PromiseBook::channel(std::string_view event) {
+    const auto known = std::ranges::find(audiences_, event, &Audience::event);
+    if (known != audiences_.end()) return static_cast<Channel>(known - audiences_.begin());
+    audiences_.push_back({std::string(event)});
+    return audiences_.size() - 1;
 }
 
 std::vector<properties::PromiseInfo> PromiseBook::infos() const {
@@ -128,15 +143,21 @@ std::vector<properties::PromiseInfo> PromiseBook::infos() const {
     return all;
 }
 
+void PromiseBook::on_sent(sim::Subject message) {
+    for (const Entry& entry : entries_) entry.fold->on_sent(message);
+}
+
 void PromiseBook::on_broker(model::Meaning meaning, const properties::Occurrence& when) {
     for (const Entry& entry : entries_) entry.fold->on_broker(meaning, when);
 }
 
+bool PromiseBook::is_usable(const Moment& moment) const {
+    return moment.known == Moment::Known::said ||
+           (moment.known == Moment::Known::by_text &&
+            (inputs_.planned.empty() || inputs_.messages.get(moment.subject).is_known));
+}
+
 std::string PromiseBook::why_unusable(std::string_view event, const Moment& moment) const {
-    const bool fits = moment.known == Moment::Known::said ||
-                      (moment.known == Moment::Known::by_text &&
-                       (inputs_.planned.empty() || inputs_.messages.get(moment.subject).is_known));
-    if (fits) return {};
     const std::string how = fmt::format("say std::string about(const {}&) beside it", event);
     if (moment.known == Moment::Known::unknown)
         return fmt::format("{} has no text that tells which message it is about; {}", event, how);
@@ -144,19 +165,21 @@ std::string PromiseBook::why_unusable(std::string_view event, const Moment& mome
                        world_.text(moment.subject), how);
 }
 
-void PromiseBook::on_event(std::string_view event, const Moment& moment, int change,
-                           const void* value) {
+void PromiseBook::on_event(Channel channel, const Moment& moment, int change, const void* value) {
     const properties::Occurrence when{moment.step, moment.at, moment.subject};
-    for (Entry& entry : entries_) {
+    for (const std::size_t index : audiences_[channel].entries) {
+        Entry& entry = entries_[index];
         for (const auto& [wanted, found] : entry.checks) {
-            if (wanted != event) continue;
+            if (wanted != channel || change < 0) continue;
             entry.fold->matters();
             if (auto evidence = found(value)) entry.fold->violate(when, *std::move(evidence));
         }
-        if (entry.event != event) continue;
-        std::string why = why_unusable(event, moment);
-        if (why.empty() && entry.count != nullptr) entry.fold->matters();
-        if (entry.why_untested.empty()) entry.why_untested = std::move(why);
+        if (entry.effect != channel) continue;
+        if (is_usable(moment)) {
+            if (entry.count != nullptr) entry.fold->matters();
+        } else if (entry.why_untested.empty()) {
+            entry.why_untested = why_unusable(audiences_[channel].event, moment);
+        }
         if (moment.known != Moment::Known::unknown) entry.fold->on_effect(when, change);
     }
 }
@@ -224,19 +247,22 @@ properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
         return outcomes;
     }
     for (const sim::Subject message : inputs_.planned) {
-        std::optional<sim::Instant> done_at;
+        const properties::Inputs::Message input = inputs_.messages.get(message);
         if (awaited != nullptr) {
-            if (const auto effects = awaited->effects().get(message); effects.count > 0)
-                done_at = effects.first_at;
-        } else if (const auto state = completion->states().get(message); state.is_done()) {
-            done_at = state.done_at;
-        } else if (!state.is_published) {
-            continue;  // No broker has accepted it.
+            if (const auto effects = awaited->effects().get(message); effects.count > 0) {
+                outcomes.waits.add(effects.first_at - input.sent_at);
+            } else {
+                ++outcomes.lost;
+                outcomes.waits.add_unanswered();
+            }
+            continue;
         }
-        if (done_at) {
-            outcomes.waits.add(*done_at - inputs_.messages.get(message).sent_at);
-        } else {
-            ++outcomes.lost;
+        // A dead letter is not lost, but it is no answer either. Poison is not waited for.
+        const auto state = completion->states().get(message);
+        if (state.is_owed() && !state.is_done()) ++outcomes.lost;
+        if (state.effects > 0) {
+            outcomes.waits.add(state.effect_at - input.sent_at);
+        } else if (!input.always_fails) {
             outcomes.waits.add_unanswered();
         }
     }

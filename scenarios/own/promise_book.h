@@ -1,8 +1,10 @@
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +21,9 @@ public:
     using EventCheck = std::function<std::optional<std::string>(const void* event)>;
     using EndCheck = std::function<std::optional<std::string>()>;
 
+    /// The number of an event's name.
+    using Channel = std::size_t;
+
     /// The first promise is that no process ends with an exception.
     PromiseBook(const sim::World& world, const properties::Inputs& inputs);
 
@@ -28,9 +33,12 @@ public:
     void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
     std::vector<properties::PromiseInfo> infos() const;
 
+    Channel channel(std::string_view event);
+
+    void on_sent(sim::Subject message);
     void on_broker(model::Meaning meaning, const properties::Occurrence& when);
     /// `value` is the event itself, or null for a row.
-    void on_event(std::string_view event, const Moment& moment, int change, const void* value);
+    void on_event(Channel channel, const Moment& moment, int change, const void* value);
     void on_exception(const Moment& moment, std::string evidence);
 
     /// `is_complete` says whether the trial had all the messages of the system.
@@ -42,22 +50,29 @@ private:
     struct Entry {
         properties::PromiseInfo info;
         std::unique_ptr<properties::DeliveryPromise> fold;
-        std::string event = {};  ///< That counts as the effect.
+        std::optional<Channel> effect = {};
         const properties::EffectCount* count = nullptr;
-        std::vector<std::pair<std::string, EventCheck>> checks = {};
+        std::vector<std::pair<Channel, EventCheck>> checks = {};
         EndCheck at_end = {};
         /// Why some of its events could not count.
         std::string why_untested = {};
     };
 
+    struct Audience {
+        std::string event;
+        std::set<std::size_t> entries = {};  ///< The promises that look at it.
+    };
+
     Entry& add(std::string name, std::string sentence,
                std::unique_ptr<properties::DeliveryPromise> fold);
-    /// Empty if the event can be tied to a message.
+    /// Whether the event can be tied to a message.
+    bool is_usable(const Moment& moment) const;
     std::string why_unusable(std::string_view event, const Moment& moment) const;
 
     const sim::World& world_;
     const properties::Inputs& inputs_;
     std::vector<Entry> entries_;
+    std::deque<Audience> audiences_;  // By channel.
 };
 
 /// The text, kept as long as the program.

@@ -44,6 +44,42 @@ std::optional<sim::Duration> interval_in(std::string_view text) {
     return amount * unit->length;
 }
 
+/// 0 if it is too large to be meant.
+std::size_t parameter_number(const SqlWords::Word& word) {
+    return word.text.size() > 3 ? 0 : std::stoul(word.text);
+}
+
+std::int64_t letters_in(std::string_view text) {
+    return std::ranges::count_if(text, [](char byte) { return (byte & 0xc0) != 0x80; });
+}
+
+/// PostgreSQL refuses to store what is too long or too large, and the model would not.
+void check_size(const database::Value& value, const Tables& tables, std::size_t table,
+                std::size_t column) {
+    const std::optional<std::int64_t> most = tables.traits[table][column].most;
+    if (!most || value.is_null()) return;
+    const std::int64_t size = value.is_text() ? letters_in(value.text()) : value.integer();
+    if (size >= -*most - 1 && size <= *most) return;
+    const std::string& name = tables.schema.tables[table].columns[column].name;
+    if (value.is_text())
+        throw std::logic_error(fmt::format("SQL: found a text of {} letters for {}, which takes {}",
+                                           size, name, *most));
+    throw std::logic_error(
+        fmt::format("SQL: found {} for {}, which takes {} to {}", size, name, -*most - 1, *most));
+}
+
+database::Term& bound_term(database::AnyStatement& statement, const Binding& binding) {
+    if (auto* const insert = std::get_if<database::Insert>(&statement))
+        return insert->row[binding.term];
+    if (auto* const select = std::get_if<database::Select>(&statement))
+        return select->where[binding.term].value;
+    if (auto* const removal = std::get_if<database::Delete>(&statement))
+        return removal->where[binding.term].value;
+    auto& update = std::get<database::Update>(statement);
+    return binding.clause == Binding::Clause::set ? update.set[binding.term].value
+                                                  : update.where[binding.term].value;
+}
+
 /// Reads one statement.
 class QueryReader {
 public:
@@ -56,6 +92,7 @@ public:
         words_.skip(";");
         if (words_.next().kind != SqlWords::Kind::end) words_.refuse("the end");
         query.values = std::move(values_);
+        if (bindings_.size() == parameters_read_) query.bindings = std::move(bindings_);
         return query;
     }
 
@@ -100,41 +137,29 @@ private:
 
     // ------------------------------------------------------------------ values
 
-    /// What is compared with, or written to, this column.
-    database::Term read_term(database::ColumnId id) {
+    /// What is compared with, or written to, this column, as the term of this place in a clause.
+    database::Term read_term(database::ColumnId id, Binding::Clause clause, std::size_t place) {
         if (words_.skip({"now", "(", ")"}) || words_.skip("current_timestamp"))
             return database::now(read_offset());
-        return read_value(table().columns[index(id)]);
-    }
-
-    /// What is stored. PostgreSQL refuses what is too long or too large, and the model would not.
-    database::Term read_stored(database::ColumnId id) {
-        const std::size_t before = values_.size();
-        database::Term term = read_term(id);
-        const std::optional<std::int64_t> most = tables_.traits[table_][index(id)].most;
-        if (!most || values_.size() == before || values_.back().is_null()) return term;
-        const database::Value& value = values_.back();
-        const std::int64_t size = value.is_text() ? letters_in(value.text()) : value.integer();
-        if (size >= -*most - 1 && size <= *most) return term;
-        const std::string& column = table().columns[index(id)].name;
-        if (value.is_text())
-            throw std::logic_error(fmt::format(
-                "SQL: found a text of {} letters for {}, which takes {}", size, column, *most));
-        throw std::logic_error(fmt::format("SQL: found {} for {}, which takes {} to {}", size,
-                                           column, -*most - 1, *most));
-    }
-
-    static std::int64_t letters_in(std::string_view text) {
-        return std::ranges::count_if(text, [](char byte) { return (byte & 0xc0) != 0x80; });
+        if (words_.next().kind == SqlWords::Kind::parameter)
+            bindings_.push_back({.clause = clause,
+                                 .term = place,
+                                 .parameter = parameter_number(words_.next()) - 1,
+                                 .table = table_,
+                                 .column = index(id),
+                                 .value = values_.size()});
+        const database::Value value = read_value(table().columns[index(id)]);
+        if (clause != Binding::Clause::where) check_size(value, tables_, table_, index(id));
+        return value;
     }
 
     /// `attempts = attempts + 1`, or any other term.
-    database::Assignment read_assignment() {
+    database::Assignment read_assignment(std::size_t place) {
         const database::ColumnId id = read_column();
         words_.expect("=");
         const database::Column& column = table().columns[index(id)];
         if (column.type != database::Type::integer || !words_.skip(column.name))
-            return {id, read_stored(id)};
+            return {id, read_term(id, Binding::Clause::set, place)};
         const bool adds = words_.skip("+");
         if (!adds) words_.expect("-");
         const std::int64_t amount = read_number();
@@ -166,8 +191,9 @@ private:
         words_.refuse(found, "a number, a text, $1, now() or null");
     }
 
-    const database::Value& parameter(const SqlWords::Word& found) const {
-        const std::size_t number = found.text.size() > 3 ? 0 : std::stoul(found.text);
+    const database::Value& parameter(const SqlWords::Word& found) {
+        ++parameters_read_;
+        const std::size_t number = parameter_number(found);
         if (number == 0 || number > parameters_.size())
             words_.refuse(
                 found, fmt::format("one of the {} parameters that were given", parameters_.size()));
@@ -195,12 +221,12 @@ private:
     database::Conditions read_where() {
         database::Conditions conditions;
         if (!words_.skip("where")) return conditions;
-        do conditions.push_back(read_condition());
+        do conditions.push_back(read_condition(conditions.size()));
         while (words_.skip("and"));
         return conditions;
     }
 
-    database::Condition read_condition() {
+    database::Condition read_condition(std::size_t place) {
         const database::ColumnId column = read_column();
         if (words_.skip({"is", "not", "null"})) return database::is_not_null(column);
         if (words_.skip({"is", "null"})) return database::is_null(column);
@@ -216,7 +242,8 @@ private:
         constexpr std::array<std::pair<std::string_view, database::Comparison>, 7> comparisons = {
             {{"=", eq}, {"<>", ne}, {"!=", ne}, {"<=", le}, {">=", ge}, {"<", lt}, {">", gt}}};
         for (const auto& [sign, comparison] : comparisons)
-            if (words_.skip(sign)) return {column, comparison, read_term(column)};
+            if (words_.skip(sign))
+                return {column, comparison, read_term(column, Binding::Clause::where, place)};
         words_.refuse("=, <>, <, <=, >, >=, IN or IS");
     }
 
@@ -237,7 +264,9 @@ private:
         words_.expect({"values", "("});
         for (const database::ColumnId& column : columns) {
             if (&column != &columns.front()) words_.expect(",");
-            if (!words_.skip("default")) insert.row[index(column)] = read_stored(column);
+            if (!words_.skip("default"))
+                insert.row[index(column)] =
+                    read_term(column, Binding::Clause::values, index(column));
         }
         words_.expect(")");
         if (words_.skip({"on", "conflict"})) {
@@ -311,7 +340,7 @@ private:
     database::Update read_update() {
         database::Update update{.table = read_table(), .where = {}, .set = {}};
         words_.expect("set");
-        do update.set.push_back(read_assignment());
+        do update.set.push_back(read_assignment(update.set.size()));
         while (words_.skip(","));
         update.where = read_where();
         return update;
@@ -328,6 +357,8 @@ private:
     std::span<const database::Value> parameters_;
     std::size_t table_ = 0;
     std::vector<database::Value> values_;
+    std::vector<Binding> bindings_;
+    std::size_t parameters_read_ = 0;
 };
 
 }  // namespace
@@ -335,6 +366,25 @@ private:
 Query read_query(const Tables& tables, std::string_view sql,
                  std::span<const database::Value> parameters) {
     return QueryReader(tables, sql, parameters).read();
+}
+
+std::size_t parameter_count(std::string_view sql) {
+    std::size_t count = 0;
+    for (SqlWords words(sql); words.next().kind != SqlWords::Kind::end; words.take())
+        if (words.next().kind == SqlWords::Kind::parameter)
+            count = std::max(count, parameter_number(words.next()));
+    return count;
+}
+
+void rebind(Query& query, const Tables& tables, std::span<const database::Value> parameters) {
+    for (const Binding& each : query.bindings.value()) {
+        database::Value& value = query.values[each.value];
+        value = fitting(parameters[each.parameter],
+                        tables.schema.tables[each.table].columns[each.column]);
+        if (each.clause != Binding::Clause::where)
+            check_size(value, tables, each.table, each.column);
+        bound_term(query.statement, each).constant = value;
+    }
 }
 
 }  // namespace redeliver::own

@@ -1,8 +1,8 @@
 #include "scenarios/own/system.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
+#include <atomic>
 #include <stdexcept>
 #include <utility>
 
@@ -20,6 +20,11 @@ sim::Process& running_process(std::string_view call) {
 
 }  // namespace
 
+std::size_t own::next_event_index() {
+    static std::atomic<std::size_t> count = 0;
+    return count++;
+}
+
 System::System() : backstage_(own::Backstage::current()) {}
 
 void System::actor(std::string name, std::function<void()> body) {
@@ -29,41 +34,31 @@ void System::actor(std::string name, std::function<void()> body) {
     backstage_.add_node({.name = std::move(name), .boot = boot}, scenarios::Role::actor);
 }
 
+// A trial only needs the values. Descriptions are made once, when the system declares itself.
+
 Duration System::setting(std::string_view name, Duration usual, const About& about) {
-    const std::string value =
-        backstage_.value_of({.kind = own::DeclaredSetting::Kind::duration,
-                             .setting = {.path = std::string(name),
-                                         .usual = scenarios::json::duration_text(usual),
-                                         .allowed = "a duration",
-                                         .meaning = std::string(about.says),
-                                         .mistakes = {},
-                                         .without = {}},
-                             .least = about.least});
-    return scenarios::json::parse_duration(value).value_or(usual);
+    if (backstage_.is_declaring()) backstage_.declare(own::duration_setting(name, usual, about));
+    const std::string* const value = backstage_.value_of(name);
+    return value == nullptr ? usual : scenarios::json::parse_duration(*value).value_or(usual);
 }
 
 int System::setting(std::string_view name, int usual, const About& about) {
-    return std::stoi(
-        backstage_.value_of({.kind = own::DeclaredSetting::Kind::number,
-                             .setting = {.path = std::string(name),
-                                         .usual = std::to_string(usual),
-                                         .allowed = fmt::format("a number from {} on", about.least),
-                                         .meaning = std::string(about.says),
-                                         .mistakes = {},
-                                         .without = {}},
-                             .least = about.least}));
+    if (backstage_.is_declaring()) backstage_.declare(own::number_setting(name, usual, about));
+    const std::string* const value = backstage_.value_of(name);
+    return value == nullptr ? usual : std::stoi(*value);
 }
 
 std::string System::setting(std::string_view name, std::string_view usual,
                             std::initializer_list<std::string_view> words, const About& about) {
-    return backstage_.value_of({.kind = own::DeclaredSetting::Kind::word,
-                                .setting = {.path = std::string(name),
-                                            .usual = std::string(usual),
-                                            .allowed = fmt::format("{}", fmt::join(words, ", ")),
-                                            .meaning = std::string(about.says),
-                                            .mistakes = about.mistakes,
-                                            .without = {},
-                                            .words = {words.begin(), words.end()}}});
+    if (backstage_.is_declaring()) backstage_.declare(own::word_setting(name, usual, words, about));
+    const std::string* const value = backstage_.value_of(name);
+    return value == nullptr ? std::string(usual) : *value;
+}
+
+void System::wait_for(Duration time) { backstage_.wait_for(time); }
+
+void System::refuse(std::string_view setting, std::string why) {
+    throw own::Backstage::current().refusal(setting, std::move(why));
 }
 
 void System::message(const std::string& about, std::function<void()> send) {
@@ -76,7 +71,17 @@ void System::actors(const std::string& name, int count, const std::function<void
 }
 
 void System::workload(std::string prefix, std::function<void(const Arrival&)> send) {
-    backstage_.add_workload(std::move(prefix), std::move(send));
+    workload(std::move(prefix), std::string(own::outside), [this, send = std::move(send)] {
+        while (const auto arrival = next_arrival()) send(*arrival);
+    });
+}
+
+void System::workload(std::string prefix, std::string sender, std::function<void()> body) {
+    backstage_.add_workload(std::move(prefix), std::move(sender), std::move(body));
+}
+
+std::optional<Arrival> System::next_arrival() {
+    return backstage_.next_arrival(running_process("next_arrival()"));
 }
 
 sim::World& System::world() { return backstage_.world(); }
@@ -97,29 +102,55 @@ void System::decided(std::string_view setting, MessageId about) {
 
 std::string System::name_of(MessageId message) const { return backstage_.world().text(message); }
 
+std::optional<MessageId> System::message_named(std::string_view name) const {
+    return backstage_.message(name);
+}
+
 sim::WallTime System::now() { return running_process("now()").wall_now(); }
 
 void System::sleep_for(Duration time) { running_process("sleep_for()").sleep_for(time); }
+
+void System::work(MessageId about, Duration time, model::WorkResult result) {
+    sim::Process& self = running_process("work()");
+    const sim::Subject subject = about == MessageId::none ? sim::subject_of(self.node()) : about;
+    const std::uint32_t execution = self.world().performed(subject, model::work_operation) + 1;
+    self.record(subject, model::WorkStarted{.consumer = sim::Name::none, .execution = execution});
+    self.work(model::work_operation, subject, time);
+    self.record(
+        subject,
+        model::WorkFinished{.consumer = sim::Name::none, .execution = execution, .result = result});
+}
+
+void System::spawn(std::function<void()> body) {
+    running_process("spawn()");
+    own::Backstage::spawn(std::move(body));
+}
+
+void System::crash() { running_process("crash()").die({}); }
 
 void System::in_the_end(std::string name, std::string sentence,
                         std::function<std::optional<std::string>()> found) {
     backstage_.promises().add(std::move(name), std::move(sentence), std::move(found));
 }
 
-void System::meet(std::string_view event, std::string_view type) { backstage_.meet(event, type); }
+void System::meet(const own::EventKind& kind) { backstage_.meet(kind); }
 
 own::Moment System::note(std::string_view event, const std::optional<std::string>& about,
                          const std::string& says) {
     return backstage_.note(event, about, says);
 }
 
-own::Moment System::note(std::string_view event, std::string_view type, MessageId about,
-                         const model::Stored& stored) {
-    return backstage_.note(event, type, about, stored);
+void System::tell(const own::EventKind& kind, const own::Moment& moment, const void* value) {
+    backstage_.promises().on_event(backstage_.meet(kind).channel, moment, 1, value);
 }
 
-void System::tell(std::string_view event, const own::Moment& moment, const void* value) {
-    backstage_.promises().on_event(event, moment, 1, value);
+void System::record_stored(const own::EventKind& kind, MessageId about, const model::Stored& stored,
+                           const void* value) {
+    backstage_.store(kind, about, stored, value);
+}
+
+void System::count_rows(std::string_view table, const own::EventKind& kind, const void* value) {
+    backstage_.count_rows(table, kind, value);
 }
 
 void System::promise(const own::PromiseTerms& terms) { backstage_.add_promise(terms); }

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <functional>
 #include <initializer_list>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -66,6 +67,21 @@ struct Moment {
     enum class Known : std::uint8_t { by_text, unknown, said } known = Known::said;
 };
 
+/// A type of event. Its index finds its promises without a comparison of names.
+struct EventKind {
+    std::string_view name;       ///< `Charged`
+    std::string_view full_name;  ///< `shop::Charged`
+    std::size_t index = 0;
+};
+
+std::size_t next_event_index();
+
+template <class Event>
+const EventKind& event_kind() {
+    static const EventKind kind{type_name<Event>(), full_type_name<Event>(), next_event_index()};
+    return kind;
+}
+
 /// What is promised of some kind of event.
 struct PromiseTerms {
     enum class Wants : std::uint8_t {
@@ -74,6 +90,7 @@ struct PromiseTerms {
         exactly_one,
         none_lost,
         in_order,
+        in_sent_order,
         in_time,
         before_settling,
         deserved_dead_letters
@@ -92,6 +109,14 @@ struct About {
     std::int64_t least = 1;  ///< Of an amount; microseconds of a duration.
     /// Of words: those that real systems choose by mistake. Nobody is advised to.
     std::vector<std::string> mistakes = {};
+    /// The upper limit of a number, or of a duration in microseconds.
+    std::int64_t most = std::numeric_limits<std::int64_t>::max();
+    /// What a duration means for a trial.
+    enum class Timer {
+        yes,        ///< Pauses are tried just under and over it, and a trial waits it out.
+        threshold,  ///< The same pauses, but a trial waits it out only while work is left.
+        no          ///< Neither: a retention, or the time that work takes.
+    } timer = Timer::yes;
 };
 
 /// One trial of a system of one's own: a class that derives from this says in its constructor who
@@ -125,14 +150,15 @@ public:
     template <class Event>
     void record(const Event& event) {
         using Known = own::Moment::Known;
-        meet(own::type_name<Event>(), own::full_type_name<Event>());
+        const own::EventKind& kind = own::event_kind<Event>();
+        meet(kind);
         const std::optional<std::string> about = own::subject_in(event);
-        own::Moment moment = note(own::type_name<Event>(), about, own::fields_text(event));
+        own::Moment moment = note(kind.name, about, own::fields_text(event));
         if (moment.step == sim::no_step) return;
         // An event without fields is about the whole system.
         if constexpr (!own::SaysAbout<Event> && !std::is_empty_v<Event>)
             moment.known = about ? Known::by_text : Known::unknown;
-        tell(own::type_name<Event>(), moment, &event);
+        tell(kind, moment, &event);
     }
 
     /// The same for millions of messages. The event is a small struct of whole numbers without
@@ -155,22 +181,39 @@ public:
         }();
         if constexpr (!std::is_empty_v<Event>)
             std::memcpy(stored.bytes.data(), &event, sizeof event);
-        meet(own::type_name<Event>(), own::full_type_name<Event>());
-        const own::Moment moment =
-            note(own::type_name<Event>(), own::full_type_name<Event>(), about, stored);
-        if (moment.step != sim::no_step) tell(own::type_name<Event>(), moment, &event);
+        record_stored(own::event_kind<Event>(), about, stored, &event);
     }
 
     /// An actor has just acted on this setting. An explanation then shows that step.
     void decided(std::string_view setting, MessageId about = MessageId::none);
     /// `order-6`
     std::string name_of(MessageId message) const;
+    /// The reverse of `name_of`. Nothing if no message can have this name.
+    std::optional<MessageId> message_named(std::string_view name) const;
+
+    /// For the body of a `workload`. Counts the previous message as sent, and blocks until the next
+    /// one is due. Returns nothing after the last. After a crash it returns the interrupted message
+    /// again, and it returns a duplicate submission as often as that is submitted.
+    std::optional<Arrival> next_arrival();
 
     /// The clock of the node that calls this, which faults can change.
     static sim::WallTime now();
     static void sleep_for(Duration time);
+    /// Works on a message for this time, or longer on a slow node. Faults can be injected at the
+    /// start, in the middle and at the end. `result` is only for timelines to show.
+    static void work(MessageId about, Duration time,
+                     model::WorkResult result = model::WorkResult::succeeded);
+    /// Starts another process on the caller's node, like a thread. It first runs when the caller
+    /// blocks, and dies with the node.
+    static void spawn(std::function<void()> body);
+    /// Crashes the caller's node, which restarts after 2 s. This does not violate `nobody_throws`.
+    [[noreturn]] static void crash();
 
     // In the constructor of the system or of one of its parts.
+
+    /// Rejects an impossible combination of settings as bad input, at the place of `setting`. The
+    /// user reads `cannot use SETTING=VALUE: WHY`.
+    [[noreturn]] static void refuse(std::string_view setting, std::string why);
 
     /// A number that reports show, and that stories can expect under `totals`.
     Counter total(std::string name);
@@ -198,12 +241,17 @@ protected:
 
     /// The value of this name: the usual one, unless `--set` or a search says otherwise. Of
     /// durations the longest counts as what a worker is waited for: it is paused for just under and
-    /// just over that.
+    /// just over that; see About::Timer. A name may contain dots. If it ends in `.ms`, stories may
+    /// also give a plain number of milliseconds.
     Duration setting(std::string_view name, Duration usual, const About& about = {});
     int setting(std::string_view name, int usual, const About& about = {});
     /// One of these words.
     std::string setting(std::string_view name, std::string_view usual,
                         std::initializer_list<std::string_view> words, const About& about = {});
+
+    /// The system may make no progress for so long while a broker still has a backlog, as during a
+    /// retry delay. A trial with an empty backlog does not wait for it.
+    void wait_for(Duration time);
 
     // ------------------------------------------------------------------ what comes in
 
@@ -213,6 +261,10 @@ protected:
     /// Instead: the messages that the story's `workload` describes, called `prefix` and a number.
     /// `send` is called for each at its time, or as soon as the previous call has returned.
     void workload(std::string prefix, std::function<void(const Arrival&)> send);
+    /// The same for a sender that keeps a client on its stack. `body` runs on a node called
+    /// `sender`, again after each crash, and calls `next_arrival` until that returns nothing.
+    /// Unlike `outside`, that node is crashed and paused like any actor.
+    void workload(std::string prefix, std::string sender, std::function<void()> body);
 
     // ------------------------------------------------------------------ what is promised
 
@@ -241,12 +293,19 @@ protected:
     void in_order() {
         promise<Event>(own::PromiseTerms::Wants::in_order);
     }
+    /// The same in the order in which the messages arrived, so a sender must not reorder them
+    /// either. Stories call it by the same name as `in_order`.
+    template <class Event>
+    void in_sent_order() {
+        promise<Event>(own::PromiseTerms::Wants::in_sent_order);
+    }
     /// Every message has such an event or is dead-lettered within this time after it was sent.
     template <class Event>
     void done_within(Duration limit) {
         promise<Event>(own::PromiseTerms::Wants::in_time, limit);
     }
-    /// No message is acknowledged or committed before it has such an event or is dead-lettered.
+    /// No message is acknowledged or committed before it has such an event or is dead-lettered,
+    /// unless a broker holds another copy of it, as in a retry topic.
     template <class Event>
     void settled_after() {
         promise<Event>(own::PromiseTerms::Wants::before_settling);
@@ -254,6 +313,15 @@ protected:
     /// Only poison messages of the workload, and those that kill their worker, are dead-lettered.
     void dead_letters_are_deserved() {
         promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters});
+    }
+
+    /// Each row that is committed to this table counts as such an event of the row's message. If
+    /// the database loses the row, the event is taken back. A DELETE does not take it back.
+    template <class Event>
+    void counts_as(std::string_view table) {
+        static_assert(std::is_empty_v<Event>, "a row can only count as an event without fields");
+        static const Event event{};
+        count_rows(table, own::event_kind<Event>(), &event);
     }
 
     /// The same of the rows that a table of the database holds.
@@ -284,7 +352,7 @@ protected:
     template <class Event>
     void at_every(std::string name, std::string sentence,
                   std::function<std::optional<std::string>(const Event&)> found) {
-        meet(own::type_name<Event>(), own::full_type_name<Event>());
+        meet(own::event_kind<Event>());
         promise(std::move(name), std::move(sentence), own::type_name<Event>(),
                 [found = std::move(found)](const void* event) {
                     return found(*static_cast<const Event*>(event));
@@ -297,7 +365,7 @@ protected:
 private:
     template <class Event>
     void promise(own::PromiseTerms::Wants wants, Duration limit = {}) {
-        meet(own::type_name<Event>(), own::full_type_name<Event>());
+        meet(own::event_kind<Event>());
         promise({.wants = wants, .event = std::string(own::type_name<Event>()), .limit = limit});
     }
     void promise_rows(own::PromiseTerms::Wants wants, std::string_view table, Duration limit = {}) {
@@ -307,12 +375,13 @@ private:
     void promise(std::string name, std::string sentence, std::string_view event,
                  std::function<std::optional<std::string>(const void*)> found);
     /// Throws std::logic_error where another type has the same name, without its scope.
-    void meet(std::string_view event, std::string_view type);
+    void meet(const own::EventKind& kind);
     own::Moment note(std::string_view event, const std::optional<std::string>& about,
                      const std::string& says);
-    own::Moment note(std::string_view event, std::string_view type, MessageId about,
-                     const model::Stored& stored);
-    void tell(std::string_view event, const own::Moment& moment, const void* value);
+    void tell(const own::EventKind& kind, const own::Moment& moment, const void* value);
+    void record_stored(const own::EventKind& kind, MessageId about, const model::Stored& stored,
+                       const void* value);
+    void count_rows(std::string_view table, const own::EventKind& kind, const void* value);
 
     own::Backstage& backstage_;
 };

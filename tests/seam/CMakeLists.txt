@@ -12,7 +12,11 @@ add_executable(wrong_verdicts verdicts/systems.cpp)
 target_link_libraries(wrong_verdicts PRIVATE redeliver::own)
 add_test(NAME Seam.Verdicts
     COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.py $<TARGET_FILE:wrong_verdicts>)
-foreach(program IN ITEMS toy wrong_verdicts)
+
+# Systems with a workload: settings with Kafka's names, batches, timers and the delivery promises.
+add_executable(shop shop/shop.cpp)
+target_link_libraries(shop PRIVATE redeliver::own)
+foreach(program IN ITEMS toy wrong_verdicts shop)
     target_compile_options(${program} PRIVATE -O0)
 endforeach()
 

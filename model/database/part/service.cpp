@@ -31,6 +31,8 @@ void DatabaseService::on_request(sim::ExchangeId exchange) {
     client.client = world_.network().client_of(exchange);
     client.about = world_.network().address_of(exchange).subject;
     auto& [request, answer] = exchanges_[exchange];
+    if (!request.batch.empty()) [[unlikely]]
+        return start_batch(id, request.batch);
     const bool is_answered = submit(id, request, answer);
     report_events();
     if (is_answered) {
@@ -53,7 +55,43 @@ inline bool DatabaseService::submit(database::SessionId id, const DatabaseReques
                                : server_.submit(id, request.statement, now, answer, out_);
 }
 
+bool DatabaseService::Batch::add(const database::Result& next) {
+    result.state = next.state;
+    result.tag = next.tag;
+    if (!next.ok()) return true;
+    const database::Value affected(next.affected);
+    result.rows.append({&affected, 1});
+    result.affected += next.affected;
+    return result.rows.size() == statements.size();
+}
+
+void DatabaseService::start_batch(database::SessionId id,
+                                  std::vector<database::Statement>& statements) {
+    // The slot of the request is used again once its client has timed out.
+    Batch batch{std::exchange(statements, {})};
+    if (continue_batch(id, batch)) {
+        send_reply(id, std::move(batch.result));
+    } else {
+        batches_.emplace(id, std::move(batch));
+    }
+    deliver();
+}
+
+bool DatabaseService::continue_batch(database::SessionId id, Batch& batch) {
+    const sim::WallTime now = world_.wall_now(node_);
+    database::Result answer;
+    do {
+        const database::Statement& statement = batch.statements[batch.result.rows.size()];
+        if (witness_ != nullptr) witness_->submitted(id, statement, now);
+        const bool is_answered = server_.submit(id, statement, now, answer, out_);
+        report_events();
+        if (!is_answered) return false;
+    } while (!batch.add(answer));
+    return true;
+}
+
 void DatabaseService::on_disconnect(sim::SessionNumber number) {
+    batches_.erase(database::SessionId{number});
     const sim::WallTime now = world_.wall_now(node_);
     if (witness_ != nullptr) witness_->disconnected(database::SessionId{number}, now);
     server_.disconnect(database::SessionId{number}, now, out_);
@@ -69,6 +107,7 @@ void DatabaseService::on_crash(sim::CrashOf of) {
     const sim::WallTime now = world_.wall_now(node_);
     if (witness_ != nullptr) witness_->lost(now);
     forget_strangers();
+    batches_.clear();
     if (of == sim::CrashOf::process) {
         server_.restart_after_process_loss(now, out_);
     } else {
@@ -81,6 +120,7 @@ void DatabaseService::on_failover(sim::Duration lag) {
     const sim::WallTime now = world_.wall_now(node_);
     if (witness_ != nullptr) witness_->lost(now);
     forget_strangers();
+    batches_.clear();
     const sim::Duration behind = replica_ == Replica::keeps_up ? sim::Duration{} : lag;
     server_.fail_over(behind, now, out_);
     deliver();
@@ -151,15 +191,27 @@ void DatabaseService::report_failure(const Session& client, database::SqlState s
 }
 
 void DatabaseService::send_replies() {
-    for (database::Reply& reply : out_.replies) {
-        const Session& client = session(reply.session);
-        if (!reply.result.ok()) report_failure(client, reply.result.state);
-        if (reply.session == stranger || !world_.network().is_owed(client.exchange)) continue;
-        const std::uint64_t content = database::hash(reply.result);
-        exchanges_[client.exchange].reply = std::move(reply.result);
-        world_.network().reply(client.exchange, content);
+    // NOLINTNEXTLINE(modernize-loop-convert): a batch that goes on may append replies.
+    for (std::size_t next = 0; next < out_.replies.size(); ++next) {
+        auto [id, result] = std::move(out_.replies[next]);
+        if (const auto waiting = batches_.find(id); waiting != batches_.end()) {
+            Batch& batch = waiting->second;
+            if (!batch.add(result) && !continue_batch(id, batch)) continue;
+            result = std::move(batch.result);
+            batches_.erase(waiting);
+        }
+        send_reply(id, std::move(result));
     }
     out_.replies.clear();
+}
+
+void DatabaseService::send_reply(database::SessionId id, database::Result&& result) {
+    const Session& client = session(id);
+    if (!result.ok()) report_failure(client, result.state);
+    if (id == stranger || !world_.network().is_owed(client.exchange)) return;
+    const std::uint64_t content = database::hash(result);
+    exchanges_[client.exchange].reply = std::move(result);
+    world_.network().reply(client.exchange, content);
 }
 
 void DatabaseService::arm_timer() {

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct DatabaseRequest {
     std::size_t parameters = 0;
     std::array<database::Value, database::Prepared::max_parameters> values;
     database::Statement statement;  ///< Unless one is prepared.
+    /// If there are any, these are executed instead, in order and up to the first error. The result
+    /// has a row for each that succeeded, with the number of rows that it affected.
+    std::vector<database::Statement> batch;
 
     /// To be written to.
     database::Statement& unprepared() {
@@ -119,6 +123,20 @@ protected:
     void report_rollback(const database::RolledBack& event);
 
 private:
+    /// A batch that the server has not answered yet.
+    struct Batch {
+        std::vector<database::Statement> statements;
+        database::Result result = {};
+
+        /// Takes the result of the next statement, and says whether the batch is complete.
+        bool add(const database::Result& next);
+    };
+
+    [[gnu::noinline]] void start_batch(database::SessionId id,
+                                       std::vector<database::Statement>& statements);
+    /// Returns whether it is complete. If not, one of its statements waits for a lock.
+    bool continue_batch(database::SessionId id, Batch& batch);
+    void send_reply(database::SessionId id, database::Result&& result);
     void submit_for_stranger(const database::Statement& statement);
     [[gnu::noinline]] void make_room_for(std::size_t session);
     void forget_strangers() { lock_holders_ = takers_ = 0; }
@@ -141,6 +159,7 @@ private:
     database::Output out_;
     sim::Exchanges<DatabaseRequest, database::Result> exchanges_;
     std::vector<Session> sessions_;
+    std::map<database::SessionId, Batch> batches_;
 };
 
 }  // namespace redeliver::model

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "properties/delivery/fold.h"
+#include "scenarios/own/system.h"
+#include "scenarios/story/scenario.h"
+#include "sim/process.h"
+
+namespace redeliver::own {
+
+/// Hands the messages of a story's workload to their sender, each at its time.
+class ArrivalFeed {
+public:
+    /// Enters the messages in `inputs`, as subjects of this series. They must outlive the feed.
+    void plan(std::span<const scenarios::Message> messages, std::uint32_t series,
+              properties::Inputs& inputs);
+    /// The sender has booted. It has not sent the message that it had when it crashed.
+    void restart(sim::NodeId sender);
+    /// See System::next_arrival.
+    std::optional<Arrival> next(sim::Process& self);
+    /// How many messages have been sent, with all their submissions.
+    std::uint64_t sent() const { return sent_; }
+
+private:
+    const scenarios::Message& current() const { return messages_[by_time_[sent_]]; }
+
+    std::span<const scenarios::Message> messages_;
+    std::vector<std::uint32_t> by_time_;  // Indices into `messages_`.
+    std::uint32_t series_ = 0;
+    sim::NodeId sender_ = sim::NodeId::none;
+    std::size_t sent_ = 0;
+    std::uint32_t submitted_ = 0;  // How often the current message has been sent.
+    bool is_sending_ = false;
+    bool is_waiting_ = false;
+};
+
+}  // namespace redeliver::own
