@@ -121,6 +121,11 @@ void ConsumerGroup::stop_temporarily(Member& member) {
     member.revocation_deadline = no_deadline;
 }
 
+Error ConsumerGroup::refuse_classic_request(const GroupMember& sender) {
+    const Error error = identify(sender).error;
+    return error == Error::none ? Error::unknown_member_id : error;
+}
+
 Error ConsumerGroup::leave(const GroupMember& sender, Context context) {
     if (sender.member_id.empty()) {
         const auto member = find_instance(sender.instance_id);

@@ -29,6 +29,8 @@ public:
     /// Checks what does not depend on a group. `heartbeat` takes only requests that pass.
     static Error validate(const ConsumerHeartbeat& request);
     ConsumerHeartbeatAnswer heartbeat(const ConsumerHeartbeat& request, Context context);
+    /// The error for a Heartbeat or a SyncGroup, which no member of this group can send.
+    Error refuse_classic_request(const GroupMember& sender);
     /// LeaveGroup, by which an administrator removes a member.
     Error leave(const GroupMember& sender, Context context);
     /// The next heartbeat compares the subscribed topics with those of the current epoch.

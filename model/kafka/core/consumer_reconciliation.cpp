@@ -140,9 +140,11 @@ ConsumerGroup::Progress ConsumerGroup::without_unsubscribed_topics(const Member&
         after.assigned.erase(partition);
         revoking.emplace(partition, since);
     }
-    if (after.assigned.size() == member.progress.assigned.size()) return after;
+    // Kafka counts it as a step when a member drops all its topics, even if it had no partition.
+    const bool is_idle = member.topics.empty() && revoking.empty();
+    if (after.assigned.size() == member.progress.assigned.size() && !is_idle) return after;
     after.previous_epoch = after.epoch;
-    if (still_owns_any(owned, revoking)) {
+    if (!is_idle && still_owns_any(owned, revoking)) {
         after.state = Progress::State::unrevoked_partitions;
         after.revoking = std::move(revoking);
     }

@@ -47,15 +47,19 @@ void GroupCoordinator::join(RequestId request, const JoinGroup& join, Instant no
 
 void GroupCoordinator::sync(RequestId request, const SyncGroup& sync, Instant now) {
     Group* group = find(sync.member.group);
-    if (group != nullptr && group->classic() != nullptr)
-        group->classic()->sync(request, sync, {now, answers_});
-    else
+    if (group == nullptr)
         answers_.add(request, SyncAnswer{.error = Error::unknown_member_id});
+    else if (ConsumerGroup* consumer = group->consumer())
+        answers_.add(request, SyncAnswer{.error = consumer->refuse_classic_request(sync.member)});
+    else
+        group->classic()->sync(request, sync, {now, answers_});
 }
 
 Error GroupCoordinator::heartbeat(const GroupMember& member, Instant now) {
     Group* group = find(member.group);
-    if (group == nullptr || group->classic() == nullptr) return Error::unknown_member_id;
+    if (group == nullptr) return Error::unknown_member_id;
+    if (ConsumerGroup* consumer = group->consumer())
+        return consumer->refuse_classic_request(member);
     return group->classic()->heartbeat(member, now);
 }
 

@@ -46,8 +46,11 @@ std::string text(const kafka::JoinAnswer& answer) {
     std::string line = "NONE id=" + answer.member_id +
                        " generation=" + to_string(answer.generation) +
                        " protocol=" + answer.protocol + " leader=" + answer.leader;
-    for (const auto& [id, instance_id, metadata] : answer.members)
-        line += ' ' + id + '/' + instance_id.value_or("-") + '/' + metadata;
+    for (const auto& [id, instance_id, metadata] : answer.members) {
+        line += ' ' + id;
+        line += '/' + instance_id.value_or("-");
+        line += '/' + metadata;
+    }
     return line;
 }
 
@@ -137,6 +140,10 @@ void Interpreter::reset() {
 }
 
 void Interpreter::join() {
+    // Kafka 4.4 refuses a member id here as the model does, but also forgets the group until the
+    // next fail-over.
+    if (!group().is_classic && group().members.empty()) words_.at(2) = "none";
+
     const kafka::GroupMember member = sender();
     kafka::JoinGroup request{.group = member.group,
                              .member_id = member.member_id,

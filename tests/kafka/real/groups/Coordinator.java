@@ -228,7 +228,7 @@ final class Coordinator implements CoordinatorTimer<CoordinatorRecord> {
      */
     private String rank(Timer timer) {
         if (timer.key.startsWith("expire-group-metadata")) return "2";
-        String alias = aliases.get(timer.key.substring(Math.min(timer.key.length(), GROUP.length() + 1)));
+        String alias = aliases.get(timer.key.replace("heartbeat-" + GROUP + "-", ""));
         return alias == null ? "1" + timer.key : "0" + alias;
     }
 

@@ -122,6 +122,8 @@ public final class Groups {
 
     /** Version 3 is the last that accepts a new member without MEMBER_ID_REQUIRED. */
     private void join() {
+        if (coordinator.group() instanceof ConsumerGroup consumer && consumer.isEmpty()) words[2] = "none";
+
         var request = new JoinGroupRequestData().setGroupId(GROUP).setMemberId(memberId())
             .setGroupInstanceId(instanceId()).setSessionTimeoutMs(number(5)).setRebalanceTimeoutMs(number(6))
             .setProtocolType(words[7]);
