@@ -17,7 +17,11 @@ add_layer_tests(model
         database/sql_test.cpp
         database/transaction_test.cpp
         database/value_test.cpp
+        kafka/assignors_test.cpp
+        kafka/classic_group_test.cpp
+        kafka/consumer_group_test.cpp
         kafka/election_test.cpp
+        kafka/group_offsets_test.cpp
         kafka/idempotence_test.cpp
         kafka/isr_test.cpp
         kafka/log_test.cpp
