@@ -16,3 +16,12 @@ add_kafka_program(kafka_groups
     model/groups/scripts.cpp)
 add_test(NAME KafkaScripts.Classic COMMAND kafka_groups classic scripts 1 20)
 add_test(NAME KafkaScripts.Consumer COMMAND kafka_groups consumer scripts 1 20)
+
+add_kafka_program(kafka_replication
+    model/replication/clients.cpp
+    model/replication/cluster.cpp
+    model/replication/descriptions.cpp
+    model/replication/main.cpp
+    model/replication/scripts.cpp)
+add_test(NAME KafkaScripts.Replication COMMAND kafka_replication replication scripts 1 20)
+add_test(NAME KafkaScripts.Transactions COMMAND kafka_replication transactions scripts 1 20)
