@@ -158,13 +158,26 @@ void list_faults(const ListOptions& options, const reports::Look& look, Output& 
     out.print(entries_text(entries, look));
 }
 
-void list_settings(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<scenarios::Setting> settings = listed_settings(systems_of(options));
-    if (options.format == Format::json) return out.print(reports::settings_document(settings));
+/// What `text_of` gives for each system, under the system's name if there are several.
+std::string by_system(const Systems& systems, const reports::Look& look,
+                      std::string (*text_of)(const Systems&, const reports::Look&)) {
+    if (systems.size() == 1) return text_of(systems, look);
+    std::string text;
+    for (const auto* const system : systems) {
+        const std::string own = text_of({system}, look);
+        if (own.empty()) continue;
+        text += fmt::format(
+            "{}{}\n\n{}", text.empty() ? "" : "\n",
+            painted(reports::Tone::strong, fmt::format("System {}:", system->name()), look), own);
+    }
+    return text;
+}
+
+std::string settings_text(const Systems& systems, const reports::Look& look) {
+    const std::vector<scenarios::Setting> settings = listed_settings(systems);
     std::vector<std::string> sentences;
     for (const scenarios::Setting& setting : settings) {
-        const bool is_sentence = setting.meaning.empty() || setting.meaning.ends_with('.');
-        const std::string meaning = setting.meaning + (is_sentence ? "" : ".");
+        const std::string meaning = scenarios::meaning_of(setting);
         sentences.push_back(fmt::format("{}{}Default: {}. Allowed: {}.", meaning,
                                         meaning.empty() ? "" : " ", setting.usual,
                                         setting.allowed));
@@ -172,22 +185,37 @@ void list_settings(const ListOptions& options, const reports::Look& look, Output
     std::vector<Entry> entries;
     for (std::size_t i = 0; i < sentences.size(); ++i)
         entries.push_back({settings[i].path, sentences[i]});
-    out.print(entries_text(entries, look));
+    return entries_text(entries, look);
+}
+
+std::string promises_text(const Systems& systems, const reports::Look& look) {
+    std::vector<Entry> entries;
+    for (const properties::PromiseInfo& info : listed_promises(systems))
+        entries.push_back({info.name, info.promise});
+    return entries_text(entries, look);
+}
+
+std::string paths_text(const Systems& systems, const reports::Look& look) {
+    return entries_text(path_entries(systems), look);
+}
+
+void list_settings(const ListOptions& options, const reports::Look& look, Output& out) {
+    const Systems systems = systems_of(options);
+    out.print(options.format == Format::json ? reports::settings_document(listed_settings(systems))
+                                             : by_system(systems, look, settings_text));
 }
 
 void list_promises(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<properties::PromiseInfo> promises = listed_promises(systems_of(options));
-    if (options.format == Format::json) return out.print(reports::promises_document(promises));
-    std::vector<Entry> entries;
-    for (const properties::PromiseInfo& info : promises)
-        entries.push_back({info.name, info.promise});
-    out.print(entries_text(entries, look));
+    const Systems systems = systems_of(options);
+    out.print(options.format == Format::json ? reports::promises_document(listed_promises(systems))
+                                             : by_system(systems, look, promises_text));
 }
 
 void list_paths(const ListOptions& options, const reports::Look& look, Output& out) {
-    const std::vector<Entry> paths = path_entries(systems_of(options));
-    out.print(options.format == Format::json ? reports::entries_document("paths", paths)
-                                             : entries_text(paths, look));
+    const Systems systems = systems_of(options);
+    out.print(options.format == Format::json
+                  ? reports::entries_document("paths", path_entries(systems))
+                  : by_system(systems, look, paths_text));
 }
 
 }  // namespace

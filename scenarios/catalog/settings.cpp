@@ -135,6 +135,11 @@ const std::vector<Setting>& settings() {
     return all;
 }
 
+std::string meaning_of(const Setting& setting) {
+    const bool needs_stop = !setting.meaning.empty() && !setting.meaning.ends_with('.');
+    return setting.meaning + (needs_stop ? "." : "");
+}
+
 const Setting* find_setting(const Scenario& scenario, std::string_view path) {
     const std::vector<Setting>& all = system_of(scenario).settings(scenario);
     const auto found = std::ranges::find(all, path, &Setting::path);

@@ -14,4 +14,7 @@ const std::vector<Setting>& settings();
 /// Nullptr when its system has none of this path.
 const Setting* find_setting(const Scenario& scenario, std::string_view path);
 
+/// Its meaning with a full stop at the end, or nothing if it has none.
+std::string meaning_of(const Setting& setting);
+
 }  // namespace redeliver::scenarios

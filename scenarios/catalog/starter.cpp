@@ -1,6 +1,7 @@
 #include "scenarios/catalog/starter.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -174,43 +175,79 @@ private:
     std::vector<std::string> open_;
 };
 
+/// The workload of a redeliver::System that takes its messages from the story.
+constexpr std::array workload_in_code = {
+    InCode{"workload.runs", "Messages in one trial."},
+    InCode{"workload.sessions", "How many different keys they have."},
+    InCode{"workload.span",
+           "The time in which they arrive. For a rate, replace \"runs\" and \"span\" with "
+           "\"arrivals\": {\"rate\": \"100/s\", \"lasts\": \"10s\"}."},
+    InCode{"workload.poison", "Messages that can never be processed."},
+    InCode{"workload.flaky", "Messages that fail at first, and then succeed."},
+    InCode{"workload.duplicates", "Messages that are submitted twice."}};
+
+std::string setting_lines(const Setting& setting) {
+    std::string says = meaning_of(setting);
+    says += fmt::format("{}Allowed: {}.", says.empty() ? "" : " ", setting.allowed);
+    if (!setting.mistakes.empty())
+        says += fmt::format(" Known to be unsafe: {}.", fmt::join(setting.mistakes, ", "));
+    const bool is_number = setting.words.empty() && setting.allowed.starts_with("a number");
+    return comment(says, 4) +
+           fmt::format("    {}: {},\n", in_a_line(json::text_value(setting.path)),
+                       is_number ? setting.usual : in_a_line(json::text_value(setting.usual)));
+}
+
+std::string promises_comment(const Scenario& usual) {
+    std::vector<std::string_view> others;
+    for (const properties::PromiseInfo& promise : system_of(usual).promises())
+        if (std::ranges::count(usual.expect.holds, promise.name) == 0)
+            others.push_back(promise.name);
+    if (others.empty()) return "The promises that must hold; without this line, all of them.";
+    return fmt::format("The promises that must hold; without this line, these. You can add: {}.",
+                       fmt::join(others, ", "));
+}
+
+std::string chat_members() {
+    const Scenario usual;
+    StarterWriter writer(usual);
+    for (const InCode& each : in_code) {
+        const Setting* const setting = find_setting(usual, each.path);
+        writer.add(std::string(each.path), each.stands_for,
+                   setting == nullptr ? std::string_view{} : setting->allowed);
+    }
+    return writer.finish();
+}
+
+std::string declared_members(const SystemKind& system) {
+    const Scenario usual = system.story().value_or(Scenario());
+    std::string text = fmt::format("  \"system\": {{\n    \"kind\": \"{}\",\n", system.name());
+    for (const Setting& setting : system.settings(usual)) text += setting_lines(setting);
+    text += "  },\n";
+    StarterWriter writer(usual);
+    if (usual.workload.runs > 0)
+        for (const InCode& each : workload_in_code)
+            writer.add(std::string(each.path), each.stands_for, "");
+    writer.add(
+        "faults.random",
+        fmt::format("How many of each kind a trial has; without this line nothing goes wrong. All "
+                    "kinds: {} list {} --faults",
+                    system.program(), system.name()),
+        "");
+    writer.add("expect.holds", promises_comment(usual), "");
+    return text + writer.finish();
+}
+
 }  // namespace
 
 std::string starter_story(const std::string& name, const SystemKind& system) {
-    const Scenario usual = system.story().value_or(Scenario());
-    StarterWriter writer(usual);
-    std::string text = comment(
+    const std::string head = comment(
         "A story for redeliver. Each setting has the value that counts without "
         "its line, so that you need to keep only what you change. "
         "docs/stories.md has the settings that are not here.",
         0);
-    text += fmt::format("{{\n  \"name\": \"{}\",\n  \"story\": \"Our system as it is.\",\n", name);
-    if (&system == built_in_systems().front()) {
-        for (const InCode& each : in_code) {
-            const Setting* const setting = find_setting(usual, each.path);
-            writer.add(std::string(each.path), each.stands_for,
-                       setting == nullptr ? std::string_view{} : setting->allowed);
-        }
-        return text + writer.finish() + "}\n";
-    }
-    text += fmt::format("  \"system\": {{\n    \"kind\": \"{}\",\n", system.name());
-    for (const Setting& setting : system.settings(usual)) {
-        const bool is_number = setting.allowed.starts_with("a number");
-        text += comment(fmt::format("{}{}Allowed: {}.", setting.meaning,
-                                    setting.meaning.empty() ? "" : ". ", setting.allowed),
-                        4);
-        text += fmt::format("    \"{}\": {},\n", setting.path,
-                            is_number ? setting.usual : in_a_line(json::text_value(setting.usual)));
-    }
-    text += "  },\n";
-    writer.add(
-        "faults.random",
-        fmt::format("How many of each kind a trial has; without this line nothing goes wrong. All "
-                    "kinds: {} list --faults",
-                    system.program()),
-        "");
-    writer.add("expect.holds", "The promises that must hold; without this line, all of them.", "");
-    return text + writer.finish() + "}\n";
+    return fmt::format(
+        "{}{{\n  \"name\": \"{}\",\n  \"story\": \"Our system as it is.\",\n{}}}\n", head, name,
+        &system == built_in_systems().front() ? chat_members() : declared_members(system));
 }
 
 }  // namespace redeliver::scenarios
