@@ -173,8 +173,8 @@ void arrivals_fields(Fields& in, Arrivals& arrivals) {
     }
     in.require({"lasts"});
     if (arrivals.lasts == sim::Duration{0}) return;  // And nothing comes.
-    if (const std::uint64_t count = count_of(arrivals); count > max_arrivals)
-        in.reject("", fmt::format("found {} messages in all, allowed are {}", count, max_arrivals));
+    if (const std::uint64_t count = count_of(arrivals); count > max_runs)
+        in.reject("", fmt::format("found {} messages in all, allowed are {}", count, max_runs));
 }
 
 }  // namespace redeliver::scenarios::json
