@@ -145,7 +145,7 @@ std::size_t Backstage::setting_named(std::string_view name, std::string_view cal
     throw std::logic_error(fmt::format("{}(\"{}\") names no setting", call, name));
 }
 
-Refusal Backstage::refusal(std::string_view setting, std::string why) const {
+Refusal Backstage::refusal(std::string_view setting, std::string_view why) const {
     const DeclaredSetting& refused = declared().settings[setting_named(setting, "refuse")];
     return {setting, refused.value_in(scenario_.settings), why};
 }

@@ -95,7 +95,7 @@ public:
     void declare(DeclaredSetting setting) { declared_.settings.push_back(std::move(setting)); }
     /// Null if the setting has its default.
     const std::string* value_of(std::string_view setting) const;
-    Refusal refusal(std::string_view setting, std::string why) const;
+    Refusal refusal(std::string_view setting, std::string_view why) const;
     void wait_for(Duration time);
     /// `says` is all that is in it, where that is known.
     void add_message(const std::string& about, std::function<void()> send, std::string says = {});

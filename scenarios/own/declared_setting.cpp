@@ -37,9 +37,9 @@ DeclaredSetting duration_setting(std::string_view name, Duration usual, const Ab
     const Duration least = std::min(Duration{about.least}, usual);
     const Duration most = std::max(std::min(Duration{about.most}, max_duration), usual);
     std::string allowed = "a duration";
-    if (takes_milliseconds(name)) allowed += " or a number of milliseconds";
     if (most < max_duration)
         allowed += fmt::format(" from {} to {}", duration_text(least), duration_text(most));
+    if (takes_milliseconds(name)) allowed += ", or a number of milliseconds";
     return {.kind = DeclaredSetting::Kind::duration,
             .setting = described(name, duration_text(usual), std::move(allowed), about),
             .least = least.count(),

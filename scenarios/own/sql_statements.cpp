@@ -148,7 +148,7 @@ private:
                                  .table = table_,
                                  .column = index(id),
                                  .value = values_.size()});
-        const database::Value value = read_value(table().columns[index(id)]);
+        database::Value value = read_value(table().columns[index(id)]);
         if (clause != Binding::Clause::where) check_size(value, tables_, table_, index(id));
         return value;
     }

@@ -16,6 +16,7 @@ add_test(NAME Seam.Verdicts
 # Systems with a workload: settings with Kafka's names, batches, timers and the delivery promises.
 add_executable(shop shop/shop.cpp)
 target_link_libraries(shop PRIVATE redeliver::own)
+add_test(NAME Seam.Shop COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shop.py $<TARGET_FILE:shop>)
 foreach(program IN ITEMS toy wrong_verdicts shop)
     target_compile_options(${program} PRIVATE -O0)
 endforeach()

@@ -106,7 +106,7 @@ struct Scripted : redeliver::System {
     std::string does =
         setting("does", "charge",
                 {"charge", "swap", "forward", "settle", "drop", "delay", "wait_for_deadline",
-                 "stall", "crash_once", "spawn", "crash_sender"});
+                 "stall", "crash_once", "spawn", "crash_sender", "give_up_poison"});
     redeliver::Duration delay = setting("delay", 10min, {.timer = Timer::no});
     std::string declares_delay = setting("declares_delay", "true", {"true", "false"});
     redeliver::Duration threshold =
@@ -134,6 +134,14 @@ struct Scripted : redeliver::System {
         while (const auto order = next_arrival()) {
             submissions.add();
             if (does == "crash_sender" && !std::exchange(has_crashed, true)) crash();
+            if (does == "give_up_poison" && order->content == model::Content::poison) {
+                MemoryQueue::note<published>(order->id);
+                spawn([id = order->id] {
+                    sleep_for(1s);
+                    MemoryQueue::note<dead_lettered>(id);
+                });
+                continue;
+            }
             if (does == "swap" && !held) {
                 held = order->id;
                 continue;
@@ -147,7 +155,8 @@ struct Scripted : redeliver::System {
         if (does == "stall") return;
         if (does == "crash_once" && !std::exchange(has_crashed, true)) crash();
         if (does == "wait_for_deadline") queue.deadline = world().now() + delay;
-        if (does == "delay" || does == "wait_for_deadline") sleep_for(delay + 100ms);
+        if (does == "delay" || does == "wait_for_deadline")
+            for (const auto due = now() + delay; now() <= due;) sleep_for(100ms);
         queue.deadline.reset();
         if (does == "forward" || does == "drop") MemoryQueue::note<published>(order);
         if (does == "drop") MemoryQueue::note<dropped>(order);
