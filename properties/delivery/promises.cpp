@@ -125,16 +125,15 @@ void InOrder::on_broker(Meaning meaning, const Occurrence& when) {
 void InOrder::on_effect(const Occurrence& when, int change) {
     State& state = states_[when.message];
     if (change <= 0 || state.rank == 0 || std::exchange(state.has_effect, true)) return;
-    const auto [latest, is_first] =
-        latest_.try_emplace(inputs_.messages.get(when.message).key, when.message);
-    if (is_first) return;
-    matters();
-    if (states_.get(latest->second).rank < state.rank)
-        latest->second = when.message;
+    const std::size_t key = inputs_.messages.get(when.message).key;
+    if (key >= latest_.size()) latest_.resize(key + 1, sim::Subject::none);
+    sim::Subject& latest = latest_[key];
+    if (latest != sim::Subject::none) matters();
+    if (latest == sim::Subject::none || states_.get(latest).rank < state.rank)
+        latest = when.message;
     else
         violate(when, fmt::format("has its {} after {}, which was {} later", event_,
-                                  name_of_(latest->second),
-                                  order_ == Of::sending ? "sent" : "published"));
+                                  name_of_(latest), order_ == Of::sending ? "sent" : "published"));
 }
 
 void DeadLettersDeserved::on_broker(Meaning meaning, const Occurrence& when) {

@@ -1,9 +1,9 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "properties/delivery/fold.h"
 
@@ -133,7 +133,7 @@ private:
     std::uint32_t ranked_ = 0;
     MessageTable<State> states_;
     /// For each key, the last in that order of the messages that have an effect.
-    std::map<std::uint32_t, sim::Subject> latest_;
+    std::vector<sim::Subject> latest_;
 };
 
 /// Only messages that can never succeed are dead-lettered.
