@@ -52,8 +52,9 @@ struct Share {
 Share empty_share(const Scenario& scenario) {
     Share share;
     for (const properties::PromiseInfo& promise : system_of(scenario).promises())
-        share.promises.push_back(
-            {.name = promise.name, .expected = expected_of(scenario, promise.name)});
+        share.promises.push_back({.name = promise.name,
+                                  .expected = expected_of(scenario, promise.name),
+                                  .is_cost = is_a_cost(scenario, promise.name)});
     for (const properties::RarePathInfo& path : system_of(scenario).rare_paths())
         share.reached.push_back({.name = path.name});
     share.violating.resize(share.promises.size());

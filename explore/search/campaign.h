@@ -35,6 +35,7 @@ struct PromiseResult {
     std::uint64_t inconclusive = 0;
     std::uint64_t excused = 0;  ///< Breaches, not seeds.
     std::optional<std::uint64_t> first_violating_seed = {};
+    bool is_cost = false;  ///< A correct system may break it, and the story does not name it.
 };
 
 /// Why a story is not as expected.

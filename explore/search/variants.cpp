@@ -74,10 +74,10 @@ sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const S
     const std::string_view performer = texts.text(site.performer);
     const std::string_view server =
         site.server == sim::NodeId::none ? std::string_view{} : texts.text(site.server);
-    const sim::NodeId worker =
-        model::is_worker(site.role)
-            ? site.performer
-            : std::min(texts.first(Role::worker), texts.first(Role::actor));  // None is the largest.
+    const sim::NodeId worker = model::is_worker(site.role)
+                                   ? site.performer
+                                   : std::min(texts.first(Role::worker),
+                                              texts.first(Role::actor));  // None is the largest.
 
     model::Measures measures{.lasts = scenario.faults.longest};
     if (info.measure != nullptr) info.measure(measures, fault_limits(scenario));

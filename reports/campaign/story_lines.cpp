@@ -93,9 +93,7 @@ std::vector<std::string> notes_of(const StoryResult& result,
     }
     std::vector<std::string> broken;
     for (const PromiseResult& promise : result.promises)
-        // Work that is done twice has a column of its own.
-        if (promise.expected == Expected::nothing && promise.violated > 0 &&
-            promise.name != "work_is_executed_once")
+        if (promise.expected == Expected::nothing && promise.violated > 0 && !promise.is_cost)
             broken.push_back(fmt::format("{} {}/{}", promise.name, promise.violated, result.seeds));
     if (!broken.empty())
         notes.push_back(fmt::format("not judged, but broke: {}", fmt::join(broken, ", ")));

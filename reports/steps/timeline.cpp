@@ -123,7 +123,7 @@ private:
                       {.align = Align::right},
                       {.widest = 28},
                       {.gap = 2},
-                      {.widest = 18, .gap = 1},
+                      {.widest = 26, .gap = 1},
                       {.widest = 12},
                       {.wraps = true}}};
 };

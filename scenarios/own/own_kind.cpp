@@ -96,6 +96,8 @@ OwnKind::OwnKind(std::string name, Backstage::Make make, const Traits& traits)
     : name_(std::move(name)), make_(std::move(make)), traits_(traits), usual_(declared({})) {
     for (const DeclaredSetting& each : usual_.settings) settings_.push_back(each.setting);
     promise_names_ = promises_to_hold(usual_.promises, traits.default_promises);
+    for (properties::PromiseInfo& each : usual_.promises)
+        each.is_cost = std::ranges::count(promise_names_, each.name) == 0;
     if (usual_.workload) steps_.add(row_steps());
     for (const model::PartInfo* const part : usual_.parts) steps_.add(part->steps, part->replies);
 }
