@@ -67,6 +67,23 @@ void stored_line(const StepContext& context, Line& line) {
     line.detail = found->second.fields(what);
 }
 
+std::string stored_sentence(const StepContext& context) {
+    std::string text;
+    {
+        const std::lock_guard lock(event_types().mutex);
+        const auto found =
+            event_types().by_name.find(context.recording.text(context.payload<Stored>().type));
+        if (found != event_types().by_name.end()) text = found->second.sentence;
+    }
+    if (text.empty()) return plain_sentence(context.line());
+    for (const auto& [name, value] :
+         {std::pair<std::string_view, std::string>{"{who}", context.who()},
+          {"{message}", context.subject()}})
+        if (const std::size_t at = text.find(name); at != std::string::npos)
+            text.replace(at, name.size(), value);
+    return text;
+}
+
 void chose_line(const StepContext& context, Line& line) {
     const auto& what = context.payload<Chose>();
     line.what = "setting";
@@ -108,7 +125,11 @@ constexpr auto steps_of_actors = std::to_array<StepInfo>({
      .sentence = work_finished_sentence,
      .weight = 58},
     {.kind = Noted::kind, .name = "Noted", .line = noted_line, .weight = 85},
-    {.kind = Stored::kind, .name = "Stored", .line = stored_line, .weight = 85},
+    {.kind = Stored::kind,
+     .name = "Stored",
+     .line = stored_line,
+     .sentence = stored_sentence,
+     .weight = 85},
     {.kind = Chose::kind,
      .name = "Chose",
      .line = chose_line,

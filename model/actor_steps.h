@@ -90,6 +90,8 @@ struct MessageArrived {
 struct EventType {
     std::string_view name;  ///< Without its scope: `Charged`.
     std::string (*fields)(const Stored& event) = nullptr;
+    /// How explanations say it, with `{who}` and `{message}`. It may be empty.
+    std::string_view sentence = {};
 };
 
 /// Makes Stored events of this type readable. `full_name` must live as long as the program.

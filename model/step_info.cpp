@@ -37,11 +37,13 @@ Line StepContext::line() const {
 
 std::string StepContext::sentence() const {
     if (const auto own = info_of(recording, step).sentence) return own(*this);
-    const Line parts = line();
-    std::string text =
-        parts.who.empty() ? parts.what : fmt::format("{}: {}", parts.who, parts.what);
-    if (!parts.about.empty()) text += fmt::format(" ({})", parts.about);
-    if (!parts.detail.empty()) text += fmt::format(": {}", parts.detail);
+    return plain_sentence(line());
+}
+
+std::string plain_sentence(const Line& line) {
+    std::string text = line.who.empty() ? line.what : fmt::format("{}: {}", line.who, line.what);
+    if (!line.about.empty()) text += fmt::format(" ({})", line.about);
+    if (!line.detail.empty()) text += fmt::format(": {}", line.detail);
     return text;
 }
 

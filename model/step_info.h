@@ -61,6 +61,9 @@ struct Line {
     std::string detail;  ///< `990-0 of worker-1, delivery 2`.
 };
 
+/// `worker-1: XACK (run-6): 990-0`, for a step that has no sentence of its own.
+std::string plain_sentence(const Line& line);
+
 /// The broker's view of a message that is delivered or settled.
 struct Delivery {
     std::string id;

@@ -176,7 +176,10 @@ public:
                 std::memcpy(static_cast<void*>(&kept), bytes.bytes.data(), sizeof kept);
                 return own::fields_text(kept);
             };
-            model::add_event_type(own::full_type_name<Event>(), {own::type_name<Event>(), fields});
+            model::EventType type{own::type_name<Event>(), fields};
+            if constexpr (requires { type.sentence = Event::sentence; })
+                type.sentence = Event::sentence;
+            model::add_event_type(own::full_type_name<Event>(), type);
             return true;
         }();
         if constexpr (!std::is_empty_v<Event>)
