@@ -4,6 +4,7 @@
 #include "cli/own/check.h"
 #include "cli/own/main.h"
 #include "scenarios/own/database.h"
+#include "scenarios/own/kafka.h"
 #include "scenarios/own/redis.h"
 #include "scenarios/own/server.h"
 #include "scenarios/own/system.h"

@@ -18,3 +18,23 @@ add_folder_library(kafka_core
         core/transaction_coordinator.cpp
         core/types.cpp
     USES sim)
+
+add_folder_library(kafka
+    SOURCES
+        part/broker.cpp
+        part/broker_tasks.cpp
+        part/cluster.cpp
+        part/consumer.cpp
+        part/consumer_fetch.cpp
+        part/consumer_group.cpp
+        part/controller_node.cpp
+        part/coordinator.cpp
+        part/message_tracker.cpp
+        part/network_client.cpp
+        part/producer.cpp
+        part/producer_threads.cpp
+    COLD
+        part/info.cpp
+        part/steps.cpp
+        part/tables.cpp
+    USES kafka_core parts)

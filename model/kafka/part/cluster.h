@@ -1,0 +1,108 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/kafka/part/info.h"
+#include "model/kafka/part/options.h"
+#include "model/kafka/part/requests.h"
+#include "model/kafka/part/steps.h"
+
+namespace redeliver::model::kafka {
+
+class Broker;
+class ControllerNode;
+class Coordinator;
+class MessageTracker;
+
+/// Kafka in a simulated trial: brokers called `kafka-1` and so on, and a node called `controller`.
+class Cluster : public Part {
+public:
+    /// What the cluster needs from the system that it is part of.
+    struct Host {
+        sim::World& world;
+        std::function<sim::NodeId(const Part&, sim::NodeSpec)> add_node;
+        /// Starts a process on the caller's node that may run the user's callbacks.
+        std::function<void(std::function<void()>)> spawn;
+        std::function<void(RarePath)> reach;
+    };
+
+    /// The options must have no refusal.
+    Cluster(Host host, ClusterOptions options);
+    ~Cluster() override;
+    Cluster(const Cluster&) = delete;
+    Cluster& operator=(const Cluster&) = delete;
+
+    const PartInfo& info() const override { return kafka_part(); }
+    void tables(std::vector<Table>& all) const override;
+    std::uint64_t changes() const override { return changes_; }
+    std::optional<Backlog> backlog() const override;
+    /// `leader` and `follower` are those of the partition that was last written or polled.
+    std::vector<std::string> selectors() const override;
+    sim::NodeId select(std::string_view selector) const override;
+
+    /// Throws std::logic_error for a topic that the options do not have.
+    TopicId topic_id(std::string_view name) const;
+    /// `orders-0`
+    std::string name_of(TopicPartition partition) const;
+    /// The records of the topic that the group has not committed, as a monitor would see them.
+    std::uint64_t lag(const std::string& group, std::string_view topic) const;
+    /// Gives a topic so many partitions in all. It blocks the calling actor. Kafka cannot remove
+    /// partitions, so a smaller number gets INVALID_REQUEST.
+    Error create_partitions(std::string_view topic, std::int32_t total);
+
+    // The rest is for its own nodes and clients.
+
+    const ClusterOptions& options() const { return options_; }
+    const Host& host() const { return host_; }
+    sim::World& world() const { return host_.world; }
+    Broker& broker(BrokerId id) const { return *brokers_[static_cast<std::size_t>(id - 1)]; }
+    ControllerNode& controller() const { return *controller_; }
+    Coordinator& coordinator() const { return *coordinator_; }
+    MessageTracker& tracker() const { return *tracker_; }
+
+    Ticket send(sim::Process& self, sim::ConnectionId connection, Request request, Duration timeout,
+                sim::Subject about = sim::Subject::none);
+    /// The request of an exchange, until it is answered.
+    Request& request(sim::ExchangeId exchange) { return exchanges_[exchange].request; }
+    /// Does nothing if the client is gone.
+    void reply(sim::ExchangeId exchange, Reply reply);
+
+    /// It stands for the random id that a member of the consumer protocol gives itself.
+    std::uint32_t next_member_number() { return ++members_; }
+    void note_change() { ++changes_; }
+    void note_use(TopicPartition partition) { last_used_ = partition; }
+    /// `orders-0, orders-2`
+    std::string names_of(const std::vector<TopicPartition>& partitions) const;
+    /// `kafka-1, kafka-3`, or `none`.
+    static std::string names_of(const std::vector<BrokerId>& brokers);
+    template <class Step>
+    void record(sim::NodeId actor, std::string_view what, std::string_view how) {
+        note_change();
+        const Step step{.what = world().intern(what), .how = world().intern(how)};
+        world().record(actor, sim::subject_of(actor), step);
+    }
+
+private:
+    Host host_;
+    ClusterOptions options_;
+    std::array<sim::OperationKind, operation_names.size()> operations_{};
+    Exchanges exchanges_;
+    std::unique_ptr<Coordinator> coordinator_;
+    std::unique_ptr<MessageTracker> tracker_;
+    std::unique_ptr<ControllerNode> controller_;
+    std::vector<std::unique_ptr<Broker>> brokers_;
+    TopicPartition last_used_;
+    std::uint64_t changes_ = 0;
+    std::uint32_t members_ = 0;
+};
+
+/// `kafka-1`
+std::string broker_name(BrokerId id);
+
+}  // namespace redeliver::model::kafka

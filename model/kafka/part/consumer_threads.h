@@ -1,0 +1,99 @@
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "model/kafka/part/consumer.h"
+
+namespace redeliver::model::kafka {
+
+/// The state of a consumer, and its threads. consumer.cpp has what runs on the caller's thread,
+/// consumer_group.cpp the membership, and consumer_fetch.cpp the fetchers.
+class ConsumerThreads final : public NetworkClient {
+public:
+    ConsumerThreads(Cluster& cluster, const ConsumerConfig& config);
+
+private:
+    friend Consumer;
+
+    struct OwnedPartition {
+        Offset position = no_offset;
+        Epoch last_epoch = no_epoch;
+        Offset committed = no_offset;
+        /// Without a position: where to start. Nothing means at the committed offset.
+        std::optional<OffsetReset> reset = {};
+        bool is_paused = false;
+        /// Fetched and not returned yet. Markers and aborted batches have no records.
+        std::deque<RecordBatch> buffer = {};
+        BrokerId fetched_from = no_broker;
+    };
+    /// Its place in the group. The caller's thread starts each join, and the heartbeat thread
+    /// carries it out.
+    enum class Membership : std::uint8_t { outside, joining, member };
+
+    void wake_threads() override;
+
+    // On the caller's thread.
+    bool has_rebalance_work() const;
+    void take_part_in_rebalance();
+    void apply_assignment(const std::vector<TopicPartition>& partitions);
+    void revoke(const std::vector<TopicPartition>& partitions);
+    void drop(const std::vector<TopicPartition>& partitions);
+    void find_positions(Instant deadline);
+    std::vector<ConsumerRecord> take_records();
+    void move_to(TopicPartition partition, Offset position, std::optional<OffsetReset> reset);
+    std::vector<TopicPartition> assignment() const;
+    std::vector<PartitionOffset> uncommitted() const;
+    Error commit(const std::vector<PartitionOffset>& offsets, Instant deadline);
+
+    void run_committer(sim::Process& self);
+
+    void run_heartbeats(sim::Process& self);
+    void join_classic_group();
+    std::vector<SyncGroup::Assignment> assign(const JoinAnswer& joined);
+    /// Each returns when the next one is due.
+    Duration send_classic_heartbeat();
+    Duration send_consumer_heartbeat();
+    void handle_group_error(Error error);
+    void forget_membership();
+    void leave_group();
+    std::vector<std::int32_t> partition_counts() const;
+
+    void run_fetcher(sim::Process& self, BrokerId broker);
+    /// False if a partition had an error.
+    bool store(BrokerId broker, const ConsumerFetchRequest& request,
+               std::vector<FetchResult>& results);
+    /// A partition can be fetched that could not be before.
+    void restart_fetches();
+
+    ConsumerConfig config_;
+    std::vector<TopicId> topics_;
+    RebalanceListener listener_;
+    std::map<TopicPartition, OwnedPartition> assigned_;
+    std::deque<TopicPartition> buffered_;  // In the order in which their records came.
+    bool lacks_positions_ = false;
+    bool is_polling_ = false;
+    Instant last_poll_{};
+    Signal poll_has_work_;
+
+    Membership membership_ = Membership::outside;
+    GroupMember member_;
+    GroupMember last_valid_member_;
+    bool must_rejoin_ = true;
+    bool has_lost_partitions_ = false;
+    bool must_report_assignment_ = false;
+    std::optional<std::vector<TopicPartition>> new_assignment_;
+    std::vector<std::int32_t> counts_when_assigned_;  // Empty unless it leads a classic group.
+    Signal heartbeat_has_work_;
+
+    std::map<BrokerId, OutdatedFlag> fetchers_;
+    Signal fetch_has_work_;
+
+    Instant next_auto_commit_{};
+    std::vector<PartitionOffset> async_commit_;
+    Signal commit_has_work_;
+};
+
+}  // namespace redeliver::model::kafka

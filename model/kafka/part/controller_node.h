@@ -1,0 +1,54 @@
+#pragma once
+
+#include <vector>
+
+#include "model/kafka/core/controller.h"
+#include "model/kafka/part/cluster.h"
+#include "model/kafka/part/signal.h"
+
+namespace redeliver::model::kafka {
+
+/// One node that stands for the quorum of controllers. It loses nothing when it crashes.
+class ControllerNode final : public sim::Service, public sim::Obedient {
+public:
+    explicit ControllerNode(Cluster& cluster);
+    /// After the brokers, so that their nodes come first.
+    void add_node();
+
+    sim::NodeId node() const { return node_; }
+    const View& view() const { return view_; }
+    /// A transaction has been decided.
+    void markers_pending() { markers_pending_.notify(); }
+
+    void on_request(sim::ExchangeId exchange) override;
+    void on_disconnect(sim::SessionNumber /*session*/) override {}
+    void on_timer() override;
+    void on_crash(sim::CrashOf /*of*/) override { heartbeats_.clear(); }
+    void on_restart() override;
+
+    // Admin commands are the brokers' business, but a story may send one to any node of the part.
+    bool understands(std::string_view words) const override;
+    bool obey(std::string_view words, Duration lasts) override;
+
+private:
+    struct ParkedHeartbeat {
+        sim::ExchangeId exchange;
+        Instant until;
+    };
+
+    std::vector<std::vector<BrokerId>> place_replicas(TopicId topic, std::int32_t first,
+                                                      std::int32_t total) const;
+    /// Hands out a new view if the metadata has changed, and sets the timer.
+    void publish();
+    void record_changes(const Metadata& before, const Metadata& after);
+    void write_markers(sim::Process& self);
+
+    Cluster& cluster_;
+    Controller controller_;
+    sim::NodeId node_ = sim::NodeId::none;
+    View view_;
+    std::vector<ParkedHeartbeat> heartbeats_;
+    Signal markers_pending_;
+};
+
+}  // namespace redeliver::model::kafka

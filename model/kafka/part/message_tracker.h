@@ -1,0 +1,124 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/kafka/part/cluster.h"
+
+namespace redeliver::model::kafka {
+
+/// Whether a `read_committed` consumer must skip this batch.
+inline bool is_aborted(const RecordBatch& batch, const std::vector<AbortedTransaction>& aborted) {
+    return batch.is_transactional &&
+           std::ranges::any_of(aborted, [&](const AbortedTransaction& each) {
+               return each.producer == batch.producer.id &&
+                      each.first_offset <= batch.base_offset &&
+                      batch.base_offset < each.marker_offset;
+           });
+}
+
+/// Follows messages through the cluster, and records the steps that the promises go by. No broker
+/// or client acts on what it knows.
+class MessageTracker {
+public:
+    explicit MessageTracker(Cluster& cluster);
+
+    /// Records a step for one record.
+    template <class Step>
+    void record(sim::NodeId actor, TopicPartition partition, Offset offset, sim::Subject message,
+                sim::NodeId broker, Name detail = Name::none) {
+        if (message == sim::Subject::none) return;
+        const Partition& known = at(partition);
+        cluster_.world().record(actor, message,
+                                Step{.partition = known.name,
+                                     .topic = known.topic,
+                                     .offset = offset,
+                                     .broker = static_cast<std::uint32_t>(broker),
+                                     .detail = detail});
+    }
+    /// The same for each record of a batch. They all have the same cause.
+    template <class Step>
+    void record(sim::NodeId actor, TopicPartition partition, const RecordBatch& batch,
+                sim::NodeId broker, Name detail = Name::none) {
+        if (batch.records == nullptr) return;
+        const sim::StepNumber cause = cluster_.world().cause();
+        Offset offset = batch.base_offset;
+        for (const Record& each : *batch.records) {
+            cluster_.world().set_cause(cause);
+            record<Step>(actor, partition, offset++, each.message, broker, detail);
+        }
+    }
+
+    /// Call it whenever a leader's high watermark may have moved, and when it becomes the leader.
+    void leader_advanced(sim::NodeId broker, TopicPartition partition, const Replica& replica);
+    void removed(sim::NodeId broker, TopicPartition partition, const RemovedBatch& removed);
+
+    /// Whether a producer has sent anything to it.
+    bool is_used(TopicPartition partition) const { return used_.contains(partition); }
+    void note_used(TopicPartition partition) { used_.insert(partition); }
+
+    struct GroupInterest {
+        std::vector<TopicId> topics = {};
+        GroupProtocol protocol{};
+        bool is_open = true;
+    };
+    void subscribe(const std::string& group, const std::vector<TopicId>& topics,
+                   GroupProtocol protocol);
+    /// The group's consumer has closed, so a trial need not wait for it. The settling group stays.
+    void unsubscribe(const std::string& group);
+    /// Whether this group's deliveries and commits count for this topic.
+    bool settles(const std::string& group, TopicId topic) const {
+        return group == settling_group_ &&
+               cluster_.options().topics[topic].holds == Holds::messages;
+    }
+    const std::string& settling_group() const { return settling_group_; }
+    const std::map<std::string, GroupInterest>& subscriptions() const { return subscriptions_; }
+
+    void committed(sim::NodeId client, sim::NodeId broker, const std::string& group,
+                   const std::vector<PartitionOffset>& offsets);
+    /// A consumer without a valid offset starts here.
+    void position_reset(sim::NodeId client, const std::string& group, PartitionOffset position);
+    /// The last message below this offset, by which a commit is addressed.
+    sim::Subject message_before(PartitionOffset position);
+
+    /// Producers have so many more records that they have not finished sending.
+    void add_unsent(std::int64_t records) { unsent_ += records; }
+    std::uint64_t lag(const std::string& group, TopicPartition partition) const;
+    std::uint64_t lag(const std::string& group, TopicId topic) const;
+    /// Records that are being sent or replicated, or that a group has not committed.
+    std::uint64_t unfinished() const;
+
+private:
+    struct Partition {
+        Name name = Name::none;
+        Name topic = Name::none;
+        Epoch leader_epoch = 0;
+        /// What `read_committed` consumers could read so far, and where that ends.
+        std::deque<RecordBatch> readable = {};
+        Offset readable_end = 0;
+        Offset committed = 0;  ///< The highest commit of the settling group.
+        Offset settled = 0;    ///< Messages below it have a step that settles or drops them.
+        std::map<std::string, Offset> reset_to = {};  ///< By group.
+    };
+
+    Partition& at(TopicPartition partition);
+    void drop_what_is_missing(sim::NodeId broker, TopicPartition partition, const Log& log);
+    /// Records the step for each readable message from `settled` up to `end`.
+    template <class Step>
+    std::uint64_t settle(sim::NodeId actor, sim::NodeId broker, TopicPartition partition,
+                         Offset end);
+
+    Cluster& cluster_;
+    std::vector<std::deque<Partition>> partitions_;  // By topic.
+    std::set<TopicPartition> used_;
+    std::string settling_group_;
+    std::map<std::string, GroupInterest> subscriptions_;  // By group.
+    std::int64_t unsent_ = 0;
+};
+
+}  // namespace redeliver::model::kafka

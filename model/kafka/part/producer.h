@@ -1,0 +1,102 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/kafka/core/partitioner.h"
+#include "model/kafka/part/network_client.h"
+
+namespace redeliver::model::kafka {
+
+/// The defaults are those of the Java client.
+struct ProducerConfig {
+    Acks acks = Acks::all;
+    /// Without a value it is on, unless `acks` or `retries` rule it out.
+    std::optional<bool> enable_idempotence = {};
+    std::int32_t max_in_flight = 5;  ///< `max.in.flight.requests.per.connection`
+    std::int32_t retries = std::numeric_limits<std::int32_t>::max();
+    Duration linger = std::chrono::milliseconds{5};
+    std::int32_t batch_records = 500;  ///< It stands for `batch.size`.
+    Duration request_timeout = std::chrono::seconds{30};
+    Duration delivery_timeout = std::chrono::seconds{120};
+    Duration metadata_max_age = std::chrono::minutes{5};
+    Partitioner partitioner = Partitioner::murmur2;
+    /// Without idempotence, the Java client puts each failed batch at the head of its queue. Two
+    /// that fail together then change places.
+    bool retries_go_first = true;
+    std::string transactional_id = {};
+    Duration transaction_timeout = std::chrono::seconds{60};
+
+    static ProducerConfig defaults_of(Client client);
+    bool is_idempotent() const {
+        return enable_idempotence.value_or(acks == Acks::all && retries > 0);
+    }
+};
+
+std::optional<Refusal> refusal_of(const ProducerConfig& config);
+
+/// What became of a record. If there is an error, the record may be in the log all the same.
+struct SendResult {
+    Error error = Error::none;
+    TopicPartition partition = {};
+    Offset offset = no_offset;  ///< Unknown with `acks=0`.
+
+    bool ok() const { return error == Error::none; }
+};
+
+class ProducerThreads;
+struct ProducerBatch;
+
+/// A Kafka producer of the actor that made it. Several processes of that actor may share it.
+class Producer {
+public:
+    /// It runs on one of the producer's threads, and must not block.
+    using Callback = std::function<void(const SendResult&)>;
+
+    class Future {
+    public:
+        /// Blocks until the send has succeeded or has finally failed.
+        SendResult get() const;
+
+    private:
+        friend Producer;
+        std::shared_ptr<ProducerThreads> threads_;
+        std::shared_ptr<ProducerBatch> batch_;
+        std::size_t index_ = 0;
+    };
+
+    /// Throws std::logic_error if the configuration has a refusal.
+    Producer(Cluster& cluster, const ProducerConfig& config);
+    /// Records that were not sent yet are lost. Call `flush` first.
+    ~Producer();
+    Producer(const Producer&) = delete;
+    Producer& operator=(const Producer&) = delete;
+
+    /// Adds the record to a batch. It blocks only for the first metadata, and to add a partition to
+    /// a transaction.
+    Future send(std::string_view topic, Record record, Callback callback = {});
+    /// Blocks until every record has succeeded or has finally failed.
+    void flush();
+
+    /// Fences earlier producers with this `transactional_id`, and aborts their open transaction.
+    /// After an error that `abort_transaction` cannot clear, call it again to start afresh.
+    Error init_transactions();
+    void begin_transaction();
+    /// The offsets are committed if the transaction is. `member` is `Consumer::group_metadata()`.
+    Error send_offsets_to_transaction(const std::vector<PartitionOffset>& offsets,
+                                      const GroupMember& member);
+    Error commit_transaction();
+    Error abort_transaction();
+
+private:
+    std::shared_ptr<ProducerThreads> threads_;
+};
+
+}  // namespace redeliver::model::kafka

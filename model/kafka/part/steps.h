@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "model/actor_steps.h"
+#include "model/step_info.h"
+
+/// The steps of Kafka.
+namespace redeliver::model::kafka {
+
+inline constexpr StepKind first_kafka_kind = first_part_kind + 24;
+
+/// A step about one record. Its subject is the record's message.
+template <StepKind number>
+struct RecordStep {
+    using Timeless = void;
+    static constexpr StepKind kind = first_kafka_kind + number;
+    Name partition;  ///< `orders-0`
+    Name topic;
+    std::int64_t offset;
+    std::uint32_t broker;  ///< A node.
+    Name detail;           ///< A group or an error, depending on the kind.
+};
+
+// Several of these differ only in their Meaning, which depends on the topic and the group.
+using Appended = RecordStep<0>;
+using DuplicateIgnored = RecordStep<1>;
+using Published = RecordStep<2>;     ///< The high watermark has passed a message,
+using DeadLettered = RecordStep<3>;  ///< a dead letter,
+using Replicated = RecordStep<4>;    ///< or a result.
+using SendSucceeded = RecordStep<5>;
+using SendFailed = RecordStep<6>;
+using SendRetried = RecordStep<7>;
+using Delivered = RecordStep<8>;  ///< `poll` has returned a message to the settling group,
+using Polled = RecordStep<9>;     ///< or any other record.
+using OffsetCommitted = RecordStep<10>;
+using CommitRefused = RecordStep<11>;
+using Truncated = RecordStep<12>;   ///< By one replica.
+using Unflushed = RecordStep<13>;   ///< One replica has lost it with its power.
+using RecordLost = RecordStep<14>;  ///< The new leader lacks a message that was not settled.
+using Expired = RecordStep<15>;
+using Skipped = RecordStep<16>;
+
+/// A step about the cluster or a group. Its subject is its actor.
+template <StepKind number>
+struct ClusterStep {
+    using Timeless = void;
+    static constexpr StepKind kind = first_kafka_kind + number;
+    Name what;  ///< A partition, a broker, a group or a transactional id.
+    Name how;
+};
+
+using LeaderChanged = ClusterStep<20>;
+using IsrChanged = ClusterStep<21>;
+using BrokerFenced = ClusterStep<22>;
+using PartitionsAdded = ClusterStep<23>;
+using MemberRemoved = ClusterStep<24>;
+using Assigned = ClusterStep<25>;
+using Revoked = ClusterStep<26>;
+using AssignmentLost = ClusterStep<27>;
+using TransactionEnded = ClusterStep<28>;
+
+std::span<const StepInfo> kafka_steps();
+
+}  // namespace redeliver::model::kafka

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "model/kafka/part/cluster.h"
+#include "model/kafka/part/consumer.h"
+#include "model/kafka/part/producer.h"
+#include "scenarios/own/system.h"
+
+namespace redeliver {
+
+namespace kafka = model::kafka;
+
+/// A Kafka cluster for a System. A system has one at most.
+///
+/// ```cpp
+/// redeliver::Kafka kafka{*this, {.brokers = 3, .topics = {{.name = "orders"}}}};
+///
+/// auto consumer = kafka.consumer({.group = "payment"});  // In an actor.
+/// consumer.subscribe({"orders"});
+/// for (const auto& record : consumer.poll(1s)) charge(record->value);
+/// ```
+class Kafka final : public kafka::Cluster {
+public:
+    /// Options that Kafka would refuse end the command with one line.
+    Kafka(System& system, kafka::ClusterOptions options);
+
+    /// For the actor that calls this.
+    kafka::Producer producer(const kafka::ProducerConfig& config = {}) { return {*this, config}; }
+    kafka::Consumer consumer(const kafka::ConsumerConfig& config) { return {*this, config}; }
+};
+
+}  // namespace redeliver
