@@ -2,14 +2,17 @@
 
 #include <array>
 
+#include "scenarios/orders/orders.h"
+#include "scenarios/own/own_kind.h"
 #include "scenarios/story/system_kind.h"
 
 namespace redeliver::scenarios {
 
 std::span<const SystemKind* const> built_in_systems() {
-    static const std::array all = {
+    static const auto all = std::to_array<const SystemKind*>({
         &chat_system(),
-    };
+        &own::kind_of<orders::Orders>(),
+    });
     return all;
 }
 

@@ -1,0 +1,83 @@
+// What an operator does to the running system.
+
+#include <chrono>
+#include <string>
+
+#include "scenarios/orders/payments.h"
+
+namespace redeliver::orders {
+
+namespace {
+
+void replay_log(Orders& system) {
+    using namespace std::chrono_literals;
+    // The nightly job that deletes old rows of processed_messages has run meanwhile.
+    DatabaseClient database = system.database.client();
+    const Duration oldest = Orders::elapsed() - system.deduplication_retention;
+    system.decided("deduplication_retention");
+    while (!succeeded(
+        database.query("DELETE FROM processed_messages WHERE processed_at < $1", {oldest.count()})))
+        System::sleep_for(1s);
+    system.is_replay_requested = true;
+    // A trial waits for an actor that sleeps, and the consumers notice only after their poll.
+    System::sleep_for(10s);
+}
+
+void replay_dead_letters(Orders& system) {
+    using namespace std::chrono_literals;
+    const std::string group = "replay";
+    kafka::Producer producer = system.kafka.producer();
+    kafka::Consumer consumer =
+        system.kafka.consumer({.group = group,
+                               .auto_commit = kafka::AutoCommit::off,
+                               .auto_offset_reset = kafka::OffsetReset::earliest,
+                               .isolation = kafka::Isolation::read_committed});
+    consumer.subscribe({std::string(dead_letter_topic)});
+    // It stops at today's end of the topic, because an order that fails again comes back there.
+    for (std::uint64_t left = system.kafka.lag(group, dead_letter_topic); left > 0;) {
+        const std::vector<kafka::ConsumerRecord> records = consumer.poll(1s);
+        for (const kafka::ConsumerRecord& record : records) {
+            const kafka::Record again{
+                .key = record->key, .value = record->value, .message = record->message};
+            while (!producer.send(orders_topic, again).get().ok()) System::sleep_for(1s);
+        }
+        consumer.commit();
+        left = std::min(left - std::min<std::uint64_t>(left, records.size()),
+                        system.kafka.lag(group, dead_letter_topic));
+    }
+    consumer.close();
+}
+
+void add_partitions(Orders& system) {
+    using namespace std::chrono_literals;
+    system.decided("operation");
+    if (system.operation == Operation::drain_then_add_partitions) {
+        system.is_intake_stopped = true;
+        do System::sleep_for(1s);
+        while (system.kafka.lag(std::string(payment_group), orders_topic) > 0);
+    }
+    const std::int32_t total = 2 * system.cluster.topics.front().partitions;
+    while (system.kafka.create_partitions(orders_topic, total) != kafka::Error::none)
+        System::sleep_for(1s);
+    // The order service gets a new producer, so it uses the new partitions before consumers do.
+    System::sleep_for(100ms);
+    ++system.producer_restarts;
+    system.is_intake_stopped = false;
+}
+
+}  // namespace
+
+void run_operator(Orders& system) {
+    if (system.is_operation_done) return;
+    System::sleep_for(system.operation_at - Orders::elapsed());
+    switch (system.operation) {
+    case Operation::none: break;
+    case Operation::replay_log: replay_log(system); break;
+    case Operation::replay_dead_letters: replay_dead_letters(system); break;
+    case Operation::add_partitions:
+    case Operation::drain_then_add_partitions: add_partitions(system); break;
+    }
+    system.is_operation_done = true;
+}
+
+}  // namespace redeliver::orders

@@ -1,0 +1,167 @@
+// Who is in the order system, and what it promises.
+
+#include "scenarios/orders/orders.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+namespace redeliver::scenarios {
+std::span<const EmbeddedFile> embedded_order_stories();
+}
+
+namespace redeliver::orders {
+
+namespace {
+
+using namespace std::chrono_literals;
+using Found = std::optional<std::string>;
+
+struct NeverRecorded {};
+
+constexpr Duration latency_target = 2s;
+constexpr Duration rollout_start = 1s;
+
+constexpr std::string_view schema = R"(
+    CREATE TABLE processed_messages (
+        consumer text, message_id text, processed_at bigint, PRIMARY KEY (consumer, message_id));
+    CREATE TABLE payments (order_id text, customer bigint);
+    CREATE TABLE shipments (order_id text);
+    CREATE TABLE initiated_charges (order_id text PRIMARY KEY);
+    CREATE TABLE parked_orders (order_id text PRIMARY KEY, customer bigint, number bigint);
+    CREATE TABLE outbox (order_id text PRIMARY KEY, number bigint, record_key text, payload text))";
+
+}  // namespace
+
+std::span<const scenarios::EmbeddedFile> Orders::stories() {
+    return scenarios::embedded_order_stories();
+}
+
+Orders::Orders()
+    : database(*this, schema,
+               {.max_connections = 100 + 2 * (consumers * threads + shipping_consumers)}) {
+    add_provider();
+    workload("order-", "order-service", [this] { run_order_service(*this); });
+    actors("payment", consumers, [this](int number) { run_payment_consumer(*this, number); });
+    actors("shipping", shipping_consumers, [this](int) { run_shipping_consumer(*this); });
+    if (charge == Charge::topic) actor("ledger", [this] { run_ledger(*this); });
+    if (operation != Operation::none) {
+        actor("operator", [this] { run_operator(*this); });
+    }
+    wait_for(std::max(first_retry_delay, second_retry_delay));
+    add_promises();
+}
+
+void Orders::add_provider() {
+    provider.on("charge", [this](const ProviderRequest& request) {
+        if (request.idempotency_key.empty() ||
+            provider_keys_.insert(request.idempotency_key).second) {
+            provider_charges_.insert(request.order);
+            record(message_named(request.order).value(), Charged{});
+        }
+        return ProviderReply{true};
+    });
+    provider.on("look up charge", [this](const ProviderRequest& request) {
+        return ProviderReply{provider_charges_.contains(request.order)};
+    });
+}
+
+void Orders::add_promises() {
+    if (charge == Charge::ledger) counts_as<Charged>("payments");
+    at_most_once<Charged>();
+    none_lost<Charged>();
+    if (charge == Charge::topic)
+        // The ledger books a result after its offset is committed, so this one stays untested.
+        at_every<NeverRecorded>("charged_before_settling", "It does not apply to charge=topic.",
+                                [](const NeverRecorded&) { return Found{}; });
+    else
+        settled_after<Charged>();
+    in_sent_order<Charged>();
+    dead_letters_are_deserved();
+
+    at_every<Handled>("handled_once", "No attempt at an order is made twice.",
+                      [this](const Handled& event) -> Found {
+                          std::uint8_t& started = history(event.order).attempts_started;
+                          const auto bit = static_cast<std::uint8_t>(1U << event.attempt);
+                          if ((std::exchange(started, started | bit) & bit) == 0) return {};
+                          return "is handled again";
+                      });
+    in_the_end("p99_under_2s", "Of the orders that never fail, 99 % are paid within 2 s.",
+               [this]() -> Found {
+                   const auto healthy = static_cast<std::uint64_t>(
+                       std::ranges::count_if(histories_, [](const History& each) {
+                           return each.arrival.number != 0 &&
+                                  each.arrival.content == model::Content::healthy;
+                       }));
+                   if (100 * paid_in_time_ >= 99 * healthy) return {};
+                   return fmt::format("{} of {} orders were not paid within 2 s",
+                                      healthy - paid_in_time_, healthy);
+               });
+    const auto find = [this](const auto& is_wrong, std::string_view what) -> Found {
+        const auto wrong = std::ranges::find_if(histories_, is_wrong);
+        if (wrong == histories_.end()) return {};
+        return fmt::format("{} {}", name_of(wrong->arrival.id), what);
+    };
+    in_the_end("rejected_orders_are_not_paid",
+               "No order is paid after its customer was told that it failed.", [find] {
+                   return find([](const History& each) { return each.is_rejected && each.is_paid; },
+                               "was reported as failed, and was paid");
+               });
+    in_the_end("paid_orders_are_shipped",
+               "The second group, if there is one, ships every paid order.",
+               [this, find]() -> Found {
+                   if (shipping_consumers == 0) return {};
+                   std::set<std::string, std::less<>> shipped;
+                   const SqlAnswer rows = database.committed("shipments");
+                   for (const auto& row : rows.rows) shipped.emplace(row.front().text());
+                   return find(
+                       [&](const History& each) {
+                           return each.is_paid && !shipped.contains(name_of(each.arrival.id));
+                       },
+                       "was paid, and was not shipped");
+               });
+}
+
+Orders::History& Orders::history(std::uint32_t number) {
+    if (number >= histories_.size()) histories_.resize(number + 1);
+    return histories_[number];
+}
+
+std::uint32_t Orders::version_of(Rollout first) const {
+    if (schema_rollout == Rollout::none) return 1;
+    return elapsed() >= rollout_start + (schema_rollout == first ? 0s : rollout_gap) ? 2 : 1;
+}
+
+bool Orders::will_fail(const Order& order) {
+    const History& known = history(order.number);
+    return known.arrival.content == model::Content::flaky
+               ? known.failures < known.arrival.failures
+               : known.arrival.content != model::Content::healthy;
+}
+
+bool Orders::do_work(const Order& order) {
+    const Arrival arrival = history(order.number).arrival;
+    const std::int64_t spread = work_time.count() * work_time_spread / 100;
+    const std::uint64_t bits =
+        world().choices().bits(sim::Label{"work time"}, sim::SubjectKey{order.number});
+    const auto drawn =
+        static_cast<std::int64_t>(sim::below(static_cast<std::uint64_t>(2 * spread + 1), bits));
+    work(arrival.id, work_time + Duration{drawn - spread});
+    if (arrival.content == model::Content::killer) crash();
+    if (!will_fail(order)) return true;
+    if (arrival.content == model::Content::flaky) ++history(order.number).failures;
+    return false;
+}
+
+void Orders::note_paid(const Order& order) {
+    History& known = history(order.number);
+    if (std::exchange(known.is_paid, true)) return;
+    paid_orders_.add();
+    if (known.arrival.content == model::Content::healthy &&
+        elapsed() - known.placed_at <= latency_target)
+        ++paid_in_time_;
+}
+
+}  // namespace redeliver::orders

@@ -1,0 +1,162 @@
+// The poll loop of a member of the group `payment`. It reads the orders and both retry topics.
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "scenarios/orders/record_handler.h"
+#include "scenarios/orders/thread_pool.h"
+
+namespace redeliver::orders {
+
+namespace {
+
+using namespace std::chrono_literals;
+using kafka::ConsumerRecord;
+using kafka::Error;
+using kafka::TopicPartition;
+
+kafka::ProducerConfig forwarding_config(const Settings& settings, int number) {
+    kafka::ProducerConfig config;
+    if (settings.commit == Commit::in_transaction)
+        config.transactional_id = "payment-" + std::to_string(number);
+    return config;
+}
+
+class PaymentConsumer {
+public:
+    PaymentConsumer(Orders& system, int number)
+        : system_(system),
+          number_(number),
+          consumer_(system.kafka.consumer(system.consumer)),
+          producer_(system.kafka.producer(forwarding_config(system, number))),
+          handler_(system, producer_) {
+        if (system.handling >= Handling::thread_pool) pool_.emplace(system, producer_);
+    }
+
+    [[noreturn]] void run() {
+        if (system_.commit == Commit::in_transaction) start_transactions();
+        consumer_.subscribe({std::string(orders_topic), std::string(first_retry_topic),
+                             std::string(second_retry_topic)},
+                            {.on_revoked = [this](const auto& gone) { give_up(gone, true); },
+                             .on_lost = [this](const auto& gone) { give_up(gone, false); }});
+        while (true) {
+            const std::vector<ConsumerRecord> records = consumer_.poll(resume_what_is_due());
+            if (!records.empty()) {
+                system_.note_busy(number_);
+                if (system_.commit != Commit::after_work)
+                    system_.decided("commit", records.front()->message);
+            }
+            if (system_.commit == Commit::in_transaction) {
+                process_in_transaction(records);
+            } else {
+                if (system_.commit == Commit::before_work) consumer_.commit();
+                process(records);
+                // A crash just before this line delivers all these records again.
+                commit_finished_work();
+            }
+            if (system_.is_replay_requested && !std::exchange(has_replayed_, true))
+                for (const TopicPartition partition : consumer_.assignment())
+                    consumer_.seek_to_beginning(partition);
+        }
+    }
+
+private:
+    void process(const std::vector<ConsumerRecord>& records) {
+        if (system_.handling == Handling::batch && !records.empty() && handler_.handle_all(records))
+            return;
+        for (const ConsumerRecord& record : records) {
+            if (paused_until_.contains(record.partition)) continue;
+            std::optional<Duration> wait;
+            if (const Duration early = time_until_due(system_, record); early > 0s)
+                wait = early;
+            else if (pool_ && pool_->unfinished() < max_queued)
+                pool_->submit(record);
+            else
+                wait = pool_ ? pool_poll_timeout : handler_.handle(record);
+            if (!wait) continue;
+            // To sleep here would miss max.poll.interval.ms. So it pauses, and goes on polling.
+            consumer_.seek(record.partition, record.offset);
+            consumer_.pause(record.partition);
+            paused_until_[record.partition] = Orders::elapsed() + *wait;
+        }
+    }
+
+    /// Returns how long the next poll may take.
+    Duration resume_what_is_due() {
+        Duration timeout = pool_ && pool_->unfinished() > 0 ? pool_poll_timeout : 5s;
+        std::erase_if(paused_until_, [&](const auto& paused) {
+            const Duration left = paused.second - Orders::elapsed();
+            if (left > 0s)
+                timeout = std::min(timeout, left);
+            else
+                consumer_.resume(paused.first);
+            return left <= 0s;
+        });
+        return timeout;
+    }
+
+    /// A commit that is refused is not an error: another member will get the records again.
+    void commit_finished_work() {
+        if (system_.commit != Commit::after_work && system_.commit != Commit::highest_done) return;
+        if (!pool_) {
+            consumer_.commit();
+            return;
+        }
+        const std::vector<kafka::PartitionOffset> offsets = pool_->offsets();
+        if (consumer_.commit(offsets) == Error::none) pool_->note_committed(offsets);
+    }
+
+    void give_up(const std::vector<TopicPartition>& partitions, bool may_commit) {
+        for (const TopicPartition partition : partitions) paused_until_.erase(partition);
+        if (pool_) pool_->drain();
+        if (may_commit) commit_finished_work();
+        if (!pool_) return;
+        // The partitions that it keeps have lost their queued records too.
+        for (const kafka::PartitionOffset& position : pool_->reset())
+            consumer_.seek(position.partition, position.offset);
+    }
+
+    void start_transactions() {
+        while (producer_.init_transactions() != Error::none) System::sleep_for(1s);
+    }
+
+    /// What it sends and the offsets that it has read are committed together, or not at all.
+    void process_in_transaction(const std::vector<ConsumerRecord>& records) {
+        if (records.empty()) return;
+        producer_.begin_transaction();
+        process(records);
+        std::vector<kafka::PartitionOffset> offsets = consumer_.uncommitted();
+        std::erase_if(offsets, [&](const kafka::PartitionOffset& each) {
+            return std::ranges::count(records, each.partition, &ConsumerRecord::partition) == 0;
+        });
+        if (producer_.send_offsets_to_transaction(offsets, consumer_.group_metadata()) ==
+                Error::none &&
+            producer_.commit_transaction() == Error::none)
+            return;
+        start_transactions();
+        for (const TopicPartition partition : consumer_.assignment())
+            consumer_.seek_to_committed(partition);
+    }
+
+    static constexpr std::size_t max_queued = 2000;
+    static constexpr Duration pool_poll_timeout = 20ms;
+
+    Orders& system_;
+    int number_;
+    kafka::Consumer consumer_;
+    kafka::Producer producer_;
+    RecordHandler handler_;
+    std::optional<ThreadPool> pool_;
+    std::map<TopicPartition, Duration> paused_until_;
+    bool has_replayed_ = system_.is_replay_requested;
+};
+
+}  // namespace
+
+void run_payment_consumer(Orders& system, int number) { PaymentConsumer(system, number).run(); }
+
+}  // namespace redeliver::orders

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "scenarios/orders/orders.h"
+
+namespace redeliver::orders {
+
+/// Charges orders, and stores the result together with the message id in one transaction.
+class Payments {
+public:
+    enum class Result : std::uint8_t {
+        done,    ///< It is paid, now or earlier.
+        failed,  ///< Something is wrong with this order, perhaps only for now.
+        outage   ///< A server did not answer, so the order may or may not be paid.
+    };
+
+    Payments(Orders& system, DatabaseClient database, kafka::Producer& producer);
+
+    Result pay(const Order& order, MessageId message);
+    /// One transaction for all. False if it did not go through.
+    bool pay_all(std::span<const Order> orders);
+
+private:
+    Result pay_in_transaction(const Order& order, MessageId message, bool was_initiated);
+    bool charge(const Order& order, MessageId message, bool was_initiated);
+    void note_duplicate(const Order& order);
+
+    Orders& system_;
+    DatabaseClient database_;
+    Provider::Client provider_;
+    kafka::Producer& producer_;
+};
+
+inline bool succeeded(const Outcome<SqlAnswer>& outcome) {
+    return outcome.arrived() && outcome->ok();
+}
+
+inline constexpr std::string_view mark_processed =
+    "INSERT INTO processed_messages VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+
+/// What a group writes into the column `consumer`.
+inline std::string_view consumer_column(const Settings& settings, std::string_view group) {
+    return settings.deduplication == Deduplication::id_only ? "any" : group;
+}
+
+}  // namespace redeliver::orders
