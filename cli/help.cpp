@@ -111,6 +111,9 @@ Columns, and their names in conditions:
                            them resumes (99th percentile)
   backlog                  backlog: the peak number of unread or unacknowledged entries
   stream                   stream_length: the peak length of the stream
+  drain                    drain: the time from the last new message until the backlog is gone
+
+If the backlog reaches 10 messages, a plot below the table shows it over time (the lag).
 
 A condition is a name, one of = < <=, and a number, a share (0.5%) or a duration. redeliver
 recommends the cheapest values that meet all conditions: fewest actors, then least repeated work,

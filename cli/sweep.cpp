@@ -14,6 +14,7 @@
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "reports/campaign/sweep.h"
+#include "reports/campaign/sweep_lag.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/story/system_kind.h"
@@ -145,9 +146,16 @@ private:
         write_file(folder / "sweep.csv", sweep_csv(swept));
         write_file(folder / "sweep.json", sweep_document(swept));
         write_file(folder / "sweep.svg", sweep_picture(swept));
-        if (options_.form == Form::text)
-            streams_.out.print(fmt::format("open        {}\n",
-                                           scenarios::printable((folder / "sweep.svg").string())));
+        const reports::LagPlot plot = lag_plot(swept);
+        write_file(folder / "lag.csv", lag_csv(swept));
+        write_file(folder / "lag.svg", lag_picture(swept, plot));
+        if (options_.form != Form::text) return;
+        offer(folder / "sweep.svg");
+        if (plot.is_worth_showing()) offer(folder / "lag.svg");
+    }
+
+    void offer(const std::filesystem::path& picture) {
+        streams_.out.print(fmt::format("open        {}\n", scenarios::printable(picture.string())));
     }
 
     std::string story_words() const {

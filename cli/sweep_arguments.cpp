@@ -33,7 +33,7 @@ SweepArguments::SweepArguments(Syntax command) {
                    "override a setting in every trial: workload.runs=300 (repeatable)");
     const Option csv = command.flag("--csv", csv_, "print CSV");
     command.flag("--json", json_, "print one JSON document").excludes(csv);
-    command.option("--out", "DIR", out_, "folder for sweep.svg, sweep.csv and sweep.json");
+    command.option("--out", "DIR", out_, "folder for the results, as SVG, CSV and JSON");
     command.teach(help::after_sweep);
 }
 

@@ -24,7 +24,8 @@ constexpr std::array all_measures = {
     MeasureInfo{Measure::wait_p99, "wait_p99", "p99", Unit::time},
     MeasureInfo{Measure::recovery, "recovery", "recovery", Unit::time},
     MeasureInfo{Measure::backlog, "backlog", "backlog", Unit::entries},
-    MeasureInfo{Measure::stream_length, "stream_length", "stream", Unit::entries}};
+    MeasureInfo{Measure::stream_length, "stream_length", "stream", Unit::entries},
+    MeasureInfo{Measure::drain, "drain", "drain", Unit::time}};
 
 /// Where faults are drawn, each share begins with a trial that says where they can strike.
 constexpr std::uint64_t seeds_per_turn = 16;
@@ -50,6 +51,12 @@ Reading losses_in(const Measurement& measurement) {
     if (measurement.outcomes.unawaited > 0) return {.is = Reading::Is::unseen};
     if (lost > 0 && measurement.cut_short > 0) return {.is = Reading::Is::cut};
     return known(lost);
+}
+
+/// The longest of all trials. A trial that was cut short might have published more messages.
+Reading drain_time_in(const Measurement& measurement) {
+    if (measurement.cut_short > 0) return {.is = Reading::Is::cut};
+    return wait_of(measurement, measurement.strain.drains, 100);
 }
 
 /// Adds up what several threads find; the sums are the same in any order.
@@ -114,6 +121,7 @@ Reading reading_of(const Measurement& measurement, Measure measure) {
     case Measure::recovery: return wait_of(measurement, strain.recoveries, 99);
     case Measure::backlog: return known(strain.backlog);
     case Measure::stream_length: return known(strain.stream_length);
+    case Measure::drain: return drain_time_in(measurement);
     }
     sim::ensure(false, "every measure has a reading");
     return {};

@@ -35,7 +35,8 @@ enum class Measure : std::uint8_t {
     wait_p99,
     recovery,
     backlog,
-    stream_length
+    stream_length,
+    drain
 };
 
 struct MeasureInfo {

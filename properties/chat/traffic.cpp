@@ -20,8 +20,9 @@ void Traffic::observe(const sim::Step& step) {
     if (!trims_at_once) measure();
     streams_.observe(step);
     last_ = step.number;
+    last_at_ = step.at;
     switch (step.kind) {
-    case model::Added::kind: grown_ = step.as<model::Added>()->entry.stream; return;
+    case model::Added::kind: return added(step);
     case model::Delivered::kind:
     case model::Reread::kind:
     case model::Claimed::kind: return handed_to(step.actor, step);
@@ -36,17 +37,23 @@ void Traffic::observe(const sim::Step& step) {
 }
 
 void Traffic::measure() {
-    strain_.backlog = std::max(strain_.backlog, streams_.unread() + streams_.pending_rows());
+    lag_.set(last_at_, streams_.unread() + streams_.pending_rows());
     if (grown_) strain_.stream_length = std::max(strain_.stream_length, streams_.length(*grown_));
     grown_.reset();
 }
 
+void Traffic::added(const sim::Step& step) {
+    grown_ = step.as<model::Added>()->entry.stream;
+    if (!std::exchange(messages_[step.subject].was_published, true)) lag_.on_new_message(step.at);
+}
+
 void Traffic::handed_to(sim::NodeId worker, const sim::Step& step) {
     if (step.subject == sim::Subject::none) return;  // An entry that says nothing of a message.
-    const auto node = static_cast<std::size_t>(worker);
-    if (node >= held_.size()) held_.resize(node + 1);
-    held_[node].push_back(step.subject);
     messages_[step.subject].holder = worker;
+    held_.add(worker, step.subject, [&](sim::Subject each) {
+        const Handling& message = messages_[each];
+        return message.holder == worker && !message.is_over;
+    });
 }
 
 void Traffic::taken_up(const sim::Step& step) {
@@ -61,9 +68,7 @@ void Traffic::finished(const sim::Step& step) {
 }
 
 void Traffic::crashed(const sim::Step& step) {
-    const auto node = static_cast<std::size_t>(step.actor);
-    if (node >= held_.size()) return;
-    for (const sim::Subject subject : std::exchange(held_[node], {})) {
+    for (const sim::Subject subject : held_.take(step.actor)) {
         Handling& message = messages_[subject];
         // Whoever claimed it meanwhile goes on.
         if (message.holder != step.actor || message.is_over || message.left_at) continue;
@@ -76,6 +81,7 @@ Strain Traffic::conclude() {
     measure();
     for (const auto& [subject, message] : messages_)
         if (message.left_at) strain_.recoveries.add_unanswered();
+    strain_.add(lag_);
     return std::exchange(strain_, {});
 }
 

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <vector>
 
 #include "model/chat/steps.h"
 #include "properties/chat/streams.h"
@@ -29,10 +28,12 @@ private:
     struct Handling {
         sim::NodeId holder = sim::NodeId::none;
         bool is_over = false;
+        bool was_published = false;
         std::optional<sim::Instant> left_at = {};  ///< By a crash; until it is taken up again.
     };
 
     void measure();
+    void added(const sim::Step& step);
     void handed_to(sim::NodeId worker, const sim::Step& step);
     void taken_up(const sim::Step& step);
     void finished(const sim::Step& step);
@@ -40,10 +41,12 @@ private:
 
     Strain strain_;
     Streams streams_;
+    LagMeter lag_;
     std::optional<sim::Name> grown_;  ///< The stream of the last XADD, until it is measured.
     sim::StepNumber last_ = sim::no_step;
+    sim::Instant last_at_{};
     std::map<sim::Subject, Handling> messages_;
-    std::vector<std::vector<sim::Subject>> held_;  ///< By node, what it was given since it started.
+    HeldMessages held_;
 };
 
 }  // namespace redeliver::properties

@@ -13,6 +13,18 @@ void Strain::add(const Strain& others) {
     given_again += others.given_again;
     backlog = std::max(backlog, others.backlog);
     stream_length = std::max(stream_length, others.stream_length);
+    lag.add(others.lag);
+    drains.add(others.drains);
+}
+
+void Strain::add(const LagMeter& meter) {
+    for (const std::uint64_t peak : meter.curve().peaks()) backlog = std::max(backlog, peak);
+    lag.add(meter.curve());
+    if (const auto time = meter.drain_time()) {
+        drains.add(*time);
+    } else if (meter.has_messages()) {
+        drains.add_unanswered();
+    }
 }
 
 sim::KindMask DeliveryMeter::observes() const {
@@ -25,49 +37,60 @@ void DeliveryMeter::observe(const sim::Step& step) {
     if (step.subject == sim::Subject::none) return;
     Message& message = messages_[step.subject];
     switch (kinds_.meaning(step.kind)) {
-    case Meaning::published: {
-        ++message.copies;
-        strain_.backlog = std::max(strain_.backlog, ++backlog_);
-        const auto place = kinds_.find(step.kind)->place;
-        const std::uint64_t length = ++lengths_[place == nullptr ? sim::Name::none : place(step)];
-        strain_.stream_length = std::max(strain_.stream_length, length);
-        return;
-    }
-    case Meaning::delivered:
-        take_up(message, step.at);
-        message.holder = step.actor;
-        held_[step.actor].push_back(step.subject);
-        if (++message.deliveries == 2) ++strain_.given_again;
-        return;
-    case Meaning::settled: take_up(message, step.at); [[fallthrough]];
+    case Meaning::published: return published(message, step);
+    case Meaning::delivered: return delivered(message, step);
+    case Meaning::settled: take_up(step); [[fallthrough]];
     case Meaning::dropped:
         message.holder = sim::NodeId::none;
         if (message.copies == 0) return;
         --message.copies;
-        --backlog_;
-        return;
+        message.was_dropped = kinds_.meaning(step.kind) == Meaning::dropped;
+        return lag_.set(step.at, lag_.lag() - 1);
     default: return;
     }
 }
 
-void DeliveryMeter::take_up(Message& message, sim::Instant now) {
-    if (const auto left_at = std::exchange(message.left_at, {}))
-        strain_.recoveries.add(now - *left_at);
+void DeliveryMeter::published(Message& message, const sim::Step& step) {
+    ++message.copies;
+    if (!message.was_published) lag_.on_new_message(step.at);
+    message.was_published = true;
+    lag_.set(step.at, lag_.lag() + 1);
+    const auto place = kinds_.find(step.kind)->place;
+    const std::uint64_t length = ++lengths_[place == nullptr ? sim::Name::none : place(step)];
+    strain_.stream_length = std::max(strain_.stream_length, length);
+}
+
+void DeliveryMeter::delivered(Message& message, const sim::Step& step) {
+    take_up(step);
+    // A dropped message that is delivered after all, as to a new consumer group, counts again.
+    if (message.copies == 0 && message.was_dropped) {
+        message.copies = 1;
+        lag_.set(step.at, lag_.lag() + 1);
+    }
+    message.holder = step.actor;
+    if (message.deliveries == 1) ++strain_.given_again;
+    if (message.deliveries < 2) ++message.deliveries;
+    held_.add(step.actor, step.subject,
+              [&](sim::Subject each) { return messages_.get(each).holder == step.actor; });
+}
+
+void DeliveryMeter::take_up(const sim::Step& step) {
+    const auto left = left_at_.find(step.subject);
+    if (left == left_at_.end()) return;
+    strain_.recoveries.add(step.at - left->second);
+    left_at_.erase(left);
 }
 
 void DeliveryMeter::crashed(const sim::Step& step) {
-    for (const sim::Subject subject : std::exchange(held_[step.actor], {})) {
-        Message& message = messages_[subject];
-        if (message.holder != step.actor || message.left_at) continue;
-        message.left_at = step.at;
-        ++strain_.interrupted;
-    }
+    for (const sim::Subject subject : held_.take(step.actor))
+        if (messages_.get(subject).holder == step.actor &&
+            left_at_.emplace(subject, step.at).second)
+            ++strain_.interrupted;
 }
 
 Strain DeliveryMeter::conclude() {
-    messages_.for_each([&](sim::Subject, const Message& message) {
-        if (message.left_at) strain_.recoveries.add_unanswered();
-    });
+    for (std::size_t left = 0; left < left_at_.size(); ++left) strain_.recoveries.add_unanswered();
+    strain_.add(lag_);
     return std::exchange(strain_, {});
 }
 

@@ -2,10 +2,10 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
-#include <vector>
 
 #include "model/step_info.h"
+#include "properties/delivery/held_messages.h"
+#include "properties/delivery/lag.h"
 #include "properties/delivery/message_table.h"
 #include "properties/delivery/outcomes.h"
 
@@ -23,8 +23,14 @@ struct Strain {
     std::uint64_t backlog = 0;
     /// The longest that a stream became, including what was settled long ago.
     std::uint64_t stream_length = 0;
+    /// The backlog over time. For several trials, the highest at each time.
+    LagCurve lag;
+    /// The drain time of each trial that published a message.
+    Waits drains;
 
     void add(const Strain& others);
+    /// Adds the backlog, the lag and the drain time of a trial that is over.
+    void add(const LagMeter& meter);
 };
 
 /// Measures the strain of one trial.
@@ -46,22 +52,29 @@ public:
     Strain conclude() override;
 
 private:
+    /// A trial can have millions of these.
     struct Message {
         std::uint32_t copies = 0;  ///< That are published and not settled.
-        std::uint32_t deliveries = 0;
         sim::NodeId holder = sim::NodeId::none;
-        std::optional<sim::Instant> left_at = {};  ///< By a crash, until it is delivered again.
+        std::uint8_t deliveries = 0;  ///< Counted up to 2.
+        bool was_published : 1 = false;
+        bool was_dropped : 1 = false;  ///< The last copy to leave the lag was not settled.
     };
+    static_assert(sizeof(Message) == 8);
 
-    void take_up(Message& message, sim::Instant now);
+    void published(Message& message, const sim::Step& step);
+    void delivered(Message& message, const sim::Step& step);
+    void take_up(const sim::Step& step);
     void crashed(const sim::Step& step);
 
     const model::StepTable& kinds_;
     Strain strain_;
-    std::uint64_t backlog_ = 0;
+    LagMeter lag_;
     std::map<sim::Name, std::uint64_t> lengths_;
     MessageTable<Message> messages_;
-    std::map<sim::NodeId, std::vector<sim::Subject>> held_;  ///< Since each node started.
+    HeldMessages held_;
+    /// When a crash interrupted each message that has not been delivered again since.
+    std::map<sim::Subject, sim::Instant> left_at_;
 };
 
 }  // namespace redeliver::properties

@@ -42,6 +42,8 @@ std::string overload_text(const scenarios::Grid& grid, std::size_t combination,
 
 std::string sweep_text(const Swept& swept, const Look& look);
 std::string sweep_csv(const Swept& swept);
+/// A row for each bucket of the lag of each combination.
+std::string lag_csv(const Swept& swept);
 std::string sweep_document(const Swept& swept);
 /// SVG: what is worked on twice against how soon a crash is recovered from.
 std::string sweep_picture(const Swept& swept);
@@ -54,6 +56,8 @@ std::vector<std::string> without_effect(const Swept& swept);
 
 /// `2m30s`, `never`, `-` where nothing showed it, `1,204`.
 std::string reading_text(const scenarios::Reading& reading, scenarios::MeasureInfo::Unit unit);
+/// Bad is what no system should do. What is merely slow is for its owner to say.
+Tone reading_tone(const scenarios::Reading& reading, scenarios::Measure measure);
 
 /// What is said of the choice, each a paragraph under a label; commands stand alone.
 struct ChoiceLine {

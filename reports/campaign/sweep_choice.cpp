@@ -43,13 +43,15 @@ std::string costs_of(const Measurement& measured) {
     return text;
 }
 
-std::string found_text(const Reading& reading, scenarios::MeasureInfo::Unit unit) {
+std::string found_text(const Reading& reading, const scenarios::MeasureInfo& info) {
+    if (reading.is == Reading::Is::unseen && info.measure == scenarios::Measure::drain)
+        return "it was not measured, because no message was published";
     if (reading.is == Reading::Is::unseen)
         return "it was not measured, because no worker crashed with an unanswered message";
     if (reading.is == Reading::Is::cut)
         return "its trials were cut short, because the backlog grew faster than the workers could "
                "process it";
-    return "it is " + reading_text(reading, unit);
+    return "it is " + reading_text(reading, info.unit);
 }
 
 /// `wait_p99<2m is missed: it is 3m20s`
@@ -60,7 +62,7 @@ std::string missed(const std::vector<Wish>& wishes, const Measurement& measured)
         const scenarios::MeasureInfo& info = info_of(wish.measure);
         const Reading reading = reading_of(measured, wish.measure);
         text += fmt::format("{}{} is missed: {}", text.empty() ? "" : "; ", wish.written,
-                            found_text(reading, info.unit));
+                            found_text(reading, info));
     }
     return text;
 }

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "reports/campaign/sweep.h"
 #include "reports/text/csv_row.h"
 
@@ -48,6 +50,31 @@ std::string sweep_csv(const Swept& swept) {
         for (const MeasureInfo& info : scenarios::measures())
             cells.push_back(plain_text(reading_of(measured, info.measure), info.unit));
         text += csv_row(cells);
+    }
+    return text;
+}
+
+std::string lag_csv(const Swept& swept) {
+    const std::vector<scenarios::Axis>& axes = swept.grid.axes();
+    std::vector<std::string> cells(axes.size());
+    std::ranges::transform(axes, cells.begin(), &scenarios::Axis::path);
+    cells.insert(cells.end(), {"time_s", "lag"});
+    std::string text = csv_row(cells);
+    for (std::size_t at = 0; at < swept.table.size(); ++at) {
+        const scenarios::Measurement& measured = swept.table[at];
+        if (measured.seeds == 0) continue;
+        const std::vector<std::size_t> positions = swept.grid.positions(at);
+        for (std::size_t axis = 0; axis < axes.size(); ++axis)
+            cells[axis] = axes[axis].values[positions[axis]];
+        sim::Duration time{};
+        const auto add_row = [&](std::uint64_t lag) {
+            cells[axes.size()] = seconds_text(time.count());
+            cells.back() = std::to_string(lag);
+            text += csv_row(cells);
+            time += measured.strain.lag.bucket_width();
+        };
+        for (const std::uint64_t peak : measured.strain.lag.peaks()) add_row(peak);
+        if (measured.cut_short == 0) add_row(measured.strain.lag.last());
     }
     return text;
 }

@@ -27,6 +27,14 @@ Json values_json(const scenarios::Grid& grid, std::size_t combination) {
     return values;
 }
 
+Json lag_json(const scenarios::Measurement& measured) {
+    const properties::LagCurve& curve = measured.strain.lag;
+    Json lag = {{"bucket_us", curve.bucket_width().count()},
+                {"peaks", json_list(curve.peaks(), [](std::uint64_t peak) { return peak; })}};
+    if (measured.cut_short == 0) lag.add("at_end", curve.last());
+    return lag;
+}
+
 Json row_json(const Swept& swept, std::size_t at) {
     const scenarios::Measurement& measured = swept.table[at];
     Json row = {{"values", values_json(swept.grid, at)},
@@ -35,6 +43,7 @@ Json row_json(const Swept& swept, std::size_t at) {
                 {"messages", measured.outcomes.messages},
                 {"interrupted", measured.strain.interrupted}};
     for (const MeasureInfo& info : scenarios::measures()) add_reading(row, measured, info);
+    row.add("lag", lag_json(measured));
     return row;
 }
 

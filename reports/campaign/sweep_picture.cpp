@@ -1,6 +1,5 @@
 // The price of a setting as a curve: what is worked on twice against how soon a crash is recovered
-// from. Made for a slide, and for half a page: 800 units are 17 cm there, and the smallest letters
-// 10 points.
+// from.
 
 #include <fmt/format.h>
 
@@ -9,6 +8,7 @@
 #include <set>
 
 #include "reports/campaign/sweep.h"
+#include "reports/campaign/sweep_svg.h"
 #include "reports/text/markup.h"
 #include "reports/text/text_width.h"
 #include "reports/text/words.h"
@@ -22,22 +22,20 @@ using scenarios::Axis;
 using scenarios::Measure;
 using scenarios::Measurement;
 using scenarios::Reading;
+using svg::colours;
+using svg::letters;
+using svg::picture_width;
+using svg::Spot;
+using svg::svg_line;
+using svg::svg_text;
+using svg::width_of;
 
-constexpr double picture_width = 800;
 constexpr double picture_height = 450;
 constexpr double left = 84;
 constexpr double right = 770;
 constexpr double top = 104;
 constexpr double bottom = 366;
-constexpr double letters = 17;
-
-/// Told apart by people who do not see all colours. Source: Okabe and Ito, Color Universal Design.
-constexpr std::array colours = {"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9"};
-
-struct Spot {
-    double x = 0;
-    double y = 0;
-};
+constexpr std::size_t most_curves = 6;
 
 /// What a text takes, roughly: enough to keep texts apart.
 struct Box {
@@ -50,28 +48,9 @@ struct Box {
     }
 };
 
-/// Of the widest of the fonts that may come to be used.
-double width_of(std::string_view text) {
-    const auto wide = static_cast<double>(std::ranges::count(text, 'm'));
-    return letters * (0.65 * static_cast<double>(display_width(text)) + 0.35 * wide);
-}
-
 Box box_of(Spot middle, std::string_view text) {
     const double half = width_of(text) / 2;
     return {middle.x - half, middle.y - 0.9 * letters, middle.x + half, middle.y + 0.3 * letters};
-}
-
-std::string svg_text(Spot at, std::string_view text, std::string_view anchor = "middle",
-                     std::string_view more = "") {
-    return fmt::format(R"(<text x="{:.1f}" y="{:.1f}" text-anchor="{}"{}>{}</text>)"
-                       "\n",
-                       at.x, at.y, anchor, more, markup_text(text));
-}
-
-std::string svg_line(Spot from, Spot to, std::string_view colour) {
-    return fmt::format(R"(<path d="M{:.1f} {:.1f}L{:.1f} {:.1f}" stroke="{}"/>)"
-                       "\n",
-                       from.x, from.y, to.x, to.y, colour);
 }
 
 /// The least of 1, 1.2, 1.6, 2, 4, 6, 8, 10, 12, … that is no less than this: a quarter of it is
@@ -98,15 +77,7 @@ public:
     }
 
     std::string draw() {
-        std::string svg = fmt::format(
-            R"(<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {} {}" role="img" )"
-            R"(font-family="system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif" )"
-            R"(font-size="{}" fill="#222" stroke-width="1.5">)"
-            "\n",
-            picture_width, picture_height, letters);
-        svg += "<title>" + markup_text(title()) + "</title>\n";
-        svg += "<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n";
-        svg += svg_text({left - 60, 32}, title(), "start", R"( font-size="22" font-weight="bold")");
+        std::string svg = svg::begin_picture(title(), picture_height);
         svg += source() + heights() + widths() + legend();
         for (std::size_t curve = 0; curve < curves_.size(); ++curve) svg += line_of(curve);
         for (std::size_t curve = 0; curve < curves_.size(); ++curve) svg += points_of(curve);
@@ -139,11 +110,11 @@ private:
         }
     }
 
-    /// One for each colour at most, from the first value to the last.
+    /// As many as the legend has room for, from the first value to the last.
     void make_curves() {
         const std::vector<Axis>& axes = swept_.grid.axes();
         const std::size_t values = across_ ? axes[*across_].values.size() : 1;
-        const std::size_t lines = std::min(values, colours.size());
+        const std::size_t lines = std::min(values, most_curves);
         for (std::size_t line = 0; line < lines; ++line) {
             const std::size_t value = lines == values ? line : line * (values - 1) / (lines - 1);
             Curve curve;

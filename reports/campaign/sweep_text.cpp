@@ -4,6 +4,7 @@
 
 #include "reports/campaign/load_text.h"
 #include "reports/campaign/sweep.h"
+#include "reports/campaign/sweep_lag.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
@@ -35,11 +36,15 @@ bool is_partial(const Swept& swept) {
     return false;
 }
 
-/// Bad is what no system should do; what is merely slow is for its owner to say.
-Tone tone_of(const Reading& reading, Measure measure) {
-    if (reading.is == Reading::Is::never || reading.is == Reading::Is::cut) return Tone::bad;
-    const bool is_harm = measure == Measure::lost || measure == Measure::answered_twice;
-    return is_harm && reading.amount > 0 ? Tone::bad : Tone::plain;
+/// The plot of the lag has the drain times, so the table needs them only where it does not.
+std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
+    const bool is_wanted =
+        std::ranges::count(swept.wishes, Measure::drain, &scenarios::Wish::measure) > 0;
+    const bool shows_drain = plot.is_worth_showing() ? !plot.shows_all() : is_wanted;
+    std::vector<MeasureInfo> shown;
+    for (const MeasureInfo& info : scenarios::measures())
+        if (info.measure != Measure::drain || shows_drain) shown.push_back(info);
+    return shown;
 }
 
 std::vector<std::string> notes_of(const Swept& swept) {
@@ -116,6 +121,12 @@ std::string reading_text(const Reading& reading, MeasureInfo::Unit unit) {
     return grouped(static_cast<std::uint64_t>(reading.amount));
 }
 
+Tone reading_tone(const Reading& reading, Measure measure) {
+    if (reading.is == Reading::Is::never || reading.is == Reading::Is::cut) return Tone::bad;
+    const bool is_harm = measure == Measure::lost || measure == Measure::answered_twice;
+    return is_harm && reading.amount > 0 ? Tone::bad : Tone::plain;
+}
+
 std::string overload_text(const scenarios::Grid& grid, std::size_t combination,
                           const scenarios::Overload& overload) {
     std::vector<std::string> settings = grid.settings(combination);
@@ -158,45 +169,49 @@ std::string sweep_plan(const scenarios::Grid& grid, const scenarios::Seeds& seed
 std::string sweep_text(const Swept& swept, const Look& look) {
     const std::size_t varied = swept.grid.axes().size();
     const bool shows_seeds = is_partial(swept);
-    std::vector<Column> columns(varied + shows_seeds + scenarios::measures().size(),
-                                Column{.align = Align::right});
+    const LagPlot plot = lag_plot(swept);
+    const std::vector<MeasureInfo> shown = columns_of(swept, plot);
+    std::vector<Column> columns(varied + shows_seeds + shown.size(), Column{.align = Align::right});
     columns.front().gap = 0;
     Columns table(std::move(columns));
     std::vector<Cell> heading;
     for (std::string& name : short_names(swept.grid.axes()))
         heading.push_back({std::move(name), Tone::faint});
     if (shows_seeds) heading.push_back({"seeds", Tone::faint});
-    for (const MeasureInfo& info : scenarios::measures())
+    for (const MeasureInfo& info : shown)
         heading.push_back({std::string(info.heading), Tone::faint});
     table.add(std::move(heading));
     for (std::size_t at = 0; at < swept.table.size(); ++at) {
         if (swept.table[at].seeds == 0) continue;
         const std::vector<std::size_t> positions = swept.grid.positions(at);
         std::vector<Cell> row;
-        row.reserve(varied + 1 + scenarios::measures().size());
+        row.reserve(varied + 1 + shown.size());
         for (std::size_t axis = 0; axis < varied; ++axis)
             row.push_back({swept.grid.axes()[axis].values[positions[axis]], Tone::strong});
         if (shows_seeds) row.push_back({grouped(swept.table[at].seeds)});
-        for (const MeasureInfo& info : scenarios::measures()) {
+        for (const MeasureInfo& info : shown) {
             const Reading reading = reading_of(swept.table[at], info.measure);
-            row.push_back({reading_text(reading, info.unit), tone_of(reading, info.measure)});
+            row.push_back({reading_text(reading, info.unit), reading_tone(reading, info.measure)});
         }
         table.add(std::move(row));
     }
     const bool has_rows =
         std::ranges::any_of(swept.table, [](const Measurement& each) { return each.seeds > 0; });
     std::string text = has_rows ? table.render(look) : "";
+    if (plot.is_worth_showing()) text += "\n" + lag_text(swept, plot, look);
+    std::string remarks;
     for (const std::string& note : has_rows ? notes_of(swept) : std::vector<std::string>{})
-        text += paragraph("note", "note", note_indent, note, look);
+        remarks += paragraph("note", "note", note_indent, note, look);
     for (const ChoiceLine& line : choice_lines(swept)) {
         if (line.is_command) {  // To be copied, so it is not wrapped.
-            text += std::string(note_indent, ' ') + line.text + "\n";
+            remarks += std::string(note_indent, ' ') + line.text + "\n";
         } else {
-            text += paragraph(painted(Tone::strong, line.label, look), line.label, note_indent,
-                              line.text, look);
+            remarks += paragraph(painted(Tone::strong, line.label, look), line.label, note_indent,
+                                 line.text, look);
         }
     }
-    return text;
+    const bool needs_gap = plot.is_worth_showing() && !remarks.empty();
+    return text + (needs_gap ? "\n" : "") + remarks;
 }
 
 }  // namespace redeliver::reports

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -123,6 +124,61 @@ TEST(SweepCommand, WritesATableForSpreadsheetsADocumentAndAPicture) {
     EXPECT_EQ(document["rows"][1]["worked_twice"], 5);
     EXPECT_THAT(text_of(folder.path() / "swept" / "sweep.svg"),
                 AllOf(StartsWith("<svg "), HasSubstr(">40s</text>")));
+}
+
+/// 24 messages arrive at once, and each takes a worker for one second.
+Call sweep_of_a_burst(const TemporaryFolder& folder, const std::string& varied) {
+    const std::string story = folder.write("burst.json", R"({"name": "burst", "story": "At once.",
+        "system": {"worker": {"work_time": "1s", "batch": 1}}, "seeds": 1,
+        "workload": {"runs": 24, "sessions": 24, "span": "1ms"}})");
+    return {.arguments = {"sweep", story, "--vary", varied}, .folder = folder.path()};
+}
+
+TEST(SweepCommand, PlotsTheLagOfEachValueOnOneScale) {
+    const TemporaryFolder folder;
+    Call call = sweep_of_a_burst(folder, "worker.count=1,2");
+    EXPECT_THAT(run_program(call).out, HasSubstr(R"(
+lag over time (1 seed); ▁▂▃▄▅▆▇█ is 1 to 24 messages
+count  0s                                           25s  peak  drain
+    1  ██████▇▇▇▇▇▇▆▆▆▆▆▆▅▅▅▅▅▅▄▄▄▄▄▄▃▃▃▃▃▃▂▂▂▂▂▂▁▁▁▁▁     24    25s
+    2  ████▇▇▆▆▆▆▅▅▄▄▄▄▃▃▂▂▂▂▁▁                            24    13s
+)"));
+    call.environment = {"LC_ALL=C"};
+    const std::string ascii = run_program(call).out;
+    EXPECT_THAT(ascii, HasSubstr("\n    2  ####**++++==----::....__  "));
+    EXPECT_TRUE(std::ranges::all_of(ascii, [](unsigned char each) { return each < 128; }));
+}
+
+TEST(SweepCommand, PlotsASampleOfManyCombinationsAndHasAllDrainTimesInTheTable) {
+    const TemporaryFolder folder;
+    const Call call = sweep_of_a_burst(folder, "worker.count=1,2,3,4,5,6,7,8,12,24");
+    const std::string out = run_program(call).out;
+    const std::size_t plot = out.find("\nlag over time (8 of 10 combinations, 1 seed)");
+    ASSERT_NE(plot, std::string::npos) << out;
+    EXPECT_THAT(out.substr(0, plot), HasSubstr("stream  drain\n"));
+    EXPECT_THAT(out.substr(plot), AllOf(HasSubstr("\n    1  █"), HasSubstr("\n   24  █")));
+}
+
+TEST(SweepCommand, LeavesOutTheLagOfAFewMessagesUnlessTheDrainTimeIsWanted) {
+    EXPECT_THAT(run_program(sweep_of({"--seeds", "2"})).out,
+                AllOf(Not(HasSubstr("lag")), Not(HasSubstr("drain"))));
+    EXPECT_THAT(run_program(sweep_of({"--seeds", "2", "--want", "drain<20s"})).out,
+                AllOf(HasSubstr("stream  drain\n"), HasSubstr("drain<20s: 1 of 2 combinations")));
+}
+
+TEST(SweepCommand, WritesTheLagAsJsonCsvAndSvg) {
+    const TemporaryFolder folder;
+    Call call = sweep_of_a_burst(folder, "worker.count=2");
+    call.arguments.insert(call.arguments.end(), {"--out", "."});
+    EXPECT_THAT(run_program(call).out, HasSubstr("lag.svg\n"));
+    const Json row = Json::parse(text_of(folder.path() / "sweep.json"))["rows"][0];
+    EXPECT_EQ(row["drain_us"], 13'000'000);  // 12 s and the requests, rounded up.
+    EXPECT_EQ(row["lag"]["bucket_us"], 64'000);
+    EXPECT_EQ(row["lag"]["peaks"][100], 12);  // After 6.4 s, each worker has finished six.
+    EXPECT_THAT(
+        text_of(folder.path() / "lag.csv"),
+        AllOf(StartsWith(R"("worker.count","time_s","lag")"), HasSubstr(R"("2","6.4","12")")));
+    EXPECT_THAT(text_of(folder.path() / "lag.svg"), HasSubstr(">13s</text>"));
 }
 
 TEST(SweepCommand, LeavesWhatItHasWhenInterrupted) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <string>
 #include <vector>
@@ -66,12 +67,12 @@ TEST(Sweep, ComesToWhatOneWorksOutByHand) {
     // 3.5 s: the second worker takes each message over at its fourth look, 4 s after the delivery,
     // and works on it as well. When the first dies, after 5 s, it holds nothing any more, and the
     // answer comes 4 + 10 s after the message.
-    EXPECT_EQ(readings(table.each[0]), "0 0 2 11s 15s - 1 2");
+    EXPECT_EQ(readings(table.each[0]), "0 0 2 11s 15s - 1 2 11s");
     // 20 s: the entry was idle for 5 s when its worker died, so it waits for 15 s more, and up to a
     // second until somebody looks; the answer comes after 20 + 10 s, and as much again.
-    EXPECT_EQ(readings(table.each[1]), "0 0 1 11s 31s 16s 1 2");
+    EXPECT_EQ(readings(table.each[1]), "0 0 1 11s 31s 16s 1 2 11s");
     // 60 s: 55 s more, and 60 + 10 s.
-    EXPECT_EQ(readings(table.each[2]), "0 0 1 11s 71s 56s 1 2");
+    EXPECT_EQ(readings(table.each[2]), "0 0 1 11s 71s 56s 1 2 11s");
 }
 
 TEST(Sweep, LetsNobodyWhoIsNeverAnsweredLookFast) {
@@ -101,6 +102,8 @@ TEST(Sweep, ComesToTheSameWithOneThreadAndWithTwo) {
         EXPECT_EQ(one.each[at].seeds, 40u);
         EXPECT_EQ(one.each[at].fingerprint, two.each[at].fingerprint);
         EXPECT_EQ(readings(one.each[at]), readings(two.each[at]));
+        EXPECT_TRUE(
+            std::ranges::equal(one.each[at].strain.lag.peaks(), two.each[at].strain.lag.peaks()));
     }
 }
 

@@ -70,6 +70,9 @@ node "$here/suite_test.mjs" "$chromium" green found explored
 # Without a crash there is no recovery to show.
 "$redeliver" sweep ack-after-work --vary worker.claim=abandoned_first,fresh_first,never \
     --set 'faults={}' --out calm >/dev/null
-node "$here/sweep_test.mjs" "$chromium" swept crowded calm
+# A backlog that takes minutes to drain.
+"$redeliver" sweep ack-after-work --vary worker.count=1,2,4 --set workload.runs=300 --set worker.work_time=1s \
+    --set republisher.republish=never --seeds 2 --out busy >/dev/null
+node "$here/sweep_test.mjs" "$chromium" swept crowded calm busy
 [[ ${2-} == --short ]] || node "$here/mutations.mjs" "$chromium" "${main[0]}" ack-after-each/report.html
 echo "pages: all as their trials"

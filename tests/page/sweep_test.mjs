@@ -1,8 +1,8 @@
-// Reads the picture of a sweep where it stands on half a page: all is legible, and nothing hides anything.
+// Reads the pictures of a sweep where they stand on half a page: all is legible, and nothing hides anything.
 //
 //     node tests/page/sweep_test.mjs CHROMIUM FOLDER...
 //
-// Each folder is one that `redeliver sweep --out` wrote: sweep.svg, sweep.json.
+// Each folder is one that `redeliver sweep --out` wrote: sweep.svg, lag.svg, sweep.json.
 
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
@@ -27,14 +27,7 @@ const overlap = (one, other) =>
     one.top + 4 < other.bottom - 4 &&
     other.top + 4 < one.bottom - 4;
 
-const browser = await Browser.start(program);
-for (const folder of folders) {
-    const {rows} = JSON.parse(readFileSync(join(folder, "sweep.json"), "utf8"));
-    const tab = await browser.open(pathToFileURL(resolve(folder, "sweep.svg")).href, {
-        width: width_of_paper,
-        height: 400,
-    });
-    const all = await tab.value(texts);
+function assert_legible(all) {
     assert.ok(all.length > 8, `${all.length} texts`);
     for (const each of all) {
         assert.ok(each.size >= smallest_letters, `${each.text}: ${each.size} pixels high`);
@@ -42,14 +35,43 @@ for (const folder of folders) {
         const hidden = all.find((other) => other !== each && overlap(each, other));
         assert.ok(!hidden, `${each.text} and ${hidden?.text} are in the same place`);
     }
+}
+
+const settings_of = (values) => Object.entries(values).map(([path, value]) => `${path}=${value}`).join(" ");
+
+/** Each line reaches the peak of its row, as a reader would read it off the axis. */
+async function assert_lag(tab, rows) {
+    assert_legible(await tab.value(texts));
+    const lines = await tab.value(`[...document.querySelectorAll("path.lag")].map((each) =>
+        ({settings: each.textContent, top: each.getBBox().y, bottom: each.getBBox().y + each.getBBox().height}))`);
+    assert.equal(lines.length, Math.min(rows.length, 8));
+    const [zero, next] = await tab.value(`[...document.querySelectorAll("text[text-anchor=end]")]
+        .map((each) => ({lag: Number(each.textContent.replaceAll(",", "")), y: Number(each.getAttribute("y"))}))
+        .filter(({lag}) => lag >= 0)`);
+    for (const {settings, top, bottom} of lines) {
+        const {backlog} = rows.find(({values}) => settings_of(values) === settings);
+        assert.equal(Math.round(((bottom - top) / (zero.y - next.y)) * next.lag), backlog, settings);
+    }
+    assert.deepEqual(tab.complaints, []);
+}
+
+const browser = await Browser.start(program);
+for (const folder of folders) {
+    const {rows} = JSON.parse(readFileSync(join(folder, "sweep.json"), "utf8"));
+    const open = (file) =>
+        browser.open(pathToFileURL(resolve(folder, file)).href, {width: width_of_paper, height: 600});
+    await assert_lag(await open("lag.svg"), rows);
+    const tab = await open("sweep.svg");
+    const all = await tab.value(texts);
+    assert_legible(all);
     // Whoever points at one reads its row. What is no curve of its own stays at one value, which is written.
     const points = await tab.value(
         `[...document.querySelectorAll("circle.measured > title")].map((each) => each.textContent)`,
     );
-    const own = rows.map(({values, worked_twice}) => {
-        const settings = Object.entries(values).map(([path, value]) => `${path}=${value}`);
-        return `${settings.join(" ")}: worked_twice ${worked_twice.toLocaleString("en")}, recovery `;
-    });
+    const own = rows.map(
+        ({values, worked_twice}) =>
+            `${settings_of(values)}: worked_twice ${worked_twice.toLocaleString("en")}, recovery `,
+    );
     assert.ok(points.length > 0 && new Set(points).size === points.length, "every point is another one");
     for (const each of points)
         assert.ok(own.some((row) => each.startsWith(row)), `${each} stands in no row`);

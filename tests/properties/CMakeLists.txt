@@ -4,6 +4,7 @@ add_layer_tests(properties
         exactly_one_reply_test.cpp
         jury_test.cpp
         known_runs_test.cpp
+        lag_test.cpp
         ledger_test.cpp
         no_run_lost_test.cpp
         no_user_gives_up_test.cpp

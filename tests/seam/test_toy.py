@@ -67,6 +67,14 @@ class Toy(ProgramTest):
         self.assertGreater(small, 0)
         self.assertGreater(large, small)
 
+    def test_sweep_plots_the_lag_and_measures_the_drain_time(self):
+        sweep = ("sweep", MISTAKE, "--set", "faults={}", "--vary", "workload.runs=3,60", "--seeds", "3")
+        small, large = self.json(0, *sweep)["rows"]
+        self.assertEqual(max(large["lag"]["peaks"]), large["backlog"])
+        self.assertEqual(large["lag"]["at_end"], 0)
+        self.assertGreater(large["drain_us"], small["drain_us"])
+        self.assertRegex(self.call(0, *sweep), rf"(?m)^ +60 .*[█#].* {large['backlog']} +[\d.]+m?s$")
+
     def test_list_shows_what_it_adds(self):
         self.assertIn(REPAIR, self.call(0, "list"))
         faults = self.call(0, "list", "--faults")
