@@ -1,9 +1,9 @@
 // Puts the page together, and moves through it.
 //
 // The files of this folder are joined in this order: words.js, model.js, view.js, diagram.js,
-// verdict.js, tables.js, panels.js, main.js.
+// verdict.js, tables.js, lag.js, panels.js, main.js.
 
-const page = {trial: null, diagram: null, comparison: [], mark_raw: () => {}, is_open: false};
+const page = {trial: null, diagram: null, lag: null, comparison: [], mark_raw: () => {}, is_open: false};
 
 /** The steps that are rows of the diagram, as the reader wants them. */
 function rows_of(trial, {detail, filter, only, focus}) {
@@ -154,7 +154,7 @@ const keys = [
     [
         "t",
         "t",
-        "space the rows evenly or by time",
+        "draw the rows and the lag to scale, or not",
         () => view.change({scale: view.state.scale === "virtual" ? "" : "virtual"}),
     ],
     ["d", "d", "light or dark", () => next_theme()],
@@ -236,6 +236,7 @@ function on_change(state, changed) {
     if (["filter", "only", "detail", "focus"].some((key) => changed.has(key))) show_rows();
     if (changed.has("scale")) {
         diagram.set_scale(state.scale || "logical");
+        page.lag.draw(state.scale);
         show_rows();
     }
     if (changed.has("filter")) mark_ledger(state.filter);
@@ -243,6 +244,7 @@ function on_change(state, changed) {
     if (changed.has("step") || changed.has("detail") || changed.has("scale"))
         // The page opens at the verdict, not at the step.
         diagram.set_at(state.step, page.is_open ? by_id("scrubber").offsetHeight : undefined);
+    if (changed.has("step") || changed.has("scale")) page.lag.set_at(state.step);
     if (changed.has("step")) {
         move_scrubber(trial, state.step);
         mark_hops(state.step);
@@ -275,6 +277,8 @@ function begin() {
     show_why(trial);
     show_prevented(trial);
     show_scrubber(trial);
+    page.lag = new LagPlot(by_id("lag"), trial, go);
+    page.lag.draw(view.state.scale);
     show_plan(trial);
     show_try(trial);
     show_paths(trial);

@@ -48,9 +48,11 @@ std::string html(const Trace& trace) {
     std::string page(page_file(scenarios::embedded_page(), "report.html"));
     fill(page, "<!-- style -->", "<style>\n" + joined(".css") + "</style>");
     fill(page, "<!-- static -->", page_static(trace));
+    Trace shown = without_unseen_runs(trace);
+    derive_drops(shown);
     fill(page, "<!-- trace -->",
-         "<script type=\"application/json\" id=\"trace\">" +
-             without_tags(json(without_unseen_runs(trace))) + "</script>");
+         "<script type=\"application/json\" id=\"trace\">" + without_tags(json(shown)) +
+             "</script>");
     fill(page, "<!-- script -->", "<script>\n" + joined(".js") + "</script>");
     return page;
 }

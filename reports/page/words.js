@@ -64,6 +64,9 @@ function length(microseconds) {
     return Math.floor(microseconds / unit) + (fraction && "." + fraction) + (in_seconds ? "s" : "ms");
 }
 
+/** `length`, for files whose types are checked: the checker takes that name for `window.length`. */
+const exact_length = (microseconds) => length(microseconds);
+
 /** The same to three digits or so, where exactness would only be in the way. */
 function about_length(microseconds) {
     if (microseconds >= 10_000_000) return length(Math.round(microseconds / 100_000) * 100_000);

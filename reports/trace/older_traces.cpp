@@ -87,6 +87,11 @@ void derive_table(const Trace& trace, TableChange& table) {
 
 }  // namespace
 
+void derive_drops(Trace& trace) {
+    for (TraceStep& step : trace.steps)
+        if (step.meaning.empty() && loses_an_entry(step)) step.meaning = "dropped";
+}
+
 void derive_version_4(Trace& trace) {
     for (TraceClock& clock : trace.broker_clock)
         if (clock.node.empty()) clock.node = only_node_with_role(trace, "broker");

@@ -266,4 +266,8 @@ Trace read_trace(std::string_view text, const std::string& file);
 /// and 3 had. Keeps what is filled in already.
 void derive_version_4(Trace& trace);
 
+/// Gives the meaning `dropped` to the steps that discard a message, but whose kind does not always
+/// do so and therefore has no meaning.
+void derive_drops(Trace& trace);
+
 }  // namespace redeliver::reports

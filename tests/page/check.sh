@@ -57,6 +57,7 @@ node "$here/paper_test.mjs" "$chromium" "${main[@]}"
 node "$here/axe_test.mjs" "$chromium" "$judge/node_modules/axe-core/axe.min.js" "${main[@]}"
 node "$here/tables_test.mjs" "$chromium" "$redeliver" "${stories[@]}"
 node "$here/brokers_test.mjs" "$chromium" "$redeliver" brokers
+node "$here/lag_test.mjs" "$chromium" "$redeliver" lag
 node "$here/worker_test.mjs" "$chromium" "$redeliver" worker
 # The page of all stories, green and red, and that of an exploration.
 "$redeliver" run crash-before-xack lab-check --out green >/dev/null

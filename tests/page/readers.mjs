@@ -390,6 +390,19 @@ const tests = {
         assert.ok(Math.abs((await tab.value("redeliver.at")) - middle) <= 1 + last / 500, "the middle");
     },
 
+    async "a click in the plot of the lag chooses a step"(tab) {
+        const {number} = (await trace(tab, "steps")).find(({meaning}) => meaning === "published");
+        const cursor = `document.querySelector(".lag_cursor").getBoundingClientRect().toJSON()`;
+        await tab.value(`redeliver.go(${number})`);
+        const {x} = await tab.value(cursor);
+        await tab.value("redeliver.go(Infinity)");
+        await tab.value(`document.getElementById("lag").scrollIntoView({block: "center"})`);
+        const last = await tab.value(cursor);
+        assert.ok(last.x > x + 20, "the cursor follows the step");
+        await tab.click_at(x + 2, last.bottom - 8);
+        assert.ok(Math.abs((await tab.value(cursor)).x - x) < 4, "the cursor is where the click was");
+    },
+
     async "the head of a lane brings it forward"(tab) {
         const chosen = () => tab.value(`document.querySelectorAll("#diagram .lane.chosen").length`);
         await tab.click("#diagram .head.lane");
