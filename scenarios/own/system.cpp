@@ -57,8 +57,8 @@ std::string System::setting(std::string_view name, std::string_view usual,
 
 void System::wait_for(Duration time) { backstage_.wait_for(time); }
 
-void System::refuse(std::string_view setting, std::string why) {
-    throw own::Backstage::current().refusal(setting, std::move(why));
+void System::refuse(std::string_view setting, const std::string& why) {
+    throw own::Backstage::current().refusal(setting, why);
 }
 
 void System::message(const std::string& about, std::function<void()> send) {

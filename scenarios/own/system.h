@@ -112,7 +112,7 @@ struct About {
     /// The upper limit of a number, or of a duration in microseconds.
     std::int64_t most = std::numeric_limits<std::int64_t>::max();
     /// What a duration means for a trial.
-    enum class Timer {
+    enum class Timer : std::uint8_t {
         yes,        ///< Pauses are tried just under and over it, and a trial waits it out.
         threshold,  ///< The same pauses, but a trial waits it out only while work is left.
         no          ///< Neither: a retention, or the time that work takes.
@@ -216,7 +216,7 @@ public:
 
     /// Rejects an impossible combination of settings as bad input, at the place of `setting`. The
     /// user reads `cannot use SETTING=VALUE: WHY`.
-    [[noreturn]] static void refuse(std::string_view setting, std::string why);
+    [[noreturn]] static void refuse(std::string_view setting, const std::string& why);
 
     /// A number that reports show, and that stories can expect under `totals`.
     Counter total(std::string name);
