@@ -16,7 +16,7 @@ readonly all=(redis postgresql kafka pages exports advice arena audit bugs backe
 
 # How long each takes on two cores that nobody else uses, rounded up.
 declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=5 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
-    [redis]=25 [kafka]=15)
+    [redis]=25 [kafka]=20)
 readonly quick_first=(exports backend advice bugs arena kafka pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
@@ -27,7 +27,7 @@ readonly simulator="sim model properties explore scenarios/catalog scenarios/cha
 declare -rA folders=(
     [redis]="model/redis bridge/redis_server.cpp bridge/redis_server.h tests/conformance"
     [postgresql]="model/database tests/conformance"
-    [kafka]="model/kafka/core tests/kafka"
+    [kafka]="model/kafka/core model/kafka/part scenarios/orders tests/kafka"
     [pages]="reports tests/page"
     [exports]="reports tests/exports"
     [advice]="$simulator tests/advice"
@@ -40,7 +40,10 @@ declare -rA folders=(
 
 redis() { tests/conformance/judge.sh --only redis "$@"; }
 postgresql() { tests/conformance/judge.sh --only postgresql "$@"; }
-kafka() { python3 -B tests/kafka/judge.py "$@"; }
+kafka() {
+    python3 -B tests/kafka/judge.py "$@"
+    [[ ${1-} == --short ]] || python3 -B tests/kafka/cluster/check.py "$redeliver"
+}
 pages() { tests/page/check.sh "$redeliver" "$@"; }
 exports() { tests/exports/check.sh "$redeliver" "$@"; }
 advice() { python3 tests/advice/advice.py "$redeliver" "$@"; }
