@@ -53,13 +53,15 @@ Error TransactionCoordinator::raise_epoch(Transaction& transaction, ProducerEpoc
     if (current.id != no_producer && current.epoch != producer.epoch) {
         // Kafka tries to raise an epoch that is used up before it compares the two, and fails.
         if (producer.epoch >= last_producer_epoch) return Error::unknown_server_error;
-        return current.epoch == transaction.previous_epoch ? Error::none : Error::producer_fenced;
+        if (current.epoch != transaction.previous_epoch) return Error::producer_fenced;
+        transaction.previous_id = no_producer;
+        return Error::none;
     }
+    transaction.previous_id = producer.id;
     transaction.previous_epoch = current.id == no_producer ? std::int16_t{-1} : producer.epoch;
     if (producer.epoch < last_producer_epoch) {
         ++producer.epoch;
     } else {
-        transaction.previous_id = producer.id;
         producer = {next_producer_id_++, 0};
     }
     return Error::none;
@@ -89,6 +91,7 @@ TransactionCoordinator::Transaction& TransactionCoordinator::begin(
     Transaction& transaction = transactions_.at(transactional_id);
     if (transaction.state == State::ongoing) return transaction;
     transaction.state = State::ongoing;
+    transaction.previous_id = no_producer;
     // The first scan that finds the transaction older than its timeout aborts it.
     const auto scans = (now + transaction.timeout).time_since_epoch() / transaction_scan_interval;
     transaction.aborts_at = Instant{(scans + 1) * transaction_scan_interval};

@@ -62,6 +62,7 @@ private:
     struct Transaction {
         ProducerEpoch producer = {};
         /// The values before the last InitProducerId, by which a retry of it is recognised.
+        /// Kafka forgets the id with the next request that it accepts.
         ProducerId previous_id = no_producer;
         std::int16_t previous_epoch = -1;
         Duration timeout{};
