@@ -11,9 +11,11 @@
 #include "cli/progress.h"
 #include "explore/explain/explained_case.h"
 #include "explore/search/campaign.h"
+#include "explore/trial/judgement.h"
 #include "reports/text/words.h"
 #include "reports/trial/explanation.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/format/setting_list.h"
 #include "scenarios/json/nearest.h"
 #include "sim/fault_table.h"
 
@@ -104,26 +106,28 @@ private:
         if (options_.seed)
             throw UsageError(fmt::format("--seed: {} is a case, which holds its own seed, {}",
                                          options_.what, recorded.seed));
-        for (const std::string& setting : options_.settings)
-            scenarios::apply_setting(recorded, setting);
+        scenarios::apply_settings(recorded, options_.settings);
         return recorded;
     }
 
-    /// The case of the seed that was asked for, or of the first one in which something breaks.
+    /// The case of the seed that was asked for, or of the first one in which something breaks. A
+    /// promise that a correct system may break counts only if no seed breaks another.
     std::optional<Case> find_case(Scenario scenario) {
         check_promise(options_.promise, scenario);
-        for (const std::string& setting : options_.settings)
-            scenarios::apply_setting(scenario, setting);
+        scenarios::apply_settings(scenario, options_.settings);
         const std::uint64_t first = options_.seed.value_or(1);
         const std::uint64_t seeds = options_.seed ? 1 : scenario.seeds;
+        std::optional<Case> only_a_cost;
         for (std::uint64_t tried = 0; tried < seeds; ++tried) {
             const std::uint64_t seed = first + tried;
             const scenarios::Plan plan = plan_of(runner_, scenario, seed);
             const TrialResult result = runner_.run(scenario, plan, seed, scenarios::Level::ledger);
-            if (is_broken(scenario, result, options_.promise))
+            if (!is_broken(scenario, result, options_.promise)) continue;
+            if (options_.promise || !is_a_cost(scenario, first_broken(scenario, result).value()))
                 return make_case(scenario, plan, seed, result);
+            if (!only_a_cost) only_a_cost = make_case(scenario, plan, seed, result);
         }
-        return {};
+        return only_a_cost;
     }
 
     void check_file() const {

@@ -16,6 +16,7 @@
 #include "explore/shrink/shrink.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/format/setting_list.h"
 #include "scenarios/json/nearest.h"
 
 namespace redeliver::cli {
@@ -88,7 +89,7 @@ std::vector<std::string> files_of(const std::string& argument) {
 Selected selected(const std::string& argument, const std::vector<std::string>& settings) {
     Input input = read_input(argument);
     if (auto* const recorded = std::get_if<scenarios::Case>(&input)) {
-        for (const std::string& setting : settings) scenarios::apply_setting(*recorded, setting);
+        scenarios::apply_settings(*recorded, settings);
         const std::uint64_t seed = recorded->seed;
         const scenarios::Faults& faults = recorded->scenario.faults;
         const bool breaks_in_all = faults.random.empty() && !faults.pinned.empty();
@@ -98,7 +99,7 @@ Selected selected(const std::string& argument, const std::vector<std::string>& s
         return {argument, std::move(trial), seed};
     }
     Selected story{argument, std::get<Scenario>(std::move(input))};
-    for (const std::string& setting : settings) scenarios::apply_setting(story.scenario, setting);
+    scenarios::apply_settings(story.scenario, settings);
     refuse_what_does_not_fit(argument, story.scenario);
     return story;
 }

@@ -12,6 +12,7 @@
 #include "reports/text/words.h"
 #include "reports/trace/trace.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/format/setting_list.h"
 #include "scenarios/json/printable.h"
 #include "sim/fault_table.h"
 
@@ -72,8 +73,7 @@ private:
             if (options_.seed)
                 throw UsageError(fmt::format("--seed: {} is a case, which holds its own seed, {}",
                                              options_.what, recorded->seed));
-            for (const std::string& setting : options_.settings)
-                scenarios::apply_setting(*recorded, setting);
+            scenarios::apply_settings(*recorded, options_.settings);
             return ran(recorded->scenario, recorded->plan, recorded->seed);
         }
         is_story_ = true;
@@ -92,8 +92,7 @@ private:
     }
 
     Scenario with_settings(Scenario scenario) const {
-        for (const std::string& setting : options_.settings)
-            scenarios::apply_setting(scenario, setting);
+        scenarios::apply_settings(scenario, options_.settings);
         return scenario;
     }
 

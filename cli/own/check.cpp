@@ -26,6 +26,7 @@
 #include "reports/text/words.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/format/setting_list.h"
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/nearest.h"
 #include "sim/fault_table.h"
@@ -285,7 +286,7 @@ CheckResult Check::run() const try {
         return replay(file);
     }
     Scenario story = kind_.story().value();
-    for (const std::string& setting : settings_) scenarios::apply_setting(story, setting);
+    scenarios::apply_settings(story, settings_);
     // What is wrong with the call itself is thrown where it was made.
     for (const std::string& fault : left_out_) variant_named(fault, story, "without");
     for (const std::string& fault : pairs_) variant_named(fault, story, "every_pair_of");

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "scenarios/format/codec.h"
+#include "scenarios/format/setting_list.h"
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/json/units.h"
@@ -153,11 +154,12 @@ Grid::Grid(Scenario story, std::vector<Axis> axes)
             refuse_axis(axis.path,
                         fmt::format("found more than {} combinations of values", max_combinations));
     }
-    for (const Axis& axis : axes_)
+    for (Axis& axis : axes_)
         for (const std::string& value : axis.values) {
             Scenario tried = story_;
             try {
                 apply_setting(tried, axis.path + "=" + value);
+                axis.is_one_key |= tried.settings.contains(axis.path);
             } catch (const BadInput& error) {
                 refuse_axis(axis.path + "=" + value, error.message());
             }
@@ -190,7 +192,7 @@ std::vector<std::string> Grid::settings(std::size_t combination) const {
 
 Scenario Grid::story_with(const std::vector<std::string>& settings) const {
     Scenario story = story_;
-    for (const std::string& setting : settings) apply_setting(story, setting);
+    apply_settings(story, settings);
     return story;
 }
 

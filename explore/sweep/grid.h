@@ -13,6 +13,8 @@ namespace redeliver::scenarios {
 struct Axis {
     std::string path;                 ///< `worker.idle_threshold`
     std::vector<std::string> values;  ///< As `--set` takes them.
+    /// Its dots are part of one name, as in `max.poll.records`. A Grid sets this.
+    bool is_one_key = false;
 };
 
 /// `worker.batch=1,5,20`, or a range such as `worker.idle_threshold=30s..10m`, of which both ends

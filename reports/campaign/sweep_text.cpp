@@ -86,7 +86,7 @@ std::vector<std::string> short_names(const std::vector<Axis>& axes) {
         const bool is_told_apart = std::ranges::count_if(axes, [&](const Axis& other) {
                                        return last_key(other.path) == name;
                                    }) == 1;
-        names.push_back(is_told_apart ? name : axis.path);
+        names.push_back(is_told_apart && !axis.is_one_key ? name : axis.path);
     }
     return names;
 }
