@@ -322,9 +322,22 @@ void Backstage::note_row(std::size_t table, RowChange change, const Moment& mome
         promises_.on_event(event.channel, moment, more, event.value);
 }
 
+void Backstage::observe_work(const sim::Step& step) {
+    Work& work = work_[step.subject];
+    if (work == Work::repeated) return;
+    if (const auto* const finished = step.as<model::WorkFinished>()) {
+        if (finished->result == model::WorkResult::failed) work = Work::none_or_failed;
+        return;
+    }
+    if (work == Work::started) ++worked_twice_;
+    work = work == Work::started ? Work::repeated : Work::started;
+}
+
 void Backstage::observe(const sim::Step& step) {
     if (!model::is_run(step.subject)) return;
     last_progress_ = step.at;
+    if (step.kind == model::WorkStarted::kind || step.kind == model::WorkFinished::kind)
+        return observe_work(step);
     // An arrival reads as accepted in reports, but no broker has acknowledged anything yet.
     if (step.kind == model::MessageArrived::kind) return promises_.on_sent(step.subject);
     if (const model::Meaning meaning = kinds_.meaning(step.kind); meaning != model::Meaning::none)
@@ -352,6 +365,7 @@ scenarios::Judged Backstage::judge(sim::Ending ending) {
     judged.verdicts =
         promises_.conclude(was_cut_off, std::ranges::all_of(messages_, &NamedMessage::is_planned));
     judged.outcomes = promises_.outcomes(sent());
+    judged.outcomes.worked_twice = worked_twice_;
     for (std::size_t i = 0; i < totals_.size(); ++i)
         judged.totals.push_back({declared_.totals[i], totals_[i]});
     for (std::size_t i = 0; i < paths_.size(); ++i)

@@ -166,6 +166,7 @@ private:
     std::size_t setting_named(std::string_view name, std::string_view call) const;
     void plan_messages();
     void observe(const sim::Step& step) override;
+    void observe_work(const sim::Step& step);
     void send_named_messages(sim::Process& self);
     /// Null if the process that runs is dying.
     static sim::Process* recorder_of(std::string_view event);
@@ -200,6 +201,9 @@ private:
     std::uint64_t throws_ = 0;
     std::set<Duration> claim_thresholds_;
     sim::Instant last_progress_{};
+    enum class Work : std::uint8_t { none_or_failed, started, repeated };
+    properties::MessageTable<Work> work_;
+    std::uint64_t worked_twice_ = 0;
     std::unique_ptr<System> system_;
 };
 

@@ -41,6 +41,7 @@ enum class Isolation : std::uint8_t { read_uncommitted, read_committed };
 enum class TransactionResult : std::uint8_t { abort, commit };
 
 /// The error codes of Kafka's protocol, with its numbers.
+// NOLINTNEXTLINE(performance-enum-size): the protocol has 16 bits for them.
 enum class Error : std::int16_t {
     unknown_server_error = -1,
     none = 0,

@@ -126,6 +126,14 @@ ProduceRequest& Broker::produce_request(sim::ExchangeId exchange) {
     return write != nullptr ? write->markers : std::get<ProduceRequest>(request);
 }
 
+Error Broker::verify(const std::string& transactional_id, TopicPartition partition,
+                     Replica& replica, const RecordBatch& batch) {
+    const Verification verification = replica.start_verification(batch);
+    if (!verification.is_needed) return verification.error;
+    return cluster_.coordinator().transactions().verify(transactional_id, batch.producer,
+                                                        partition);
+}
+
 void Broker::append(WaitingProduce& waiting) {
     sim::World& world = cluster_.world();
     ProduceRequest& request = produce_request(waiting.exchange);
@@ -141,8 +149,7 @@ void Broker::append(WaitingProduce& waiting) {
         else if (is_refused)
             result.error = Error::not_enough_replicas;
         else if (batch.is_transactional && !batch.marker)
-            result.error = cluster_.coordinator().transactions().verify(request.transactional_id,
-                                                                        batch.producer, partition);
+            result.error = verify(request.transactional_id, partition, *replica, batch);
         if (replica == nullptr || result.error != Error::none) continue;
 
         const Offset flushed = replica->log().flushed_offset();

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "model/kafka/part/cluster.h"
@@ -57,6 +58,9 @@ private:
     /// Null unless it believes that it leads the partition.
     Replica* led(TopicPartition partition) const;
     ProduceRequest& produce_request(sim::ExchangeId exchange);
+    /// Whether the batch belongs to an open transaction.
+    Error verify(const std::string& transactional_id, TopicPartition partition, Replica& replica,
+                 const RecordBatch& batch);
     void append(WaitingProduce& waiting);
     bool complete(WaitingProduce& waiting);
     void serve_follower(sim::ExchangeId exchange, const ReplicaFetchRequest& request);

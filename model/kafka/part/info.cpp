@@ -100,7 +100,7 @@ constexpr auto faults_of_kafka = std::to_array<FaultInfo>({
      .sentence = "a partition's leader loses power, and the records that it had not flushed",
      .parameters = "restart_after: 0 to faults.longest",
      .written_as = "crash",
-     .story = "orders-under-all-faults",
+     .story = "cooperative-rebalances",
      .effect = [](const Measures& m, const Others&) -> sim::What {
          return sim::Crash{sim::CrashOf::machine, m.lasts};
      },

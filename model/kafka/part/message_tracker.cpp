@@ -210,6 +210,10 @@ std::uint64_t MessageTracker::unfinished() const {
     for (const auto& [group, subscription] : subscriptions_)
         if (subscription.is_open)
             for (const TopicId topic : subscription.topics) sum += lag(group, topic);
+    // The consumers may still be starting.
+    if (!subscriptions_.contains(settling_group_))
+        for (TopicId topic = 0; topic < partitions_.size(); ++topic)
+            if (settles(settling_group_, topic)) sum += lag(settling_group_, topic);
     const Metadata& metadata = cluster_.controller().view()->metadata;
     for (TopicId topic = 0; topic < partitions_.size(); ++topic)
         for (std::size_t number = 0; number < partitions_[topic].size(); ++number) {
