@@ -50,6 +50,13 @@ std::optional<Scenario> find_repair(const Twin& twin) {
     return find_story(twin.scenario);
 }
 
+std::vector<Scenario> all_stories(const SystemKind& system) {
+    std::vector<Scenario> stories;
+    for (const std::string_view name : story_names(system))
+        stories.push_back(find_story(name).value());
+    return stories;
+}
+
 std::vector<Scenario> all_stories() {
     std::vector<Scenario> stories;
     for (const std::string_view name : story_names()) stories.push_back(find_story(name).value());

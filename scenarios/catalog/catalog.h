@@ -22,6 +22,7 @@ std::optional<Scenario> find_story(std::string_view name);
 std::optional<Scenario> find_repair(const Twin& twin);
 
 /// All of them, in their order.
+std::vector<Scenario> all_stories(const SystemKind& system);
 std::vector<Scenario> all_stories();
 
 }  // namespace redeliver::scenarios

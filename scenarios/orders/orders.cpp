@@ -148,9 +148,11 @@ bool Orders::do_work(const Order& order) {
         world().choices().bits(sim::Label{"work time"}, sim::SubjectKey{order.number});
     const auto drawn =
         static_cast<std::int64_t>(sim::below(static_cast<std::uint64_t>(2 * spread + 1), bits));
-    work(arrival.id, work_time + Duration{drawn - spread});
+    const bool fails = will_fail(order);
+    work(arrival.id, work_time + Duration{drawn - spread},
+         fails ? model::WorkResult::failed : model::WorkResult::succeeded);
     if (arrival.content == model::Content::killer) crash();
-    if (!will_fail(order)) return true;
+    if (!fails) return true;
     if (arrival.content == model::Content::flaky) ++history(order.number).failures;
     return false;
 }

@@ -128,16 +128,18 @@ private:
     void process_in_transaction(const std::vector<ConsumerRecord>& records) {
         if (records.empty()) return;
         producer_.begin_transaction();
+        const std::uint32_t outages = handler_.outages();
         process(records);
         std::vector<kafka::PartitionOffset> offsets = consumer_.uncommitted();
         std::erase_if(offsets, [&](const kafka::PartitionOffset& each) {
             return std::ranges::count(records, each.partition, &ConsumerRecord::partition) == 0;
         });
-        if (producer_.send_offsets_to_transaction(offsets, consumer_.group_metadata()) ==
+        if (handler_.outages() == outages &&
+            producer_.send_offsets_to_transaction(offsets, consumer_.group_metadata()) ==
                 Error::none &&
             producer_.commit_transaction() == Error::none)
             return;
-        start_transactions();
+        start_transactions();  // It aborts the open one.
         for (const TopicPartition partition : consumer_.assignment())
             consumer_.seek_to_committed(partition);
     }

@@ -26,8 +26,9 @@ Payments::Result Payments::pay(const Order& order, MessageId message) {
         if (!succeeded(initiated)) return Result::outage;
         was_initiated = initiated->affected == 0;
     }
-    if (!succeeded(database_.query("BEGIN"))) return Result::outage;
-    const Result result = pay_in_transaction(order, message, was_initiated);
+    const Result result = succeeded(database_.query("BEGIN"))
+                              ? pay_in_transaction(order, message, was_initiated)
+                              : Result::outage;
     if (result != Result::done) {
         database_.query("ROLLBACK");
         return result;
@@ -78,11 +79,11 @@ bool Payments::charge(const Order& order, MessageId message, bool was_initiated)
 }
 
 bool Payments::pay_all(std::span<const Order> orders) {
-    if (!succeeded(database_.query("BEGIN"))) return false;
     const auto give_up = [&] {
         database_.query("ROLLBACK");
         return false;
     };
+    if (!succeeded(database_.query("BEGIN"))) return give_up();
     std::vector<SqlValue> values;
     values.reserve(3 * orders.size());
     std::vector<std::uint64_t> is_new(orders.size(), 1);

@@ -55,6 +55,7 @@ std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& recor
     system_.record(record->message, Handled{order->number, attempts + 1});
     const Payments::Result result = payments_.pay(*order, record->message);
     if (result == Payments::Result::outage) {
+        ++outages_;
         system_.decided("on_outage", record->message);
         if (system_.on_outage == OnOutage::pause) return after_outage();
     }

@@ -24,6 +24,8 @@ public:
     std::optional<Duration> handle(const kafka::ConsumerRecord& record);
     /// False if the records must be handled one by one.
     bool handle_all(std::span<const kafka::ConsumerRecord> records);
+    /// How many payments were interrupted. Each may have sent its result already.
+    std::uint32_t outages() const { return outages_; }
 
 private:
     std::optional<Duration> handle_failure(const kafka::ConsumerRecord& record, const Order& order,
@@ -45,6 +47,7 @@ private:
     Payments payments_;
     std::map<std::uint32_t, std::uint32_t> attempts_in_place_;  // By order. A crash forgets them.
     Duration outage_backoff_{};
+    std::uint32_t outages_ = 0;
 };
 
 }  // namespace redeliver::orders

@@ -7,6 +7,7 @@
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/scenario.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/cli/program.h"
 
 namespace redeliver::cli {
@@ -53,7 +54,7 @@ TEST(List, FitsAScreen) {
 TEST(List, ShowsEveryStoryOfASystemWithItsSentence) {
     const Finished finished = run_program({.arguments = {"list", "chat"}});
     EXPECT_EQ(finished.exit_code, 0);
-    for (const std::string_view name : scenarios::story_names())
+    for (const std::string_view name : scenarios::story_names(scenarios::chat_system()))
         EXPECT_THAT(finished.out, HasSubstr(std::string(name) + "  "));
     EXPECT_THAT(finished.out, HasSubstr("A worker dies"));
 }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/explore/trial_worlds.h"
 
 namespace redeliver::scenarios {
@@ -48,7 +49,7 @@ std::optional<TrialResult> first_violation(TrialRunner& runner, const Scenario& 
 
 TEST(TrialCauses, LeadFromEveryBrokenPromiseOfTheCatalogueToAFaultOrAPolicy) {
     TrialRunner runner;
-    for (const Scenario& story : all_stories())
+    for (const Scenario& story : all_stories(chat_system()))
         for (const std::string& promise : story.expect.breaks) {
             const auto trial = first_violation(runner, story, promise);
             if (!trial) continue;  // Another test says that it never breaks.

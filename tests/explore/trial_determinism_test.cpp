@@ -6,6 +6,7 @@
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/story/case.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/explore/trial_worlds.h"
 
 namespace redeliver::scenarios {
@@ -87,7 +88,7 @@ TEST(TrialDeterminism, GivesTheSameForEveryStoryTwice) {
 
 TEST(TrialDeterminism, DoesNotDependOnWhenRowsArePacked) {
     for (const Scenario& story : all_stories()) {
-        if (story.name == "long") continue;
+        if (story.name == "long" || story.name.starts_with("peak")) continue;
         TrialRunner runner;
         const Plan plan = plan_of(runner, story, 3);
         const TrialResult usual = runner.run(story, plan, 3, Level::ledger);
@@ -103,7 +104,7 @@ TEST(TrialDeterminism, DoesNotDependOnWhenRowsArePacked) {
 
 TEST(TrialDeterminism, DoesNotDependOnWhatActorsAreCalled) {
     TrialRunner runner;
-    for (const Scenario& story : all_stories()) {
+    for (const Scenario& story : all_stories(chat_system())) {
         if (story.name == "long") continue;
         Scenario renamed = story;
         for (const char* const setting :

@@ -15,6 +15,7 @@
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/chat/chat_world.h"
 #include "scenarios/story/node_names.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/explore/trial_worlds.h"
 
 namespace redeliver::scenarios {
@@ -105,7 +106,7 @@ protected:
     static void SetUpTestSuite() {
         witnesses_ = std::make_unique<std::vector<Witness>>();
         TrialRunner runner;
-        for (const Scenario& story : all_stories()) {
+        for (const Scenario& story : all_stories(chat_system())) {
             if (story.name == "long") continue;
             const std::uint64_t seeds = story.name == "standard" ? 40 : 1;
             for (std::uint64_t seed = 1; seed <= seeds; ++seed)

@@ -9,6 +9,7 @@
 #include "properties/chat/reconcile.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/chat/broker_client.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/explore/chat_trials.h"
 #include "tests/explore/trial_worlds.h"
 
@@ -79,7 +80,7 @@ std::vector<std::string> differences(TrialRunner& runner, const Scenario& scenar
 
 TEST(TrialReconciliation, FindsInTheTablesWhatTheLedgerSaysForEveryStory) {
     TrialRunner runner;
-    for (const Scenario& story : all_stories())
+    for (const Scenario& story : all_stories(chat_system()))
         for (const std::uint64_t seed : {1u, 2u, 3u}) {
             if (story.name == "long" && seed > 1) continue;
             EXPECT_THAT(differences(runner, story, seed), IsEmpty());

@@ -20,9 +20,9 @@ from markdown import ROOT
 SCHEMAS = ROOT / "docs/schemas"
 
 
-def listed(program: Path, what: str) -> dict[str, Any]:
+def listed(program: Path, what: str, *system: str) -> dict[str, Any]:
     printed = subprocess.run(
-        [program, "list", f"--{what}", "--json"], check=True, capture_output=True, text=True
+        [program, "list", *system, f"--{what}", "--json"], check=True, capture_output=True, text=True
     )
     document = json.loads(printed.stdout)
     assert isinstance(document, dict)
@@ -111,8 +111,9 @@ def case_schema(case: str, scenario: str) -> str:
 def derived(program: Path) -> dict[Path, str]:
     """What each file should hold."""
     faults = listed(program, "faults")
-    promises = listed(program, "promises")["promises"]
-    paths = [path["name"] for path in listed(program, "paths")["paths"]]
+    promises = listed(program, "promises", "chat")["promises"]
+    paths = [path["name"] for path in listed(program, "paths", "chat")["paths"]]
+    chat_faults = listed(program, "faults", "chat")["faults"]
     written = {
         ROOT / "docs/faults.md": faults_page((ROOT / "docs/faults.md").read_text(), faults),
         ROOT / "docs/promises.md": promises_page((ROOT / "docs/promises.md").read_text(), promises),
@@ -123,7 +124,7 @@ def derived(program: Path) -> dict[Path, str]:
         )
         schema = with_words(schema, "lose_machine", [each["name"] for each in faults["singles"]])
         schema = with_words(schema, paths[0], paths)
-        written[path] = with_random_faults(schema, faults["faults"])
+        written[path] = with_random_faults(schema, chat_faults)
     case = SCHEMAS / "case.schema.json"
     written[case] = case_schema(written[case], written[SCHEMAS / "scenario.schema.json"])
     return written

@@ -10,6 +10,7 @@
 #include "explore/trial/trial.h"
 #include "reports/steps/why.h"
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::reports {
 namespace catalogue_test {
@@ -38,7 +39,7 @@ TEST_P(Catalogue, LeadsFromEveryViolationBackToAFaultOrADecision) {
 
 std::vector<std::string> stories() {
     std::vector<std::string> names;
-    for (const std::string_view name : scenarios::story_names())
+    for (const std::string_view name : scenarios::story_names(scenarios::chat_system()))
         if (name != measuring_story) names.emplace_back(name);
     return names;
 }

@@ -17,6 +17,7 @@
 #include "reports/steps/why.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/reports/crash_story.h"
 #include "tests/source_root.h"
 
@@ -99,7 +100,7 @@ bool is_long(std::string_view story) { return story == "long" || story == "fresh
 
 std::vector<std::string> stories() {
     std::vector<std::string> names;
-    for (const std::string_view name : scenarios::story_names())
+    for (const std::string_view name : scenarios::story_names(scenarios::chat_system()))
         if (!is_long(name)) names.emplace_back(name);
     return names;
 }

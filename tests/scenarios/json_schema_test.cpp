@@ -98,7 +98,7 @@ TEST(ScenarioSchema, IsKeptByEveryStoryOfTheCatalogue) {
 }
 
 TEST(ScenarioSchema, IsKeptByWhatIsWritten) {
-    for (const Scenario& story : all_stories())
+    for (const Scenario& story : all_stories(chat_system()))
         EXPECT_EQ(violations(scenario_schema(), parsed(write_scenario(story))), "") << story.name;
 }
 
@@ -237,7 +237,7 @@ TEST(PlantedBugsSchema, KnowsThePromisesThereAre) {
 
 TEST(CaseSchema, IsKeptByWrittenCases) {
     const Json schema = schema_named("case.schema");
-    for (const Scenario& story : all_stories()) {
+    for (const Scenario& story : all_stories(chat_system())) {
         const Case recorded{
             .scenario = story,
             .plan = {.messages = story.workload.messages, .faults = story.faults.pinned},
@@ -252,7 +252,7 @@ TEST(CaseSchema, IsKeptByWrittenCases) {
 }
 
 TEST(CaseSchema, RefusesACaseWithoutItsPlan) {
-    Json recorded = parsed(write_case({.scenario = all_stories().front(),
+    Json recorded = parsed(write_case({.scenario = all_stories(chat_system()).front(),
                                        .plan = {},
                                        .build = "0.1.0",
                                        .step_hashes = {},

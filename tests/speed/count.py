@@ -5,7 +5,8 @@
 
 Instructions, unlike seconds, are the same on a busy machine: valgrind counts them, to within a few dozen.
 Each command runs in two sizes, which stand for `{}` or are the rows of the table that the story `{table}`
-names. The difference is divided by what the larger one does more, so that starting up does not count. More
+names. The difference is divided by what the larger one does more (`each` things for each unit of size), so
+that starting up does not count. It also measures the memory that an order of the story `peak` keeps. More
 than a tenth above best.json fails; --write lowers the best where this build needs fewer, and never raises it.
 """
 
@@ -13,6 +14,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -23,6 +25,7 @@ from pathlib import Path
 
 BEST = Path(__file__).resolve().with_name("best.json")
 ALLOWED = 1.1
+MOST_BYTES_OF_AN_ORDER = 500
 
 
 def story_with_table(rows: int, folder: Path) -> Path:
@@ -52,6 +55,16 @@ def instructions(redeliver: Path, command: str) -> int:
     return int(collected[1])
 
 
+def peak_memory(redeliver: Path, seconds: int) -> int:
+    """The most bytes that were resident while the story `peak` ran for so long."""
+    command = f"run peak --jobs 1 --quiet --set workload.arrivals.lasts={seconds}s"
+    with subprocess.Popen([redeliver, *command.split()]) as child:
+        _, status, usage = os.wait4(child.pid, 0)
+    if status != 0:
+        sys.exit(f"count.py: redeliver {command}: wait status {status}")
+    return usage.ru_maxrss * 1024
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
     parser.add_argument("redeliver", type=Path, help="a release build")
@@ -73,13 +86,16 @@ def main() -> int:
                 )
                 for size in (less, more)
             )
-        count = round((large - small) / (more - less))
+        count = round((large - small) / (more - less) / measure.get("each", 1))
         best = measure["instructions"]
         ratio = count / best
         slower = slower or ratio > ALLOWED
         verdict = "  TOO MANY" if ratio > ALLOWED else ""
         print(f"{measure['what']:22}{count:>10,} instructions, best {best:,}, ratio {ratio:.3f}{verdict}")
         measure["instructions"] = min(best, count)
+    kept = (peak_memory(options.redeliver, 5) - peak_memory(options.redeliver, 1)) // (4 * 50_000)
+    slower = slower or kept > MOST_BYTES_OF_AN_ORDER
+    print(f"{'an order of peak':22}{kept:>10,} bytes, at most {MOST_BYTES_OF_AN_ORDER}")
     print(f"counted in {time.monotonic() - began:.0f} s")
     if options.write:
         BEST.write_text(json.dumps(measures, indent=2) + "\n")

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/conformance/postgresql/conversation.h"
 #include "tests/conformance/postgresql/duel.h"
 
@@ -22,7 +23,7 @@ int play_stories() {
     Duel duel(server, clock);
     scenarios::TrialRunner runner;
     std::uint64_t left_out = 0;
-    for (const scenarios::Scenario& story : scenarios::all_stories()) {
+    for (const scenarios::Scenario& story : scenarios::all_stories(scenarios::chat_system())) {
         if (story.name == "long") continue;  // Says what others say, many times over.
         const auto script = conversation_of(runner, story, seed);
         if (!script) {
