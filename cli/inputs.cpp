@@ -125,6 +125,20 @@ void find_repairs(std::vector<Selected>& stories) {
     }
 }
 
+/// The first system that takes these settings. If none does, the first of all, which then says why.
+const scenarios::SystemKind& system_with(const std::vector<std::string>& settings) {
+    for (const scenarios::SystemKind* const system : scenarios::listed_systems()) {
+        Scenario story = system->story().value_or(Scenario());
+        try {
+            scenarios::apply_settings(story, settings);
+            return *system;
+        } catch (const scenarios::BadInput&) {
+            continue;
+        }
+    }
+    return *scenarios::listed_systems().front();
+}
+
 void name_folders(std::vector<Selected>& stories) {
     std::set<std::string> taken;
     for (const Selected& story : stories) taken.insert(story.scenario.name);
@@ -173,7 +187,9 @@ std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
         for (const std::string& file : files_of(argument))
             stories.push_back(selected(file, settings));
     }
-    if (arguments.empty()) select_all(scenarios::story_names());
+    if (arguments.empty())
+        select_all(settings.empty() ? scenarios::story_names()
+                                    : scenarios::story_names(system_with(settings)));
     for (const Selected& each : stories)
         if (!is_plain_name(each.scenario.name))
             throw UsageError(fmt::format("{}: found the name '{}', allowed are a-z, 0-9 and -",

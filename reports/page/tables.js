@@ -311,15 +311,18 @@ function show_hops(trial, run, number) {
     const cut = chips.length - most_hops;
     const shown = cut > 0 ? [...chips.slice(0, most_hops / 2), null, ...chips.slice(-most_hops / 2)] : chips;
     const biography = (trial.about.runs ?? []).find((each) => each.run === run);
+    // A system without a status for its messages may have no replies or executions either.
+    const has_status = biography?.status !== "none";
     const end = biography
         ? [
-              `ends ${biography.status}${biography.reason ? ` (${biography.reason})` : ""}:`,
+              has_status ? `ends ${biography.status}${biography.reason ? ` (${biography.reason})` : ""}:` : "",
               [
                   ["replies", "reply", "replies"],
                   ["deliveries", "delivery", "deliveries"],
                   trial.about.is_real ? ["effects", "effect", "effects"] : ["executions", "execution", "executions"],
               ]
                   .filter(([name]) => name in (biography.counts ?? {}))
+                  .filter(([name]) => has_status || name === "deliveries" || count_of(biography, name) > 0)
                   .map(([name, one, many]) => counted(count_of(biography, name), one, many))
                   .join(", "),
           ].join(" ")

@@ -4,7 +4,7 @@ const outcome_words = {as_expected: "as expected", wrong: "FAIL", inconclusive: 
 const promise_words = {
     holds: "holds",
     violated: "broken",
-    cost: "processed again, which at-least-once delivery allows",
+    cost: "does not hold, which this story allows",
     vacuous: "nothing to check",
     inconclusive: "inconclusive",
 };

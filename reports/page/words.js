@@ -37,7 +37,7 @@ const sign_words = {
 const verdict_signs = {
     holds: "✓",
     violated: "⚑",
-    cost: "2×",
+    cost: "~",
     vacuous: "–",
     inconclusive: "?",
     as_expected: "✓",

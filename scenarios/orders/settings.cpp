@@ -207,7 +207,9 @@ void Settings::read_application() {
         {"none", "replay_log", "replay_dead_letters", "add_partitions",
          "drain_then_add_partitions"},
         {.says = "what an operator does during the trial; adding partitions doubles them"});
-    operation_at = setting("operation_at", 1s, {.says = "when the operator does it"});
+    operation_at =
+        setting("operation_at", 0s,
+                {.says = "when the operator does it; set it together with operation", .least = 0});
 }
 
 void Settings::check_combinations() const {
@@ -215,21 +217,20 @@ void Settings::check_combinations() const {
         if (refusal) refuse(refusal->setting, refusal->why);
     const kafka::TopicOptions& topic = cluster.topics.front();
     if (topic.config.min_insync_replicas > topic.replication_factor)
-        refuse("min.insync.replicas", "min.insync.replicas is " +
-                                          std::to_string(topic.config.min_insync_replicas) +
-                                          "; it can be 1 to replication.factor, which is " +
+        refuse("min.insync.replicas", "it can be 1 to replication.factor, which is " +
                                           std::to_string(topic.replication_factor));
+    if (operation != Operation::none && operation_at == 0s)
+        refuse("operation", "it needs a time in operation_at");
     const bool has_threads = handling >= Handling::thread_pool;
     if (commit == Commit::highest_done && !has_threads)
-        refuse("commit",
-               "commit=highest_done needs handling=thread_pool, lock_per_key or queue_per_key");
+        refuse("commit", "it needs handling=thread_pool, lock_per_key or queue_per_key");
     if (commit == Commit::in_transaction && has_threads)
-        refuse("commit", "commit=in_transaction needs handling=one_by_one or batch");
+        refuse("commit", "it needs handling=one_by_one or batch");
     if (handling == Handling::batch && charge != Charge::ledger)
-        refuse("handling", "handling=batch needs charge=ledger");
+        refuse("handling", "it needs charge=ledger");
     if (on_failure == OnFailure::park_key &&
         (partition_key != PartitionKey::customer || handling == Handling::batch))
-        refuse("on_failure", "on_failure=park_key needs partition_key=customer, and no batches");
+        refuse("on_failure", "it needs partition_key=customer, and no batches");
 }
 
 }  // namespace redeliver::orders

@@ -51,7 +51,8 @@ std::vector<MessageLife> SystemKind::lives(const Recording& recording) const {
     std::map<sim::Subject, MessageLife> by_message;
     for (const sim::Step& step : recording.steps) {
         const model::StepInfo& info = info_of(recording, step);
-        if (info.meaning == Meaning::none || !model::is_run(step.subject)) continue;
+        const bool is_work = step.kind == model::WorkStarted::kind;
+        if ((info.meaning == Meaning::none && !is_work) || !model::is_run(step.subject)) continue;
         const auto [found, is_new] = by_message.try_emplace(step.subject);
         MessageLife& life = found->second;
         if (is_new) {
@@ -63,6 +64,7 @@ std::vector<MessageLife> SystemKind::lives(const Recording& recording) const {
                 life.counts[count] = 0;
         }
         if (const auto* const request = step.as<model::MessageArrived>()) life.key = request->key;
+        if (is_work) ++life.counts["executions"];
         if (info.mark == model::Mark::claim) ++life.counts["claims"];
         switch (info.meaning) {
         case Meaning::accepted: life.accepted = true; break;

@@ -7,6 +7,9 @@ embed_files(toy FUNCTION embedded_toy_stories FOLDER toy/stories FILES
     majority-acknowledges.json)
 add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.py $<TARGET_FILE:toy>)
 
+add_test(NAME Seam.Orders
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_orders.py $<TARGET_FILE:redeliver>)
+
 # Systems that once got wrong verdicts.
 add_executable(wrong_verdicts verdicts/systems.cpp)
 target_link_libraries(wrong_verdicts PRIVATE redeliver::own)

@@ -39,23 +39,18 @@ std::uint64_t content_of(const Reply& reply) {
 std::string broker_name(BrokerId id) { return "kafka-" + std::to_string(id); }
 
 std::optional<Refusal> refusal_of(const ClusterOptions& options) {
-    if (options.brokers < 1)
-        return Refusal{"brokers", fmt::format("{} brokers; at least 1 is needed", options.brokers)};
-    if (options.topics.empty()) return Refusal{"topics", "no topic; at least 1 is needed"};
+    if (options.brokers < 1) return Refusal{"brokers", "a cluster needs at least one broker"};
+    if (options.topics.empty()) return Refusal{"topics", "a cluster needs at least one topic"};
     for (const TopicOptions& topic : options.topics) {
         if (std::ranges::count(options.topics, topic.name, &TopicOptions::name) > 1)
             return Refusal{"topics", fmt::format("two topics are called '{}'", topic.name)};
         if (topic.partitions < 1)
             return Refusal{"num.partitions",
-                           fmt::format("'{}' has {} partitions; it needs at least 1", topic.name,
-                                       topic.partitions)};
+                           fmt::format("the topic '{}' needs at least one partition", topic.name)};
         if (topic.replication_factor < 1 || topic.replication_factor > options.brokers)
-            return Refusal{
-                "replication.factor",
-                fmt::format(
-                    "replication.factor is {}; with {} it can be 1 to {}", topic.replication_factor,
-                    options.brokers == 1 ? "1 broker" : fmt::format("{} brokers", options.brokers),
-                    options.brokers)};
+            return Refusal{"replication.factor",
+                           fmt::format("each replica needs its own broker, so it can be 1 to {}",
+                                       options.brokers)};
     }
     return {};
 }

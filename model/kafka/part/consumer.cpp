@@ -2,8 +2,6 @@
 
 #include "model/kafka/part/consumer.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <stdexcept>
 #include <utility>
@@ -11,7 +9,6 @@
 #include "model/kafka/part/broker.h"
 #include "model/kafka/part/consumer_threads.h"
 #include "model/kafka/part/message_tracker.h"
-#include "sim/words.h"
 
 namespace redeliver::model::kafka {
 
@@ -46,17 +43,11 @@ ConsumerConfig ConsumerConfig::defaults_of(Client client, std::string group) {
 std::optional<Refusal> refusal_of(const ConsumerConfig& config) {
     using namespace std::chrono_literals;
     if (config.group.empty()) return Refusal{"group.id", "a consumer needs a group"};
-    if (config.max_poll_records < 1)
-        return Refusal{
-            "max.poll.records",
-            fmt::format("max.poll.records is {}; it must be at least 1", config.max_poll_records)};
+    if (config.max_poll_records < 1) return Refusal{"max.poll.records", "it must be at least 1"};
     if (config.session_timeout < 6s || config.session_timeout > 30min)
-        return Refusal{"session.timeout.ms",
-                       fmt::format("session.timeout.ms is {}; brokers allow 6s to 30m",
-                                   sim::length(config.session_timeout))};
+        return Refusal{"session.timeout.ms", "brokers allow 6s to 30m"};
     if (config.heartbeat_interval >= config.session_timeout)
-        return Refusal{"heartbeat.interval.ms",
-                       "heartbeat.interval.ms must be less than session.timeout.ms"};
+        return Refusal{"heartbeat.interval.ms", "it must be less than session.timeout.ms"};
     return {};
 }
 
@@ -75,7 +66,8 @@ ConsumerThreads::ConsumerThreads(Cluster& cluster, const ConsumerConfig& config)
 }
 
 Consumer::Consumer(Cluster& cluster, const ConsumerConfig& config) {
-    if (const auto refusal = refusal_of(config)) throw std::logic_error(refusal->why);
+    if (const auto refusal = refusal_of(config))
+        throw std::logic_error(refusal->setting + ": " + refusal->why);
     threads_ = std::make_shared<ConsumerThreads>(cluster, config);
 }
 

@@ -44,32 +44,27 @@ ProducerConfig ProducerConfig::defaults_of(Client client) {
 std::optional<Refusal> refusal_of(const ProducerConfig& config) {
     constexpr std::int32_t batches_remembered = 5;
     const char* const in_flight = "max.in.flight.requests.per.connection";
-    if (config.max_in_flight < 1)
-        return Refusal{in_flight, fmt::format("{} is {}; it must be at least 1", in_flight,
-                                              config.max_in_flight)};
+    if (config.max_in_flight < 1) return Refusal{in_flight, "it must be at least 1"};
     if (config.delivery_timeout < config.linger + config.request_timeout)
-        return Refusal{"delivery.timeout.ms",
-                       "delivery.timeout.ms must be at least linger.ms + request.timeout.ms"};
+        return Refusal{"delivery.timeout.ms", "it must be at least linger.ms + request.timeout.ms"};
     if (!config.is_idempotent()) {
         if (config.transactional_id.empty()) return {};
         return Refusal{"enable.idempotence",
                        "a transactional producer must be idempotent, which needs acks=all"};
     }
     if (config.acks != Acks::all)
-        return Refusal{"acks",
-                       fmt::format("acks is {}; with enable.idempotence=true it must be all",
-                                   static_cast<int>(config.acks))};
+        return Refusal{"acks", "with enable.idempotence=true it must be all"};
     if (config.retries == 0)
-        return Refusal{"retries",
-                       "retries is 0; with enable.idempotence=true it must be at least 1"};
+        return Refusal{"retries", "with enable.idempotence=true it must be at least 1"};
     if (config.max_in_flight > batches_remembered)
-        return Refusal{in_flight, fmt::format("{} is {}; an idempotent producer allows 1 to {}",
-                                              in_flight, config.max_in_flight, batches_remembered)};
+        return Refusal{in_flight,
+                       fmt::format("an idempotent producer allows 1 to {}", batches_remembered)};
     return {};
 }
 
 Producer::Producer(Cluster& cluster, const ProducerConfig& config) {
-    if (const auto refusal = refusal_of(config)) throw std::logic_error(refusal->why);
+    if (const auto refusal = refusal_of(config))
+        throw std::logic_error(refusal->setting + ": " + refusal->why);
     threads_ = std::make_shared<ProducerThreads>(cluster, config);
     threads_->start();
     threads_->spawn([threads = threads_.get()](sim::Process& self) { threads->run_sender(self); });
