@@ -62,6 +62,7 @@ protected:
         const sim::Ending ending = trial.world().run(until);
         EXPECT_EQ(trial.judge(ending).verdicts.front().verdict.evidence, "");  // nobody_throws
         trial.parts().front()->tables(tables);
+        backlog = trial.parts().front()->backlog().value_or(model::Backlog{});
     }
 
     void fault(Duration time, std::string target, sim::What what) {
@@ -105,6 +106,7 @@ protected:
     std::vector<std::string> values;
     std::map<std::string, Duration> read_at;
     std::vector<model::Table> tables;
+    model::Backlog backlog;
 };
 
 TEST_F(KafkaClients, AcksAllWaitsForTheWholeIsrAndNotForItsMinimum) {
@@ -380,6 +382,18 @@ TEST_F(KafkaClients, AGroupKeepsItsOffsetsWhenItsCoordinatorDies) {
     run_for(2min);
     EXPECT_THAT(values, ElementsAre("0", "1", "2"));
     EXPECT_THAT(row("consumer groups", "g t-0"), ElementsAre("g t-0", "reader", "3", "0"));
+}
+
+TEST_F(KafkaClients, ATrialWaitsForAJoinThatNobodyAnswers) {
+    faults.push_back({sim::AtStep{"JoinGroup", "reader", 1, sim::Point::before_apply},
+                      sim::Crash{sim::CrashOf::machine}, "coordinator"});
+    produce(1);
+    consume(config);
+    run_for(3min);
+    EXPECT_THAT(values, IsEmpty());
+    ASSERT_GT(backlog.next_deadline, sim::at(6min));
+    run_for(6min);
+    EXPECT_THAT(values, ElementsAre("0"));
 }
 
 TEST(KafkaConfigs, AreRefusedAsKafkaRefusesThem) {

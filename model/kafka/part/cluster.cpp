@@ -128,8 +128,15 @@ Error Cluster::create_partitions(std::string_view topic, std::int32_t total) {
 }
 
 std::optional<Backlog> Cluster::backlog() const {
-    return Backlog{.unread = tracker_->unfinished(),
-                   .unacknowledged = coordinator_->transactions().pending_markers().size()};
+    // After a timeout, a client may need several more requests to get going again.
+    constexpr Duration recovery = std::chrono::minutes{2};
+    const TransactionCoordinator& transactions = coordinator_->transactions();
+    Backlog backlog{.unread = tracker_->unfinished(),
+                    .unacknowledged = transactions.pending_markers().size()};
+    if (!backlog.is_empty())
+        backlog.next_deadline =
+            std::max(waits_until_, transactions.next_deadline().value_or(Instant{})) + recovery;
+    return backlog;
 }
 
 std::vector<std::string> Cluster::selectors() const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <functional>
@@ -75,6 +76,10 @@ public:
 
     /// It stands for the random id that a member of the consumer protocol gives itself.
     std::uint32_t next_member_number() { return ++members_; }
+    /// A client may now wait so long for an answer. A trial with work left does not end before.
+    void note_wait(Duration longest) {
+        waits_until_ = std::max(waits_until_, world().now() + longest);
+    }
     void note_change() { ++changes_; }
     void note_use(TopicPartition partition) { last_used_ = partition; }
     /// `orders-0, orders-2`
@@ -100,6 +105,7 @@ private:
     TopicPartition last_used_;
     std::uint64_t changes_ = 0;
     std::uint32_t members_ = 0;
+    Instant waits_until_{};
 };
 
 /// `kafka-1`

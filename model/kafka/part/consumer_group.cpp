@@ -155,6 +155,7 @@ void ConsumerThreads::join_classic_group() {
         config_.protocol == GroupProtocol::eager ? "range" : "cooperative-sticky";
     const Instant deadline = Instant::max();
     counts_when_assigned_.clear();
+    cluster_.note_wait(config_.request_timeout + config_.max_poll_interval);
     Reply reply =
         ask_coordinator(JoinGroup{.group = config_.group,
                                   .member_id = member_.member_id,
@@ -203,6 +204,10 @@ Duration ConsumerThreads::send_consumer_heartbeat() {
         member_ = {config_.group,
                    config_.client_id + '-' + std::to_string(cluster_.next_member_number()),
                    ConsumerHeartbeat::joins};
+    // Its partitions may belong to a member that is dead, or that does not poll.
+    if (membership_ == Membership::joining)
+        cluster_.note_wait(std::max(cluster_.options().groups.consumer_session_timeout,
+                                    config_.max_poll_interval));
     ConsumerHeartbeat beat{member_};
     if (std::exchange(must_report_assignment_, false) || membership_ == Membership::joining)
         beat = {member_, config_.max_poll_interval, topics_, "range", assignment()};

@@ -105,6 +105,7 @@ Producer::Future Producer::send(std::string_view topic, Record record, Callback 
     };
     if (batches.empty() || !is_open(*batches.back()) || error != Error::none) {
         batches.push_back(std::make_shared<ProducerBatch>(ProducerBatch{partition, self.now()}));
+        threads.cluster_.note_wait(threads.config_.delivery_timeout);
         threads.has_work_.notify();
     }
     Future future;
