@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string_view>
 
 #include "explore/search/exploration_judgement.h"
 #include "sim/words.h"
@@ -23,7 +24,7 @@ public:
         for (const ExploredPromise& promise : result_.promises) judge(promise);
         if (uses_own_faults()) judge_reaches();
         if (minimum_hits_ > 0)
-            for (std::string& few : too_few_hits(result_, minimum_hits_)) doubt(std::move(few));
+            for (const std::string& few : too_few_hits(result_, minimum_hits_)) doubt(few);
         if (result_.scope.end == Scope::End::ahead)
             doubt_what_is_to_hold(
                 result_.scope.orders.slack.count() > 0
@@ -45,21 +46,22 @@ private:
                });
     }
 
-    void say(std::string sentence) { judgement_.sentences.push_back(std::move(sentence)); }
-    void object(std::string sentence) {
+    // Not by moving a string: GCC 12 then gives false warnings about array bounds.
+    void say(std::string_view sentence) { judgement_.sentences.emplace_back(sentence); }
+    void object(std::string_view sentence) {
         judgement_.outcome = ExplorationJudgement::Outcome::wrong;
-        say(std::move(sentence));
+        say(sentence);
     }
-    void doubt(std::string sentence) {
+    void doubt(std::string_view sentence) {
         if (judgement_.outcome == ExplorationJudgement::Outcome::as_expected)
             judgement_.outcome = ExplorationJudgement::Outcome::inconclusive;
-        say(std::move(sentence));
+        say(sentence);
     }
 
     /// What leaves open whether a promise holds is of no account once a story that is meant to
     /// break has shown what it is there to show.
-    void doubt_what_is_to_hold(std::string sentence) {
-        broke_as_stated() ? say(std::move(sentence)) : doubt(std::move(sentence));
+    void doubt_what_is_to_hold(std::string_view sentence) {
+        broke_as_stated() ? say(sentence) : doubt(sentence);
     }
 
     void judge(const ExploredPromise& promise) {
