@@ -26,8 +26,7 @@ kafka::Cluster::Host host_for(System& system) {
 }
 
 kafka::ClusterOptions accepted(kafka::ClusterOptions options) {
-    if (auto refusal = refusal_of(options))
-        System::refuse(refusal->setting, std::move(refusal->why));
+    if (const auto refusal = refusal_of(options)) System::refuse(refusal->setting, refusal->why);
     return options;
 }
 

@@ -325,7 +325,8 @@ bool Broker::obey(std::string_view words, Duration lasts) {
 }
 
 void Broker::relent(std::string_view words) {
-    if (words != orders::stall_replication || stalls_ == 0 || --stalls_ > 0) return;
+    if (words != orders::stall_replication || stalls_ == 0) return;
+    if (--stalls_ > 0) return;
     for (auto& [leader, fetcher] : fetchers_) fetcher.has_work.notify();
 }
 

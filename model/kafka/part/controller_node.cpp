@@ -68,6 +68,7 @@ void ControllerNode::on_request(sim::ExchangeId exchange) {
         cluster_.reply(exchange, {error, epoch});
     } else if (const auto* const alter = std::get_if<AlterPartitionRequest>(&request)) {
         std::vector<IsrAnswer> answers;
+        answers.reserve(alter->entries.size());
         for (const auto& [partition, change] : alter->entries)
             answers.push_back(
                 controller_.alter_partition(alter->broker, alter->broker_epoch, partition, change));

@@ -85,7 +85,7 @@ TopicPartition ProducerThreads::partition_for(TopicId topic, const Record& recor
 
 Producer::Future Producer::send(std::string_view topic, Record record, Callback callback) {
     ProducerThreads& threads = *threads_;
-    sim::Process& self = threads.self();
+    const sim::Process& self = threads.self();
     if (threads.is_transactional() && !threads.is_in_transaction_)
         throw std::logic_error("a transactional producer sends only after begin_transaction()");
     TopicPartition partition{threads.cluster_.topic_id(topic), 0};
