@@ -10,6 +10,7 @@
 
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/story/node_names.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/explore/exploration_systems.h"
 
 namespace redeliver::scenarios {
@@ -103,12 +104,13 @@ TEST(Enumeration, CoversEveryOperationThatAnActorCanPerform) {
     EXPECT_THAT(absent, ElementsAre("DEL", "XCLAIM", "XLEN", "XTRIM", "none"));
 }
 
-TEST(Enumeration, TriesEveryKindOfFault) {
+TEST(Enumeration, TriesEveryKindOfFaultOfItsSystem) {
     Scenario leased = worlds::calm(1, 1);
     leased.system.worker.deduplicate = Deduplicate::lease;
     const Exploration all = worlds::explored(leased, {});
     std::set<FaultVariant> absent;
-    for (const VariantInfo& info : fault_variants()) absent.insert(info.variant);
+    for (const VariantInfo& info : fault_variants())
+        if (has_fault(system_of(leased), kind_of(info.variant))) absent.insert(info.variant);
     for (const auto& [tried, tally] : all.tallies)
         if (tally.struck > 0) absent.erase(tried.variant);
 
