@@ -8,6 +8,7 @@
 # --within asks wholly only those that fit into so many minutes, the quick ones first.
 # A judge that was content with all it has is written down in judged.txt, with a hash of the files that it
 # judges and judges with. So a clone without history knows as well what is still to be judged.
+# The short forms in `short_inputs` are recorded too, and --changed skips them until an input changes.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -36,6 +37,16 @@ declare -rA folders=(
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
     [workers]="model/protocol.h model/redis/wire bridge explore/processes examples/workers tests/workers"
+)
+
+# Every file that these short forms compile or read, as pathspecs of git. Each builds a program of its own,
+# which takes longer than the comparison. The other short forms run redeliver, so any change can affect them.
+readonly conformance="sim :(glob)model/* :!model/protocol.* tests/conformance cmake CMakeLists.txt CMakePresets.json"
+declare -rA short_inputs=(
+    [redis]="$conformance model/redis :!model/redis/wire"
+    [postgresql]="$conformance model/database"
+    [kafka]="sim model/kafka/core :(glob)tests/kafka/*.py tests/kafka/pom.xml tests/kafka/model tests/kafka/real
+        tests/kafka/suites"
 )
 
 redis() { tests/conformance/judge.sh --only redis "$@"; }
@@ -82,11 +93,32 @@ usage() {
     exit 64
 }
 
-# Of the files as they are, committed or not.
+# hash_of PATHSPECS: of the files as they are, committed or not.
 hash_of() {
-    # shellcheck disable=SC2086  # They are several folders.
-    git ls-files -z --cached --others --exclude-standard -- ${folders[$1]} | LC_ALL=C sort --zero-terminated |
+    local paths
+    read -r -d '' -a paths <<<"$1" || true
+    git ls-files -z --cached --others --exclude-standard -- "${paths[@]}" | LC_ALL=C sort --zero-terminated |
         xargs --null sha256sum -- 2>/dev/null | sha256sum | cut --characters=-16
+}
+
+# has_passed KEY PATHSPECS: whether the record says so for these files as they are now.
+has_passed() { grep --quiet --line-regexp "$1 $(hash_of "$2")" "$record" 2>/dev/null; }
+
+# run_and_record KEY PATHSPECS COMMAND...
+run_and_record() {
+    local hash
+    hash=$(hash_of "$2")
+    "${@:3}"
+    { grep --invert-match "^$1 " "$record" 2>/dev/null || true; echo "$1 $hash"; } | LC_ALL=C sort >"$record.new"
+    mv "$record.new" "$record"
+}
+
+run_short() {
+    if [[ -v short_inputs[$1] ]]; then
+        run_and_record "$1-short" "${short_inputs[$1]}" "$1" --short
+    else
+        "$1" --short
+    fi
 }
 
 changed=false plan=false within=1000000
@@ -109,7 +141,7 @@ done
 declare -A extent_of
 for name in "${quick_first[@]}"; do
     [[ " ${names[*]} " == *" $name "* ]] || continue
-    if $changed && grep --quiet --line-regexp "$name $(hash_of "$name")" "$record" 2>/dev/null; then
+    if $changed && has_passed "$name" "${folders[$name]}"; then
         extent_of[$name]=unchanged
     elif ((minutes[$name] <= within)); then
         extent_of[$name]=whole
@@ -117,25 +149,29 @@ for name in "${quick_first[@]}"; do
     else
         extent_of[$name]=late
     fi
+    if $changed && [[ ${extent_of[$name]} != whole && -v short_inputs[$name] ]] &&
+        has_passed "$name-short" "${short_inputs[$name]}"; then
+        extent_of[$name]=skipped
+    fi
 done
 
 for name in "${names[@]}"; do
     began=$SECONDS
     extent=${extent_of[$name]}
-    if $plan; then
+    if [[ $extent == skipped ]]; then
+        $plan || echo "--- $name: skipped, because its short form has passed on the same files"
+        continue
+    elif $plan; then
         [[ $extent == whole ]] && echo "$name whole" || echo "$name short"
     elif [[ $extent == unchanged ]]; then
         echo "--- $name: nothing it is about has changed, so in short"
-        "$name" --short
+        run_short "$name"
     elif [[ $extent == late ]]; then
         echo "--- $name: there is no time for its ${minutes[$name]} minutes, so in short: ./dev judge $name"
-        "$name" --short
+        run_short "$name"
     else
         echo "--- $name"
-        hash=$(hash_of "$name")
-        "$name"
-        { grep --invert-match "^$name " "$record" 2>/dev/null || true; echo "$name $hash"; } | sort >"$record.new"
-        mv "$record.new" "$record"
+        run_and_record "$name" "${folders[$name]}" "$name"
     fi
     $plan || echo "--- $name took $((SECONDS - began)) s"
 done
