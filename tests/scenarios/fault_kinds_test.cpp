@@ -12,8 +12,10 @@
 
 #include "explore/search/campaign.h"
 #include "explore/trial/trial.h"
+#include "model/kafka/part/info.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/story/plan.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::scenarios {
 namespace fault_kinds_test {
@@ -40,7 +42,11 @@ std::string_view words_of(FaultKind kind) {
         {"hold_locks", "SELECT * FROM runs FOR UPDATE"},
         {"take_connections", "take all connections"},
         {"retry_storm", "submit again"},
-        {"deploy", "restart under a new name"}};
+        {"deploy", "restart under a new name"},
+        {"slow_follower", model::kafka::orders::stall_replication},
+        {"refuse_produce", model::kafka::orders::refuse_produce},
+        {"join_member", model::kafka::orders::join_member},
+        {"expel_member", model::kafka::orders::expel}};
     return words.at(info_of(kind).name);
 }
 
@@ -49,6 +55,12 @@ bool is_the_same_kind(FaultKind kind, const sim::Fault& fault) {
     const auto* const crash = std::get_if<sim::Crash>(&fault.what);
     const auto* const step = std::get_if<sim::AtStep>(&fault.when);
     const bool is_machine = crash != nullptr && crash->of == sim::CrashOf::machine;
+    const FaultInfo& info = info_of(kind);
+    if (!info.selector.empty())
+        return fault.target.starts_with(info.selector) &&
+               is_machine == (info.name == "power_off_leader");
+    if (info.name == "cut_off_broker")
+        return fault.target.starts_with("kafka-") || fault.target == "controller";
     switch (kind) {
     case FaultKind::crash_broker: return fault.target == "redis" && !is_machine;
     case FaultKind::crash_database: return fault.target == "postgres" && !is_machine;
@@ -79,12 +91,16 @@ TEST_P(StoryOfAFault, IsStruckByItToSomeEffect) {
     const auto story = find_story(GetParam().story);
     ASSERT_TRUE(story) << GetParam().story;
     TrialRunner runner;
-    const Plan plan = plan_of(runner, *story, 1);
-    const TrialResult result = runner.run(*story, plan, 1, Level::fingerprint);
+    // Kafka's faults share their stories, in which each seed has only some of them.
+    const std::uint64_t seeds = has_fault(chat_system(), GetParam().kind) ? 1 : story->seeds;
 
     std::size_t effective = 0;
-    for (const std::uint32_t fault : result.effective_faults)
-        if (is_of(GetParam().kind, plan.faults[fault])) ++effective;
+    for (std::uint64_t seed = 1; seed <= seeds && effective == 0; ++seed) {
+        const Plan plan = plan_of(runner, *story, seed);
+        const TrialResult result = runner.run(*story, plan, seed, Level::fingerprint);
+        for (const std::uint32_t fault : result.effective_faults)
+            if (is_of(GetParam().kind, plan.faults[fault])) ++effective;
+    }
     EXPECT_GT(effective, 0u) << GetParam().story;
 }
 
@@ -94,10 +110,11 @@ INSTANTIATE_TEST_SUITE_P(EveryKind, StoryOfAFault,
 
 /// A kind that struck somebody else than it says would still count as one that was survived.
 TEST(FaultKinds, AreDrawnAsWhatTheyAre) {
-    Scenario story = *find_story("everything-at-once");
     TrialRunner runner;
-    const AddressBook book = survey(runner, story);
     for (const FaultInfo& info : fault_kinds()) {
+        const bool is_of_chat = has_fault(chat_system(), info.kind);
+        Scenario story = *find_story(is_of_chat ? "everything-at-once" : "orders-under-all-faults");
+        const AddressBook book = survey(runner, story);
         story.faults.random = {{info.kind, {1, 1}}};
         for (std::uint64_t seed = 1; seed <= 20; ++seed)
             for (const sim::Fault& fault : draw_plan(story, book, seed).plan.faults)
@@ -113,7 +130,10 @@ TEST(FaultKinds, AreAllDrawnByTheBaseWorkloadWhereverTheyCanStrike) {
         for (const Phase phase : info_of(kind).phases)
             EXPECT_THAT(drawable, Contains(std::pair{kind, phase}))
                 << info_of(kind).name << " " << scenarios::text(phase);
-    EXPECT_EQ(story.faults.random.size(), fault_kinds().size());
+    EXPECT_EQ(std::ssize(story.faults.random),
+              std::ranges::count_if(fault_kinds(), [](const FaultInfo& info) {
+                  return has_fault(chat_system(), info.kind);
+              }));
 }
 
 }  // namespace fault_kinds_test

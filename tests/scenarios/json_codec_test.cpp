@@ -10,7 +10,9 @@
 #include <utility>
 
 #include "scenarios/format/scenario_fields.h"
+#include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/node_names.h"
+#include "scenarios/story/system_kind.h"
 #include "tests/scenarios/json_collector.h"
 
 namespace redeliver::scenarios {
@@ -97,6 +99,9 @@ public:
         for (std::size_t index = 0; index < count; ++index) visit(index, *this);
     }
     Presence has(std::string_view key, Presence) override {
+        // The story is about chat, which refuses the faults of other systems.
+        if (const auto kind = find_fault(key); kind && !has_fault(chat_system(), *kind))
+            return Presence::absent;
         // A fault at an instant needs its target.
         const bool is_there = key == "target" || *rc::gen::arbitrary<bool>();
         return is_there ? Presence::present : Presence::absent;

@@ -134,12 +134,13 @@ TEST(OwnSystem, IsACaseThatComesBackAsItWas) {
 }
 
 TEST(OwnSystem, OfAnotherProgramIsNamed) {
-    const std::string text = R"({"name": "x", "story": "x", "system": {"kind": "orders"}})";
+    const std::string text = R"({"name": "x", "story": "x", "system": {"kind": "parcels"}})";
     try {
         scenarios::read_scenario(text, "x.json");
         FAIL();
     } catch (const scenarios::BadInput& error) {
-        EXPECT_THAT(error.what(), HasSubstr("found \"orders\", a system that is not part of this"));
+        EXPECT_THAT(error.what(),
+                    HasSubstr("found \"parcels\", a system that is not part of this"));
     }
 }
 
