@@ -16,7 +16,7 @@ readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
 readonly all=(redis postgresql kafka pages exports advice arena audit bugs backend workers)
 
 # How long each takes on two cores that nobody else uses, rounded up.
-declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=5 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
+declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
     [redis]=25 [kafka]=20)
 readonly quick_first=(exports backend advice bugs arena kafka pages audit postgresql redis workers)
 
@@ -31,8 +31,8 @@ declare -rA folders=(
     [kafka]="model/kafka/core model/kafka/part scenarios/orders tests/kafka"
     [pages]="reports tests/page"
     [exports]="reports tests/exports"
-    [advice]="$simulator tests/advice"
-    [arena]="$simulator tests/arena.sh"
+    [advice]="$simulator scenarios/orders scenarios/own tests/advice"
+    [arena]="$simulator scenarios/orders scenarios/own tests/arena.sh"
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
