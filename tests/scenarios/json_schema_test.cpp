@@ -18,6 +18,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/story/embedded.h"
+#include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
 #include "tests/scenarios/json_collector.h"
@@ -88,6 +89,10 @@ json::Collector::Members members_of_scenario() {
     json::Collector::Members members;
     json::Collector collector{members};
     json::scenario_fields(collector, scenario);
+    // The codec reads the faults of every system, and then refuses those that chat does not have.
+    for (const FaultInfo& info : fault_kinds())
+        if (!has_fault(chat_system(), info.kind))
+            members.erase("/faults/random/" + std::string(info.name));
     return members;
 }
 
@@ -273,15 +278,18 @@ TEST(CaseSchema, DefinesAScenarioAsTheOtherSchemaDoes) {
     EXPECT_EQ(definitions.at("scenario").at("properties"), scenario_schema().at("properties"));
 }
 
-TEST(RunReportSchema, KnowsThePromisesAndRarePathsThereAre) {
+TEST(RunReportSchema, AllowsThePromisesAndRarePathsOfEverySystem) {
     const Json definitions = schema_named("run-report.schema").at("definitions");
-    const Json& promise = definitions.at("promise").at("properties").at("name").at("enum");
-    const Json& path = definitions.at("story").at("properties").at("reached").at("items");
+    const Json& promise = definitions.at("promise").at("properties").at("name");
+    const Json& paths = definitions.at("story").at("properties").at("reached");
+    const Json& path = paths.at("items").at("properties").at("name");
 
-    EXPECT_THAT(promise.get<std::vector<std::string>>(),
-                ElementsAreArray(json::promise_names(chat_system()).words()));
-    EXPECT_THAT(path.at("properties").at("name").at("enum").get<std::vector<std::string>>(),
-                ElementsAreArray(json::rare_path_names(chat_system()).words()));
+    for (const SystemKind* const system : built_in_systems()) {
+        for (const auto& each : system->promises())
+            EXPECT_EQ(violations(promise, Json(std::string(each.name))), "") << each.name;
+        for (const auto& each : system->rare_paths())
+            EXPECT_EQ(violations(path, Json(std::string(each.name))), "") << each.name;
+    }
 }
 
 }  // namespace json_schema_test

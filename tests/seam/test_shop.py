@@ -159,7 +159,7 @@ class Promises(ShopTest):
         self.assertIn("has no Charged", text)
 
     def test_only_default_promises_must_hold(self) -> None:
-        self.assertIn("broke charged_in_time", self.replay(0, "shop", "work.ms=3000"))
+        self.assertRegex(self.replay(0, "shop", "work.ms=3000"), r"cost order-\d is done late")
         self.replay(1, "shop", "work.ms=3000", 'expect.holds=["charged_in_time"]')
 
 
