@@ -249,9 +249,12 @@ Exit codes: 0 all bugs were found, and each is as hard to find as the catalogue 
 docs/results.md compares the strategies.)";
 
 const std::string_view after_serve =
-    R"(Runs the simulated broker on a socket, with the real clock. It supports streams, consumer groups,
-the other commands that workers need, RESP2 and RESP3. It writes nothing to disk. Stop it with
-Ctrl-C or SHUTDOWN.
+    R"(Runs the simulated broker on a socket, with the real clock. It writes nothing to disk. Stop it with
+Ctrl-C, or Redis also with SHUTDOWN.
+
+Redis supports streams, consumer groups, the other commands that workers need, RESP2 and RESP3.
+Kafka is one node with both group protocols, idempotent producers and transactions. It creates
+topics on first use. --redis-version, --max-* and --enable-debug-command are only for Redis.
 
 Examples:
   redeliver serve
@@ -260,8 +263,10 @@ Examples:
       listen on a free port, which the first line of output shows
   redeliver serve --address 0.0.0.0 --allow-remote
       accept connections from the whole network; there is no password
+  redeliver serve kafka --topic orders:3
+      be a Kafka broker on 127.0.0.1:9092, with a topic of three partitions
 
-docs/modelled.md lists the supported commands.)";
+docs/modelled.md lists the supported Redis commands, and docs/serve-kafka.md the Kafka requests.)";
 
 const std::string_view after_test =
     R"(Runs your worker unchanged, in any language, against a Redis of its own. At every step of its

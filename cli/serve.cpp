@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "bridge/kafka_server.h"
 #include "bridge/redis_server.h"
 #include "cli/errors.h"
 #include "model/redis/resp/version.h"
@@ -39,10 +40,23 @@ bridge::RedisServer::Options bridge_options(const ServeOptions& options) {
     return {.address = options.address, .port = options.port, .settings = options.settings};
 }
 
+ExitCode serve_kafka(const ServeOptions& options, Output& out, Output& err) {
+    const auto report = [&err](const std::string& line) {
+        err.print(fmt::format("redeliver serve: {}\n", line));
+        err.flush();
+    };
+    bridge::KafkaServer server({options.address, options.port, *options.kafka, report});
+    out.print(fmt::format("redeliver serve: kafka on {}\n", place(options.address, server.port())));
+    out.flush();
+    server.run();
+    return ExitCode::as_expected;
+}
+
 }  // namespace
 
 ExitCode serve(const ServeOptions& options, Output& out, Output& err) try {
     refuse_what_is_not_meant(options, err);
+    if (options.kafka) return serve_kafka(options, out, err);
     bridge::RedisServer server(bridge_options(options));
     server.stop_on_signals();
     out.print(fmt::format("redeliver serve: redis {} on {}\n",

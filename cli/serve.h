@@ -1,10 +1,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "cli/exit_code.h"
 #include "cli/output.h"
+#include "model/kafka/wire/settings.h"
 #include "model/redis/resp/settings.h"
 
 namespace redeliver::cli {
@@ -18,6 +20,8 @@ struct ServeOptions {
     std::uint16_t port = 6379;
     Remote remote = Remote::refused;
     model::redis::resp::Settings settings = {};
+    /// If it is set, the server is Kafka and not Redis.
+    std::optional<model::kafka::wire::Settings> kafka = {};
 };
 
 /// `redeliver serve`: the broker model on a socket, until a signal or SHUTDOWN ends it. Says on

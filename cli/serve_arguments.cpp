@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <limits>
+#include <string_view>
 
 #include "cli/errors.h"
 #include "cli/help.h"
@@ -16,6 +17,8 @@ using model::redis::Configuration;
 constexpr Bounds port_bounds{.least = 0, .most = std::numeric_limits<std::uint16_t>::max()};
 constexpr Bounds clients_bounds{.least = 1, .most = 1'000'000};
 constexpr Bounds bytes_bounds{.least = 1024, .most = std::uint64_t{1} << 40};
+constexpr Bounds partitions_bounds{.least = 1, .most = model::kafka::wire::max_partitions};
+constexpr std::uint16_t kafka_port = 9092;
 
 Configuration::Version version(const std::string& text) {
     using Version = Configuration::Version;
@@ -30,7 +33,9 @@ Configuration::Version version(const std::string& text) {
 }  // namespace
 
 ServeArguments::ServeArguments(Syntax command) {
-    command.option("--port", "N", port_, "TCP port; 0 picks a free one (default 6379)");
+    command.option("broker", "BROKER", broker_, "redis or kafka (default redis)");
+    command.option("--port", "N", port_,
+                   "TCP port; 0 picks a free one (default 6379; Kafka: 9092)");
     command.option("--address", "IP", address_, "IP address to listen on (default 127.0.0.1)");
     command.flag("--allow-remote", remote_, "allow an address that other machines can reach");
     command.option("--redis-version", "VERSION", version_, "6.2, 7.0, 7.2 or 7.4 (default 7.0)");
@@ -40,12 +45,68 @@ ServeArguments::ServeArguments(Syntax command) {
     command.option("--max-request", "BYTES", request_,
                    "maximum request size (default 1073741824; an argument has at most 536870912)");
     command.flag("--enable-debug-command", debug_, "allow the DEBUG command");
+    command.option("--topic", "NAME[:N]", topics_,
+                   "Kafka: create this topic, with N partitions; can be repeated");
+    command.option("--partitions", "N", partitions_,
+                   "Kafka: partitions of any other new topic (default 1)");
     command.teach(help::after_serve);
+}
+
+bool ServeArguments::is_kafka() const {
+    const std::string broker = broker_.value_or("redis");
+    if (broker != "redis" && broker != "kafka")
+        throw UsageError(fmt::format(
+            "found '{}', allowed is redis or kafka (see redeliver serve --help)", broker));
+    const auto only_for = [&broker](std::string_view owner, std::string_view option,
+                                    bool is_given) {
+        if (is_given && broker != owner)
+            throw UsageError(fmt::format("{} works only with 'serve {}'", option, owner));
+    };
+    only_for("redis", "--redis-version", version_.has_value());
+    only_for("redis", "--max-clients", clients_.has_value());
+    only_for("redis", "--max-output", output_.has_value());
+    only_for("redis", "--max-request", request_.has_value());
+    only_for("redis", "--enable-debug-command", debug_);
+    only_for("kafka", "--topic", !topics_.empty());
+    only_for("kafka", "--partitions", partitions_.has_value());
+    return broker == "kafka";
+}
+
+model::kafka::wire::Settings ServeArguments::kafka_settings() const {
+    namespace wire = model::kafka::wire;
+    wire::Settings settings;
+    if (partitions_)
+        settings.default_partitions = static_cast<std::int32_t>(
+            parse_number("--partitions", *partitions_, partitions_bounds));
+    std::int32_t total = 0;
+    for (const std::string& text : topics_) {
+        const std::size_t colon = text.find(':');
+        const std::string name = text.substr(0, colon);
+        if (!wire::is_valid_topic_name(name))
+            throw UsageError(
+                fmt::format("--topic: found '{}', but {}", name, wire::topic_name_rule));
+        std::int32_t partitions = settings.default_partitions;
+        if (colon != std::string::npos)
+            partitions = static_cast<std::int32_t>(
+                parse_number("--topic", text.substr(colon + 1), partitions_bounds));
+        if (!settings.topics.emplace(name, partitions).second)
+            throw UsageError(fmt::format("--topic: '{}' is given twice", name));
+        total += partitions;
+        if (total > wire::max_partitions)
+            throw UsageError(
+                fmt::format("--topic: all topics together may have at most {} partitions",
+                            wire::max_partitions));
+    }
+    return settings;
 }
 
 ServeOptions ServeArguments::options() const {
     ServeOptions options;
     auto& settings = options.settings;
+    if (is_kafka()) {
+        options.kafka = kafka_settings();
+        options.port = kafka_port;
+    }
     if (port_)
         options.port = static_cast<std::uint16_t>(parse_number("--port", *port_, port_bounds));
     if (address_) options.address = *address_;

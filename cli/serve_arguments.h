@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/serve.h"
 #include "cli/syntax.h"
@@ -19,12 +20,18 @@ public:
     ServeOptions options() const;
 
 private:
+    bool is_kafka() const;
+    model::kafka::wire::Settings kafka_settings() const;
+
+    std::optional<std::string> broker_;
     std::optional<std::string> port_;
     std::optional<std::string> address_;
     std::optional<std::string> version_;
     std::optional<std::string> clients_;
     std::optional<std::string> output_;
     std::optional<std::string> request_;
+    std::vector<std::string> topics_;
+    std::optional<std::string> partitions_;
     bool remote_ = false;
     bool debug_ = false;
 };

@@ -7,6 +7,10 @@ find_package(fmt 9 CONFIG REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(CLI11 2 CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
+include(compression)
+if(missing_compression)
+    message(FATAL_ERROR "Some libraries are missing; Debian calls them ${missing_compression}")
+endif()
 
 # For the program alone, which does without where there is none.
 find_library(REDELIVER_JEMALLOC libjemalloc_pic.a)

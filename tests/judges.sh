@@ -28,7 +28,7 @@ readonly simulator="sim model properties explore scenarios/catalog scenarios/cha
 declare -rA folders=(
     [redis]="model/redis bridge/redis_server.cpp bridge/redis_server.h tests/conformance"
     [postgresql]="model/database tests/conformance"
-    [kafka]="model/kafka/core model/kafka/part scenarios/orders tests/kafka"
+    [kafka]="model/kafka/core model/kafka/part model/kafka/wire scenarios/orders tests/kafka"
     [pages]="reports tests/page"
     [exports]="reports tests/exports"
     [advice]="$simulator scenarios/orders scenarios/own tests/advice"
@@ -52,7 +52,9 @@ declare -rA short_inputs=(
 redis() { tests/conformance/judge.sh --only redis "$@"; }
 postgresql() { tests/conformance/judge.sh --only postgresql "$@"; }
 kafka() {
+    python3 -B tests/kafka/wire/tables.py
     python3 -B tests/kafka/judge.py "$@"
+    [[ ${1-} == --short ]] || tests/kafka/wire/clients.sh "$redeliver"
     [[ ${1-} == --short ]] || python3 -B tests/kafka/cluster/check.py "$redeliver"
 }
 pages() { tests/page/check.sh "$redeliver" "$@"; }

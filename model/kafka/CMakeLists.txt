@@ -38,3 +38,23 @@ add_folder_library(kafka
         part/steps.cpp
         part/tables.cpp
     USES kafka_core parts)
+
+# No part of the layer `model`: only bridge/ and cli/ link it.
+add_folder_library(kafka_wire
+    COLD
+        wire/batch.cpp
+        wire/bytes.cpp
+        wire/cluster_requests.cpp
+        wire/codec.cpp
+        wire/compression.cpp
+        wire/endpoint.cpp
+        wire/group_requests.cpp
+        wire/log_requests.cpp
+        wire/node.cpp
+        wire/offset_requests.cpp
+        wire/request.cpp
+        wire/schema_tables.cpp
+        wire/topic_requests.cpp
+        wire/transaction_requests.cpp
+        wire/value.cpp
+    USES kafka_core Boost::headers ZLIB::ZLIB compression::snappy compression::lz4 compression::zstd)

@@ -101,6 +101,17 @@ TEST(Serve, SaysWhereItListensAndEndsWellAtASignal) {
     }
 }
 
+TEST(Serve, KafkaAnswersAfterAnotherClientWasRefused) {
+    using namespace std::string_literals;
+    ServeProcess process({"kafka", "--port", "0", "--topic", "orders:2"});
+    const std::string line = process.first_line();
+    ASSERT_THAT(line, StartsWith("redeliver serve: kafka on 127.0.0.1:"));
+    EXPECT_EQ(ask(port_in(line), "PING\r\n"), "");
+    const std::string metadata_of_all_topics = "\0\0\0\16\0\3\0\0\0\0\0\1\0\0\0\0\0\0"s;
+    EXPECT_THAT(ask(port_in(line), metadata_of_all_topics), HasSubstr("orders\0\0\0\2"s));
+    EXPECT_EQ(process.end_by(SIGTERM), 0);
+}
+
 TEST(Serve, EndsWellAtShutdown) {
     ServeProcess process({"--port", "0", "--redis-version", "7.2"});
     const std::string line = process.first_line();

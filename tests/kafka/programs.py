@@ -154,8 +154,8 @@ class Model:
         return answers
 
 
-def class_path() -> str:
-    """Fetches Kafka's jars and compiles real/, unless that has been done."""
+def fetch_jars() -> Path:
+    """Returns the folder with Kafka's jars, which it fetches unless that has been done."""
     pom = HERE / "pom.xml"
     jars = BUILD / f"jars-{digest([pom])}"
     if not jars.exists():
@@ -163,6 +163,13 @@ def class_path() -> str:
         shutil.rmtree(partial, ignore_errors=True)
         run("mvn", "-q", "-B", "-f", pom, "dependency:copy-dependencies", f"-DoutputDirectory={partial}")
         partial.rename(jars)
+    return jars
+
+
+def class_path() -> str:
+    """Fetches Kafka's jars and compiles real/, unless that has been done."""
+    pom = HERE / "pom.xml"
+    jars = fetch_jars()
     sources = sorted(HERE.glob("real/**/*.java"))
     classes = BUILD / f"classes-{digest([pom, *sources])}"
     if not classes.exists():

@@ -27,6 +27,9 @@ add_layer_tests(model
         kafka/log_test.cpp
         kafka/partitioner_test.cpp
         kafka/transactions_test.cpp
+        kafka/wire/batch_test.cpp
+        kafka/wire/codec_test.cpp
+        kafka/wire/endpoint_test.cpp
         redis/arguments_test.cpp
         redis/blocking_test.cpp
         redis/body_test.cpp
@@ -65,4 +68,4 @@ add_layer_tests(model
         redis/trim_test.cpp
         redis/versions_test.cpp
         redis/xadd_test.cpp
-)
+    USES kafka_wire)

@@ -1,0 +1,114 @@
+// What a client asks first: versions, authentication, and where things are.
+
+#include <set>
+
+#include "model/kafka/wire/handlers.h"
+
+namespace redeliver::model::kafka::wire {
+namespace {
+
+/// Tools expect 16 bytes in base64.
+constexpr std::string_view cluster_id = "redeliver-kafka-modelA";
+
+void add_topic_metadata(Value& response, const HostedTopic& topic) {
+    Value& entry = response.add("Topics").set("Name", topic.name).set("TopicId", topic.uuid());
+    for (std::int64_t index = 0; index < std::ssize(topic.partitions); ++index) {
+        Value& partition = entry.add("Partitions").set("PartitionIndex", index);
+        partition.set("LeaderId", node_id).set("LeaderEpoch", only_leader_epoch);
+        partition.add("ReplicaNodes", Value(node_id));
+        partition.add("IsrNodes", Value(node_id));
+    }
+}
+
+void add_requested_topic(Value& response, const Call& call, const Value& wanted) {
+    Node& node = call.node;
+    const std::string& name = wanted["Name"].text();
+    const std::string& uuid = wanted["TopicId"].text();
+    const bool is_by_id = name.empty() && uuid.find_first_not_of('\0') != std::string::npos;
+    if (const HostedTopic* const topic = is_by_id ? node.topic_with_uuid(uuid) : node.topic(name))
+        return add_topic_metadata(response, *topic);
+
+    Error error = Error::unknown_topic_or_partition;
+    if (is_by_id) {
+        error = unknown_topic_id;
+    } else if (!is_valid_topic_name(name)) {
+        error = invalid_topic;
+    } else if (call.body["AllowAutoTopicCreation"].is_true()) {
+        if (node.has_room_for(node.default_partitions())) {
+            HostedTopic& topic = node.reserve(name);
+            node.grow(topic, node.default_partitions());
+            return add_topic_metadata(response, topic);
+        }
+        call.reply.problem = "asks for the new topic " + quote(name) +
+                             ", but the broker has no room for more partitions: delete some topics";
+    }
+    response.add("Topics").set("ErrorCode", error).set("Name", wanted["Name"]).set("TopicId", uuid);
+}
+
+Value& set_address(Value& broker, const Peer& peer) {
+    return broker.set("Host", peer.advertised_host).set("Port", peer.advertised_port);
+}
+
+}  // namespace
+
+Value api_versions(const Call& call) {
+    Value response;
+    if (!call.request.api->versions.contains(call.request.version))
+        response.set("ErrorCode", Error::unsupported_version);
+    for (const Api& api : served_apis()) {
+        // Older librdkafka compresses only if Produce 0 is offered. Kafka 4 offers it for that too.
+        const std::int64_t first = api.name == "Produce" ? 0 : api.versions.first;
+        response.add("ApiKeys")
+            .set("ApiKey", api.key)
+            .set("MinVersion", first)
+            .set("MaxVersion", api.versions.last);
+    }
+    return response;
+}
+
+Value sasl_handshake(const Call& call) {
+    Value response;
+    response.add("Mechanisms", Value("PLAIN"));
+    if (const std::string& mechanism = call.body["Mechanism"].text(); mechanism != "PLAIN") {
+        response.set("ErrorCode", unsupported_sasl_mechanism);
+        call.reply.problem = "asks for the SASL mechanism " + quote(mechanism) +
+                             ": set sasl.mechanism to PLAIN, which accepts any password";
+        call.reply.closes = true;
+    }
+    return response;
+}
+
+Value sasl_authenticate(const Call& /*call*/) { return Value().set("ErrorMessage", Value::null()); }
+
+Value find_coordinator(const Call& call) {
+    Value response;
+    return set_address(response, call.peer)
+        .set("NodeId", node_id)
+        .set("ErrorMessage", Value::null());
+}
+
+Value describe_cluster(const Call& call) {
+    Value response;
+    set_address(response.add("Brokers"), call.peer).set("BrokerId", node_id);
+    return response.set("ClusterId", cluster_id).set("ControllerId", node_id);
+}
+
+Value metadata(const Call& call) {
+    Value response;
+    response.set("ClusterId", cluster_id).set("ControllerId", node_id);
+    set_address(response.add("Brokers"), call.peer).set("NodeId", node_id);
+    const Value& topics = call.body["Topics"];
+    if (topics.is_null() || (call.request.version == 0 && topics.items().empty()))
+        for (const HostedTopic& topic : call.node.topics())
+            if (!topic.partitions.empty()) add_topic_metadata(response, topic);
+    // A topic that is named many times must not multiply the response.
+    std::set<std::string> seen;
+    for (const Value& wanted : topics.items()) {
+        const std::string& name = wanted["Name"].text();
+        if (seen.insert(name.empty() ? wanted["TopicId"].text() : name).second)
+            add_requested_topic(response, call, wanted);
+    }
+    return response;
+}
+
+}  // namespace redeliver::model::kafka::wire

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace redeliver::model::kafka::wire {
+
+/// With the numbers that a batch's attributes use.
+enum class Compression : std::uint8_t { none, gzip, snappy, lz4, zstd };
+
+/// Snappy may be raw, or in the framing of Java's library. Throws Malformed if the data is damaged
+/// or holds more than `limit` bytes.
+std::string decompress(Compression compression, std::string_view data, std::size_t limit);
+
+}  // namespace redeliver::model::kafka::wire

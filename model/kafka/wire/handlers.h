@@ -1,0 +1,81 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "model/kafka/wire/node.h"
+#include "model/kafka/wire/peer.h"
+#include "model/kafka/wire/reply.h"
+#include "model/kafka/wire/request.h"
+
+/// One function for each request. It turns the request into calls of the model, and returns the
+/// body of the response.
+namespace redeliver::model::kafka::wire {
+
+struct Call {
+    Node& node;
+    const Peer& peer;
+    const Request& request;
+    const Value& body;
+    /// A handler that refuses the request says why in it. The endpoint adds the bytes.
+    Reply& reply;
+};
+
+// cluster_requests.cpp
+Value api_versions(const Call& call);
+Value sasl_handshake(const Call& call);
+Value sasl_authenticate(const Call& call);
+Value find_coordinator(const Call& call);
+Value describe_cluster(const Call& call);
+Value metadata(const Call& call);
+
+// topic_requests.cpp
+Value create_topics(const Call& call);
+Value create_partitions(const Call& call);
+Value delete_topics(const Call& call);
+Value describe_configs(const Call& call);
+
+// log_requests.cpp
+Value produce(const Call& call);
+struct Fetched {
+    Value response;
+    /// It has an error or the bytes that were asked for, so it need not wait.
+    bool is_complete = false;
+};
+/// It changes nothing, so it can be repeated while the request waits.
+Fetched fetch(Node& node, const Value& body);
+Value list_offsets(const Call& call);
+Value offset_for_leader_epoch(const Call& call);
+
+// group_requests.cpp. The answers to the first two come from the coordinator, maybe later.
+void join_group(const Call& call, RequestId id);
+void sync_group(const Call& call, RequestId id);
+Value delayed_response(const Call& call, const DelayedAnswer& answer);
+Value heartbeat(const Call& call);
+Value leave_group(const Call& call);
+Value consumer_group_heartbeat(const Call& call);
+Value list_groups(const Call& call);
+Value describe_groups(const Call& call);
+Value consumer_group_describe(const Call& call);
+
+// offset_requests.cpp
+Value offset_commit(const Call& call);
+Value txn_offset_commit(const Call& call);
+Value offset_fetch(const Call& call);
+
+// transaction_requests.cpp
+Value init_producer_id(const Call& call);
+Value add_partitions_to_txn(const Call& call);
+Value add_offsets_to_txn(const Call& call);
+Value end_txn(const Call& call);
+
+inline Duration milliseconds_in(const Value& field) {
+    return std::chrono::milliseconds{field.number()};
+}
+
+inline ProducerEpoch producer_in(const Value& id, const Value& epoch) {
+    return {id.number(), static_cast<std::int16_t>(epoch.number())};
+}
+
+}  // namespace redeliver::model::kafka::wire

@@ -1,0 +1,221 @@
+// Produce, Fetch, and the requests that look up offsets in a log.
+
+#include <algorithm>
+
+#include "model/kafka/wire/bytes.h"
+#include "model/kafka/wire/handlers.h"
+
+namespace redeliver::model::kafka::wire {
+namespace {
+
+/// `fetch.max.bytes` of the broker.
+constexpr std::int64_t max_fetch_bytes = std::int64_t{55} << 20U;
+
+Partition* partition_named(Node& node, const Value& topic, const Value& index) {
+    const std::optional<TopicPartition> which = node.locate(topic.text(), index.int32());
+    return which ? node.partition(*which) : nullptr;
+}
+
+Isolation isolation_in(const Value& body) {
+    return body["IsolationLevel"].is_true() ? Isolation::read_committed
+                                            : Isolation::read_uncommitted;
+}
+
+bool may_come_from_a_client(const WireBatch& batch) {
+    if (batch.is_control) return false;
+    if (batch.producer.id == no_producer) return !batch.is_transactional;
+    return batch.producer.id >= 0 && batch.producer.epoch >= 0 && batch.base_sequence >= 0;
+}
+
+Error verify_in_transaction(const Call& call, TopicPartition which, const WireBatch& batch) {
+    Replica& replica = call.node.partition(which)->replica;
+    const Verification verification = replica.start_verification(outline_of(batch));
+    if (!verification.is_needed) return verification.error;
+    return call.node.transactions.verify(call.body["TransactionalId"].text(), batch.producer,
+                                         which);
+}
+
+AppendResult produce_to(const Call& call, const std::string& topic, const Value& data) {
+    Node& node = call.node;
+    if (const std::int32_t acks = call.body["Acks"].int32(); acks < -1 || acks > 1)
+        return {.error = invalid_required_acks};
+    const std::optional<TopicPartition> which = node.locate(topic, data["Index"].int32());
+    if (!which) return {.error = Error::unknown_topic_or_partition};
+    const std::string& bytes = data["Records"].text();
+    if (bytes.size() > node.topic(topic)->max_batch_bytes) return {.error = message_too_large};
+    WireBatch batch;
+    try {
+        batch = read_batch(bytes);
+    } catch (const Malformed& error) {
+        call.reply.problem = "sends a record batch to " + quote(topic) +
+                             " that is refused, because " + error.what() +
+                             ": check the producer's version and batch size";
+        return {.error = corrupt_message};
+    }
+    if (!may_come_from_a_client(batch)) return {.error = invalid_record};
+    if (batch.is_transactional)
+        if (const Error error = verify_in_transaction(call, *which, batch); error != Error::none)
+            return {.error = error};
+    return node.append(*node.partition(*which), batch, bytes);
+}
+
+/// What a fetch has collected so far, over all its partitions.
+struct FetchBudget {
+    std::int64_t limit = 0;
+    std::int64_t used = 0;
+};
+
+Error fetch_from(const Partition& partition, const Value& wanted, Isolation isolation,
+                 FetchBudget& budget, Value& result) {
+    const std::int64_t room =
+        std::min(wanted["PartitionMaxBytes"].number(), budget.limit - budget.used);
+    // The model limits a read by records. Few take less than this, and a short answer is allowed.
+    constexpr std::int64_t bytes_per_record = 16;
+    const auto max_records =
+        static_cast<std::int32_t>(std::max<std::int64_t>(room / bytes_per_record, 1));
+    const FetchResult read =
+        partition.replica.read(wanted["FetchOffset"].number(), max_records, isolation);
+    std::string records;
+    for (const RecordBatch& batch : read.batches) {
+        const std::string& bytes = partition.batches.at(batch.base_offset).bytes;
+        // The first batch of a response may pass the limits, or a consumer could get stuck
+        // (KIP-74).
+        if (budget.used > 0 && std::ssize(records) + std::ssize(bytes) > room) break;
+        records += bytes;
+        budget.used += std::ssize(bytes);
+    }
+    result.set("HighWatermark", read.high_watermark)
+        .set("LastStableOffset", read.last_stable_offset);
+    result.set("LogStartOffset", read.start_offset).set("Records", records);
+    if (isolation == Isolation::read_uncommitted) result.set("AbortedTransactions", Value::null());
+    for (const AbortedTransaction& aborted : read.aborted)
+        result.add("AbortedTransactions")
+            .set("ProducerId", aborted.producer)
+            .set("FirstOffset", aborted.first_offset);
+    return read.error;
+}
+
+/// Sets the first record below `end` that has this timestamp or a later one, if there is one.
+void find_by_timestamp(const Partition& partition, std::int64_t timestamp, Offset end,
+                       Value& result) {
+    for (const auto& [base_offset, stored] : partition.batches) {
+        if (base_offset >= end) return;
+        if (stored.max_timestamp_ms < timestamp) continue;
+        Offset offset = base_offset;
+        for (const WireRecord& record : read_batch(stored.bytes).records) {
+            if (record.timestamp_ms >= timestamp) {
+                result.set("Offset", offset).set("Timestamp", record.timestamp_ms);
+                result.set("LeaderEpoch", only_leader_epoch);
+                return;
+            }
+            ++offset;
+        }
+    }
+}
+
+void find_offset(const Partition& partition, std::int64_t timestamp, Isolation isolation,
+                 Value& result) {
+    constexpr std::int64_t latest = -1;
+    constexpr std::int64_t earliest = -2;
+    constexpr std::int64_t largest_timestamp = -3;
+    const Log& log = partition.replica.log();
+    const Offset end =
+        isolation == Isolation::read_committed ? log.last_stable_offset() : log.high_watermark();
+    if (timestamp == latest || timestamp == earliest) {
+        result.set("Offset", timestamp == latest ? end : log.start_offset());
+        result.set("LeaderEpoch", only_leader_epoch);
+        return;
+    }
+    if (timestamp == largest_timestamp)
+        for (const auto& [base_offset, stored] : partition.batches)
+            timestamp = std::max(timestamp, stored.max_timestamp_ms);
+    if (timestamp >= 0) find_by_timestamp(partition, timestamp, end, result);
+}
+
+}  // namespace
+
+Value produce(const Call& call) {
+    Value response;
+    for (const Value& topic : call.body["TopicData"].items()) {
+        const std::string& name = topic["Name"].text();
+        Value& results = response.add("Responses").set("Name", name);
+        for (const Value& data : topic["PartitionData"].items()) {
+            const AppendResult appended = produce_to(call, name, data);
+            Value& result = results.add("PartitionResponses").set("Index", data["Index"]);
+            result.set("ErrorCode", appended.error).set("BaseOffset", appended.base_offset);
+            if (appended.error == Error::none) {
+                result.set("LogStartOffset", Offset{0});
+            } else if (call.body["Acks"].number() == 0) {
+                // As in Kafka: there is no response that could carry the error.
+                call.reply.closes = true;
+                if (call.reply.problem.empty())
+                    call.reply.problem = "produces to " + quote(name) +
+                                         " with acks=0, and fails with error " +
+                                         std::to_string(static_cast<int>(appended.error)) +
+                                         ": set acks=1 to see the error in the client";
+            }
+        }
+    }
+    return response;
+}
+
+Fetched fetch(Node& node, const Value& body) {
+    Fetched fetched{.response = {}, .is_complete = body["Topics"].items().empty()};
+    FetchBudget budget{.limit = std::min(body["MaxBytes"].number(), max_fetch_bytes)};
+    for (const Value& topic : body["Topics"].items()) {
+        Value& results = fetched.response.add("Responses").set("Topic", topic["Topic"]);
+        for (const Value& wanted : topic["Partitions"].items()) {
+            Value& result = results.add("Partitions").set("PartitionIndex", wanted["Partition"]);
+            Error error = Error::unknown_topic_or_partition;
+            if (const Partition* const partition =
+                    partition_named(node, topic["Topic"], wanted["Partition"]))
+                error = fetch_from(*partition, wanted, isolation_in(body), budget, result);
+            else
+                result.set("HighWatermark", no_offset);
+            result.set("ErrorCode", error);
+            if (error != Error::none) fetched.is_complete = true;
+        }
+    }
+    if (budget.used >= body["MinBytes"].number()) fetched.is_complete = true;
+    return fetched;
+}
+
+Value list_offsets(const Call& call) {
+    Value response;
+    for (const Value& topic : call.body["Topics"].items()) {
+        Value& results = response.add("Topics").set("Name", topic["Name"]);
+        for (const Value& wanted : topic["Partitions"].items()) {
+            const Value& index = wanted["PartitionIndex"];
+            Value& result = results.add("Partitions").set("PartitionIndex", index);
+            if (const Partition* const partition = partition_named(call.node, topic["Name"], index))
+                find_offset(*partition, wanted["Timestamp"].number(), isolation_in(call.body),
+                            result);
+            else
+                result.set("ErrorCode", Error::unknown_topic_or_partition);
+        }
+    }
+    return response;
+}
+
+Value offset_for_leader_epoch(const Call& call) {
+    Value response;
+    for (const Value& topic : call.body["Topics"].items()) {
+        Value& results = response.add("Topics").set("Topic", topic["Topic"]);
+        for (const Value& wanted : topic["Partitions"].items()) {
+            Value& result = results.add("Partitions").set("Partition", wanted["Partition"]);
+            const Partition* const partition =
+                partition_named(call.node, topic["Topic"], wanted["Partition"]);
+            if (partition == nullptr) {
+                result.set("ErrorCode", Error::unknown_topic_or_partition);
+                continue;
+            }
+            const Log& log = partition->replica.log();
+            const EpochEnd end =
+                log.epochs().end_of(wanted["LeaderEpoch"].int32(), log.end_offset());
+            result.set("LeaderEpoch", end.epoch).set("EndOffset", end.end_offset);
+        }
+    }
+    return response;
+}
+
+}  // namespace redeliver::model::kafka::wire

@@ -1,0 +1,135 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "model/kafka/core/group_coordinator.h"
+#include "model/kafka/core/replica.h"
+#include "model/kafka/core/transaction_coordinator.h"
+#include "model/kafka/wire/batch.h"
+#include "model/kafka/wire/settings.h"
+
+namespace redeliver::model::kafka::wire {
+
+inline constexpr BrokerId node_id = 1;
+/// The one node never stops leading.
+inline constexpr Epoch only_leader_epoch = 0;
+
+// The errors that only the wire has a use for.
+inline constexpr Error corrupt_message{2};
+inline constexpr Error message_too_large{10};
+inline constexpr Error offset_metadata_too_large{12};
+inline constexpr Error invalid_topic{17};
+inline constexpr Error invalid_required_acks{21};
+inline constexpr Error unsupported_sasl_mechanism{33};
+inline constexpr Error topic_already_exists{36};
+inline constexpr Error invalid_partitions{37};
+inline constexpr Error invalid_replication_factor{38};
+inline constexpr Error invalid_config{40};
+inline constexpr Error operation_not_attempted{55};
+inline constexpr Error invalid_record{87};
+inline constexpr Error unknown_topic_id{100};
+
+/// The model's replica decides, and the batches are kept beside it as their producers sent them.
+struct Partition {
+    struct Stored {
+        std::string bytes;
+        std::int64_t max_timestamp_ms = -1;
+    };
+    Replica replica;
+    std::map<Offset, Stored> batches = {};  ///< By base offset.
+};
+
+struct HostedTopic {
+    /// The default of `max.message.bytes`.
+    static constexpr std::size_t default_max_batch_bytes = 1'048'588;
+
+    TopicId id = 0;
+    std::string name;
+    /// Empty if the topic was deleted, or if a consumer has only subscribed to it so far.
+    std::vector<Partition> partitions = {};
+    std::map<std::string, std::string> configs = {};
+    std::size_t max_batch_bytes = default_max_batch_bytes;
+
+    std::string uuid() const;
+};
+
+/// What the protocol reports of a group, and the model has no use for.
+struct GroupDetails {
+    struct Member {
+        std::string client_id = {};
+        std::string host = {};
+        std::optional<std::string> instance_id = {};
+        // Only in the consumer protocol.
+        Epoch epoch = 0;
+        std::vector<std::string> topics = {};
+    };
+    std::string protocol_type = {};
+    std::string protocol = {};  ///< The assignor.
+    std::map<std::string, Member> members = {};
+    /// The texts that came with the committed offset, and with the one that may replace it.
+    std::map<TopicPartition, std::map<Offset, std::string>> offset_metadata = {};
+};
+
+/// The state of a cluster of one node.
+class Node {
+public:
+    Node(const Settings& settings, Instant now);
+
+    GroupCoordinator groups;
+    std::map<std::string, GroupDetails> group_details;
+    TransactionCoordinator transactions;
+
+    Instant now() const { return now_; }
+    /// Moves the clock, ends what has timed out, and writes the markers that are due.
+    void advance(Instant now);
+    std::optional<Instant> next_deadline() const;
+    /// It grows whenever a fetch could get another answer.
+    std::uint64_t log_changes() const { return log_changes_; }
+
+    /// For a member of the consumer protocol that does not choose its own.
+    std::string new_member_id() { return "member-" + std::to_string(++member_ids_); }
+
+    std::int32_t default_partitions() const { return default_partitions_; }
+    /// By id. It includes topics without partitions, which do not exist for clients.
+    const std::deque<HostedTopic>& topics() const { return topics_; }
+    /// These return null if there is none.
+    HostedTopic* topic(const std::string& name);
+    const HostedTopic* topic_with_uuid(std::string_view uuid) const;
+    Partition* partition(TopicPartition which);
+    std::optional<TopicPartition> locate(const std::string& name, std::int32_t index);
+
+    /// The topic of this name, which has no partitions if it does not exist yet.
+    HostedTopic& reserve(const std::string& name);
+    bool has_room_for(std::int32_t more_partitions) const;
+    void grow(HostedTopic& topic, std::int32_t partitions);
+    /// A later topic of the same name gets another id, and so no committed offsets.
+    void remove(HostedTopic& topic);
+
+    /// `bytes` is `batch` as it is on the wire. A transactional batch must be verified first.
+    AppendResult append(Partition& partition, const WireBatch& batch, std::string bytes,
+                        std::optional<TransactionResult> marker = {});
+
+private:
+    void write_markers(const Markers& markers);
+
+    Instant now_;
+    std::int32_t default_partitions_;
+    std::deque<HostedTopic> topics_;
+    std::map<std::string, TopicId> topic_ids_;
+    std::int32_t partition_count_ = 0;
+    std::uint64_t log_changes_ = 0;
+    std::uint64_t member_ids_ = 0;
+};
+
+/// The batch as the model's log sees it, without its records.
+RecordBatch outline_of(const WireBatch& batch);
+
+}  // namespace redeliver::model::kafka::wire

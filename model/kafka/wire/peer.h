@@ -1,0 +1,17 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace redeliver::model::kafka::wire {
+
+/// The two ends of a connection.
+struct Peer {
+    /// Where Metadata and FindCoordinator send this client.
+    std::string advertised_host = "127.0.0.1";
+    std::uint16_t advertised_port = 0;
+    /// As DescribeGroups shows it.
+    std::string client_host = "127.0.0.1";
+};
+
+}  // namespace redeliver::model::kafka::wire

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "model/kafka/core/group_config.h"
+
+namespace redeliver::model::kafka::wire {
+
+/// Over all topics. It bounds the memory that a request can claim, and the size of Metadata.
+inline constexpr std::int32_t max_partitions = 100'000;
+
+struct Settings {
+    /// The topics that exist from the start, each with its number of partitions.
+    std::map<std::string, std::int32_t> topics = {};
+    /// `num.partitions`
+    std::int32_t default_partitions = 1;
+    /// Kafka's delays protect large groups from many rebalances. In a test they only cost time.
+    GroupConfig groups = {.initial_rebalance_delay = {},
+                          .consumer_heartbeat_interval = std::chrono::milliseconds{500},
+                          .consumer_assignment_interval = {}};
+};
+
+bool is_valid_topic_name(std::string_view name);
+inline constexpr std::string_view topic_name_rule =
+    "a topic's name has 1 to 249 letters, digits, '.', '_' or '-'";
+
+}  // namespace redeliver::model::kafka::wire
