@@ -65,6 +65,8 @@ struct Request {
     std::optional<std::chrono::milliseconds> idle_threshold = {};
     /// It asks for messages in the place where `Broker::publish` puts them, and will not fail.
     bool reads_published = false;
+    /// It makes the worker a member of a consumer group.
+    bool joins_group = false;
     /// It belongs to the same transaction as the connection's previous request.
     bool continues_transaction = false;
     /// It may touch data that it does not name.
@@ -109,7 +111,7 @@ struct Item {
 /// Something in a server that can hold a message or show its effect: a key, a queue, the calls of
 /// one HTTP endpoint.
 struct Place {
-    enum class Kind : std::uint8_t { calls, stream, list, value, map, set, sorted_set };
+    enum class Kind : std::uint8_t { calls, stream, list, value, map, set, sorted_set, topic };
 
     Kind kind = Kind::stream;
     std::string name = {};
@@ -141,6 +143,10 @@ public:
     // may throw ProtocolViolation.
 
     virtual void open(ConnectionId connection) = 0;
+    /// What the loop calls. `port` is the one that the client has connected to.
+    virtual void open_on(ConnectionId connection, std::uint16_t /*port*/) { open(connection); }
+    /// The process that had this port has ended, and its connections are closed.
+    virtual void client_gone(std::uint16_t /*port*/) {}
     /// Takes bytes as they arrive, cut anywhere.
     virtual void feed(ConnectionId connection, std::string_view bytes) = 0;
     /// Bytes that were fed and not yet executed.

@@ -33,6 +33,7 @@ EffectPlace::Kind effect_kind(model::Place::Kind kind) {
     switch (kind) {
     case model::Place::Kind::calls: return EffectPlace::Kind::call;
     case model::Place::Kind::stream: return EffectPlace::Kind::stream;
+    case model::Place::Kind::topic: return EffectPlace::Kind::topic;
     case model::Place::Kind::list: return EffectPlace::Kind::list;
     case model::Place::Kind::value:
     case model::Place::Kind::map: return EffectPlace::Kind::counter;
@@ -65,6 +66,7 @@ std::string text(const EffectPlace& place) {
     switch (place.kind) {
     case EffectPlace::Kind::call: return fmt::format("the calls '{}'", place.name);
     case EffectPlace::Kind::stream: return fmt::format("the stream '{}'", place.name);
+    case EffectPlace::Kind::topic: return fmt::format("the topic '{}'", place.name);
     case EffectPlace::Kind::list: return fmt::format("the list '{}'", place.name);
     case EffectPlace::Kind::counter: return fmt::format("the keys '{}'", place.name);
     case EffectPlace::Kind::member: return fmt::format("the set '{}'", place.name);

@@ -50,11 +50,15 @@ add_folder_library(kafka_wire
         wire/endpoint.cpp
         wire/group_requests.cpp
         wire/log_requests.cpp
+        wire/memberships.cpp
         wire/node.cpp
         wire/offset_requests.cpp
+        wire/protocol.cpp
+        wire/protocol_steps.cpp
         wire/request.cpp
         wire/schema_tables.cpp
         wire/topic_requests.cpp
         wire/transaction_requests.cpp
+        wire/trial_records.cpp
         wire/value.cpp
-    USES kafka_core Boost::headers ZLIB::ZLIB compression::snappy compression::lz4 compression::zstd)
+    USES kafka_core parts Boost::headers fmt::fmt nlohmann_json::nlohmann_json ZLIB::ZLIB compression::snappy compression::lz4 compression::zstd)

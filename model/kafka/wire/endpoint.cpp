@@ -197,6 +197,14 @@ void Endpoint::execute(ConnectionId connection) {
     state_->advance(state_->node.now());
 }
 
+void Endpoint::answer(ConnectionId connection, const Value& body) {
+    Connection& own = state_->connections.at(connection);
+    own.is_executed = own.is_answered = true;
+    own.reply.bytes = write_response(*own.request, body);
+}
+
+Node& Endpoint::node() { return state_->node; }
+
 std::optional<Reply> Endpoint::reply(ConnectionId connection) {
     Connection& own = state_->connections.at(connection);
     if (own.fetch_deadline != no_deadline) state_->try_fetch(own);

@@ -14,6 +14,8 @@
 
 namespace redeliver::model::kafka::wire {
 
+class Node;
+
 /// A Kafka broker of one node, between bytes and the model. As in Kafka, a connection has one
 /// request at a time: call `request`, then `execute`, then `reply` until it returns something.
 ///
@@ -39,6 +41,8 @@ public:
     /// Whether that request is a Fetch that would have to wait for records.
     bool would_wait(ConnectionId connection);
     void execute(ConnectionId connection);
+    /// Responds with this body in place of `execute`.
+    void answer(ConnectionId connection, const Value& body);
     /// Nothing while a Fetch, JoinGroup or SyncGroup waits. Ask again after `execute` on any
     /// connection, and after `advance`.
     std::optional<Reply> reply(ConnectionId connection);
@@ -47,6 +51,8 @@ public:
     void advance(sim::WallTime now);
     /// When to call `advance` at the latest.
     std::optional<sim::WallTime> next_deadline() const;
+
+    Node& node();
 
 private:
     struct Connection;

@@ -34,7 +34,10 @@ std::string HostedTopic::uuid() const {
 }
 
 Node::Node(const Settings& settings, Instant now)
-    : groups(settings.groups), now_(now), default_partitions_(settings.default_partitions) {
+    : groups(settings.groups),
+      now_(now),
+      default_partitions_(settings.default_partitions),
+      first_offset_(settings.first_offset) {
     for (const auto& [name, partitions] : settings.topics) grow(reserve(name), partitions);
 }
 
@@ -110,7 +113,12 @@ void Node::grow(HostedTopic& topic, std::int32_t partitions) {
                                .isr = {node_id}};
     while (std::ssize(topic.partitions) < partitions) {
         topic.partitions.push_back({.replica = Replica(node_id, {}, {})});
-        topic.partitions.back().replica.apply(state, metadata, now_);
+        Replica& replica = topic.partitions.back().replica;
+        replica.apply(state, metadata, now_);
+        if (first_offset_ > 0) {
+            replica.append({.count = first_offset_}, Acks::all, now_);
+            replica.apply_retention(now_ + std::chrono::years{1});
+        }
         ++partition_count_;
     }
     groups.set_partitions(topic.id, partitions);

@@ -122,6 +122,7 @@ private:
 
     Instant now_;
     std::int32_t default_partitions_;
+    std::int32_t first_offset_;
     std::deque<HostedTopic> topics_;
     std::map<std::string, TopicId> topic_ids_;
     std::int32_t partition_count_ = 0;

@@ -18,6 +18,8 @@ struct Settings {
     std::map<std::string, std::int32_t> topics = {};
     /// `num.partitions`
     std::int32_t default_partitions = 1;
+    /// Where a new log starts, as if retention had deleted the records before.
+    std::int32_t first_offset = 0;
     /// Kafka's delays protect large groups from many rebalances. In a test they only cost time.
     GroupConfig groups = {.initial_rebalance_delay = {},
                           .consumer_heartbeat_interval = std::chrono::milliseconds{500},

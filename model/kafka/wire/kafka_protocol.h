@@ -1,0 +1,118 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/kafka/wire/endpoint.h"
+#include "model/kafka/wire/protocol.h"
+#include "model/kafka/wire/trial_records.h"
+
+namespace redeliver::model::kafka::wire {
+
+/// Only four kinds of request can be steps: a Fetch that gives an owner records of this trial, a
+/// commit that would move the offset past some, a Produce, and an EndTxn. All others are answered
+/// as soon as they arrive.
+class KafkaProtocol final : public GroupBroker {
+public:
+    explicit KafkaProtocol(std::vector<TopicOption> topics);
+
+    std::string_view name() const override { return "Kafka"; }
+    std::string description() const override;
+    std::string_view address_variable() const override { return "KAFKA_BOOTSTRAP_SERVERS"; }
+    std::map<std::string, std::string> environment(std::uint16_t port) const override;
+    std::map<std::string, std::string> placeholders(std::uint16_t port) const override;
+
+    void open(ConnectionId connection) override { open_on(connection, 0); }
+    void open_on(ConnectionId connection, std::uint16_t port) override;
+    void feed(ConnectionId connection, std::string_view bytes) override;
+    std::size_t buffered(ConnectionId connection) const override;
+    const model::Request* request(ConnectionId connection) override;
+    void execute(ConnectionId connection) override;
+    std::optional<Response> reply(ConnectionId connection) override;
+    Response unasked(ConnectionId /*connection*/) override { return {}; }
+    void close(ConnectionId connection) override;
+    void client_gone(std::uint16_t port) override { end_sessions(port); }
+
+    void inject(ServerFault fault, ConnectionId connection) override;
+    const std::vector<Place>& places() override;
+    std::vector<Table> tables() override;
+    void next_trial() override;
+    std::vector<std::string> refusals() const override;
+
+    bool can_publish() const override { return source().has_value(); }
+    std::string why_cannot_publish() const override;
+    Item publish(const Fields& fields) override;
+    bool has_own_clock() override { return true; }
+    void set_time(sim::WallTime now) override;
+    void rewind(sim::WallTime now) override { now_ = now; }
+    // Nothing is taken back or removed: see TrialRecords.
+    void checkpoint() override {}
+    void roll_back() override {}
+    bool can_undo() const override { return false; }
+    void clear(const std::vector<Place>& /*places*/) override {}
+    void clear_all() override;
+
+    bool is_balanced() override { return memberships_.is_balanced(node()); }
+    bool is_member(std::uint16_t port) override { return memberships_.is_member(port); }
+    void end_sessions(std::uint16_t port) override;
+    std::chrono::milliseconds session_timeout() const override { return session_timeout_; }
+    std::chrono::milliseconds poll_interval() const override { return poll_interval_; }
+    void start_logs_at(std::uint64_t offset) override;
+
+private:
+    struct Client {
+        std::uint16_t port = 0;
+        model::Request request = {};
+        /// The `version_` for which `request` was described.
+        std::optional<std::uint64_t> described_for = {};
+        bool must_fail = false;
+        Response result = {};
+    };
+    /// What an open transaction has written and consumed. Its EndTxn is about the same messages.
+    struct Transaction {
+        std::vector<std::string> texts = {};
+        std::vector<std::string> item_ids = {};
+        std::string topic = {};
+    };
+
+    // protocol_steps.cpp: what a request is, and what it would do now.
+    void describe(const wire::Request& request, Client& client);
+    void describe_fetch(const Value& body, Client& client);
+    void describe_commit(const wire::Request& request, model::Request& step);
+    static Value retriable_error(const wire::Request& request);
+
+    Node& node() { return endpoint_->node(); }
+    void learn_from(const wire::Request& request);
+    void create_topic(const std::string& name);
+    /// The group under test and the topic for the messages.
+    std::optional<Memberships::Subscription> source() const;
+    std::vector<Offset> committed_offsets();
+
+    std::vector<TopicOption> topics_;
+    Settings settings_;
+    std::unique_ptr<Endpoint> endpoint_;
+    std::map<ConnectionId, Client> clients_;
+    Memberships memberships_;
+    TrialRecords records_;
+    std::map<std::string, Transaction> transactions_;
+    /// Within a trial, keys get the partitions in turn, so that every trial has the same steps.
+    std::map<std::string, std::size_t> key_numbers_;
+
+    /// The time of the workers. Sessions follow only the steps by which it goes forward.
+    sim::WallTime now_{};
+    /// Increases whenever a request may have become something else.
+    std::uint64_t version_ = 0;
+    std::vector<Place> places_;
+    std::chrono::milliseconds session_timeout_{45'000};
+    std::chrono::milliseconds poll_interval_{0};
+    std::string library_;
+    std::set<std::string> refusals_;
+};
+
+}  // namespace redeliver::model::kafka::wire

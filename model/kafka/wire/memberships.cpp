@@ -1,0 +1,120 @@
+#include "model/kafka/wire/memberships.h"
+
+#include <algorithm>
+
+#include "model/kafka/wire/bytes.h"
+
+namespace redeliver::model::kafka::wire {
+namespace {
+
+/// Every version of a subscription starts with its topics. Other kinds of group have none.
+std::vector<std::string> topics_in(std::string_view subscription) try {
+    ByteReader in(subscription);
+    in.integer(2);
+    std::vector<std::string> topics;
+    for (std::int64_t left = in.integer(4); left > 0; --left)
+        topics.emplace_back(in.take(in.integer(2)));
+    std::erase_if(topics, [](const std::string& name) { return !is_valid_topic_name(name); });
+    return topics;
+} catch (const Malformed&) {
+    return {};
+}
+
+/// kafkajs sends zero bytes for a member without partitions.
+std::set<TopicPartition> partitions_in(Node& node, std::string_view assignment) try {
+    ByteReader in(assignment);
+    in.integer(2);
+    std::set<TopicPartition> partitions;
+    for (std::int64_t topics = in.integer(4); topics > 0; --topics) {
+        const std::string topic(in.take(in.integer(2)));
+        for (std::int64_t left = in.integer(4); left > 0; --left)
+            if (const auto found = node.locate(topic, static_cast<std::int32_t>(in.integer(4))))
+                partitions.insert(*found);
+    }
+    return partitions;
+} catch (const Malformed&) {
+    return {};
+}
+
+}  // namespace
+
+void Memberships::update(Node& node, std::uint16_t port) {
+    auto before = std::exchange(members_, {});
+    for (const GroupDescription& group : node.groups.describe())
+        for (const GroupDescription::Member& each : group.members) {
+            const auto key = std::pair(group.name, each.id);
+            Member& member = members_[key] =
+                before.contains(key) ? before[key] : Member{{group.name, each.id}, port};
+            if (std::exchange(member.group_generation, group.generation) != group.generation)
+                member.fetched.clear();
+            member.is_stable = group.state == "Stable";
+            const GroupDetails::Member& details = node.group_details[group.name].members[each.id];
+            member.identity.instance_id = details.instance_id;
+            if (group.is_classic) {
+                member.identity.generation = group.generation;
+                if (!each.metadata.empty()) member.topics = topics_in(each.metadata);
+                // During a rebalance, a member still works on the partitions that it had.
+                if (member.is_stable) member.owned = partitions_in(node, each.assignment);
+            } else {
+                member.identity.generation = details.epoch;
+                member.topics = details.topics;
+                member.owned = {each.partitions.begin(), each.partitions.end()};
+            }
+            for (const std::string& topic : member.topics)
+                if (std::ranges::count(subscriptions_, Subscription(group.name, topic)) == 0)
+                    subscriptions_.emplace_back(group.name, topic);
+        }
+}
+
+bool Memberships::note_fetch(std::uint16_t port, TopicPartition partition, bool is_new) {
+    bool is_owner = false;
+    for (auto& [key, member] : members_) {
+        if (member.port != port || !member.owned.contains(partition)) continue;
+        is_owner = true;
+        if (member.is_stable && is_new) member.fetched.insert(partition);
+    }
+    return is_owner;
+}
+
+void Memberships::end_sessions(Node& node, std::uint16_t port) {
+    for (const auto& [key, member] : members_)
+        if (member.port == port) node.groups.expel(key.first, key.second, node.now());
+    update(node, 0);
+}
+
+void Memberships::commit_everything(Node& node) const {
+    for (const auto& [key, member] : members_)
+        for (const TopicPartition which : member.owned)
+            if (const Partition* const partition = node.partition(which))
+                node.groups.commit(member.identity,
+                                   {{which, partition->replica.log().end_offset()}}, node.now());
+}
+
+bool Memberships::is_balanced(Node& node) const {
+    std::set<std::pair<std::string, TopicPartition>> fetched;
+    for (const auto& [key, member] : members_) {
+        if (!member.is_stable) return false;
+        for (const TopicPartition partition : member.fetched) fetched.emplace(key.first, partition);
+    }
+    for (const auto& [key, member] : members_)
+        for (const std::string& name : member.topics) {
+            const HostedTopic* const topic = node.topic(name);
+            for (std::int32_t i = 0; topic && i < std::ssize(topic->partitions); ++i)
+                if (!fetched.contains({key.first, {topic->id, i}})) return false;
+        }
+    return !members_.empty();
+}
+
+bool Memberships::is_member(std::uint16_t port) const {
+    return std::ranges::any_of(members_,
+                               [&](const auto& each) { return each.second.port == port; });
+}
+
+std::vector<std::string> Memberships::readers_of(const std::string& topic) const {
+    std::vector<std::string> groups;
+    for (const auto& [group, name] : subscriptions_)
+        if (name == topic) groups.push_back(group);
+    return groups;
+}
+
+}  // namespace redeliver::model::kafka::wire

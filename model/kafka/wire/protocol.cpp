@@ -1,0 +1,260 @@
+#include "model/kafka/wire/protocol.h"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "model/kafka/wire/handlers.h"
+#include "model/kafka/wire/kafka_protocol.h"
+
+namespace redeliver::model::kafka::wire {
+namespace {
+
+using std::chrono::milliseconds;
+
+bool is_for_retries_or_failures(std::string topic) {
+    for (char& c : topic) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    for (const char* const word : {"retry", "dlq", "dlt", "dead"})
+        if (topic.find(word) != std::string::npos) return true;
+    return false;
+}
+
+}  // namespace
+
+std::unique_ptr<GroupBroker> kafka_protocol(std::vector<TopicOption> topics) {
+    return std::make_unique<KafkaProtocol>(std::move(topics));
+}
+
+KafkaProtocol::KafkaProtocol(std::vector<TopicOption> topics) : topics_(std::move(topics)) {
+    for (const TopicOption& topic : topics_) settings_.topics[topic.name] = topic.partitions;
+    clear_all();
+}
+
+void KafkaProtocol::clear_all() {
+    endpoint_ = std::make_unique<Endpoint>(settings_, sim::wall_start);
+    memberships_ = {};
+    records_ = {};
+    transactions_.clear();
+}
+
+void KafkaProtocol::start_logs_at(std::uint64_t offset) {
+    // Some workers keep offsets in 32 bits.
+    settings_.first_offset = static_cast<std::int32_t>(offset % (1U << 30U));
+}
+
+std::optional<Memberships::Subscription> KafkaProtocol::source() const {
+    const auto& all = memberships_.subscriptions();
+    const auto found = std::ranges::find_if(all, [&](const Memberships::Subscription& each) {
+        return topics_.empty() ? !is_for_retries_or_failures(each.second)
+                               : each.second == topics_.front().name;
+    });
+    if (found == all.end()) return {};
+    return *found;
+}
+
+std::string KafkaProtocol::description() const {
+    const auto read = source();
+    if (!read) return "Kafka";
+    return fmt::format("Kafka: group {} reads {}{}", quote(read->first), quote(read->second),
+                       library_.empty() ? "" : " (" + library_ + ")");
+}
+
+std::string KafkaProtocol::why_cannot_publish() const {
+    const auto& all = memberships_.subscriptions();
+    if (all.empty())
+        return "no worker subscribed to a topic in a consumer group: if they subscribe by a "
+               "pattern, create a topic that matches it with --topic";
+    return fmt::format(
+        "the workers subscribe to {}: name the topic for the messages with {}--topic",
+        quote(all.front().second), topics_.empty() ? "" : "the first ");
+}
+
+std::map<std::string, std::string> KafkaProtocol::environment(std::uint16_t port) const {
+    const std::string address = fmt::format("127.0.0.1:{}", port);
+    return {{"KAFKA_BOOTSTRAP_SERVERS", address},
+            {"KAFKA_BROKERS", address},
+            {"SPRING_KAFKA_BOOTSTRAP_SERVERS", address}};
+}
+
+std::map<std::string, std::string> KafkaProtocol::placeholders(std::uint16_t port) const {
+    return {{"{host}", "127.0.0.1"},
+            {"{port}", std::to_string(port)},
+            {"{kafka}", fmt::format("127.0.0.1:{}", port)}};
+}
+
+void KafkaProtocol::open_on(ConnectionId connection, std::uint16_t port) {
+    endpoint_->open(connection, {.advertised_port = port});
+    clients_[connection].port = port;
+}
+
+void KafkaProtocol::close(ConnectionId connection) {
+    endpoint_->close(connection);
+    clients_.erase(connection);
+}
+
+void KafkaProtocol::feed(ConnectionId connection, std::string_view bytes) {
+    endpoint_->feed(connection, bytes);
+}
+
+std::size_t KafkaProtocol::buffered(ConnectionId connection) const {
+    return endpoint_->buffered(connection);
+}
+
+const model::Request* KafkaProtocol::request(ConnectionId connection) {
+    const wire::Request* const next = endpoint_->request(connection);
+    if (next == nullptr) return nullptr;
+    Client& client = clients_.at(connection);
+    if (client.described_for != version_) describe(*next, client);
+    client.described_for = version_;
+    // Replies keep their order, so a fetch that waits would hold up the requests behind it.
+    if (client.request.timeout && buffered(connection) > 0)
+        client.request.timeout = milliseconds{0};
+    return &client.request;
+}
+
+void KafkaProtocol::create_topic(const std::string& name) {
+    if (is_valid_topic_name(name) && !node().topic(name) && node().has_room_for(1))
+        node().grow(node().reserve(name), 1);
+}
+
+void KafkaProtocol::learn_from(const wire::Request& request) {
+    const Value& body = request.body;
+    // In production somebody else has created the topics, so most consumers do not ask for that.
+    if (request.name() == "Metadata" || request.name() == "ConsumerGroupHeartbeat")
+        for (const std::string& topic : summarize(request).topics) create_topic(topic);
+    if (const Value* const library = body.find("ClientSoftwareName");
+        library && is_valid_topic_name(library->text()))
+        library_ = library->text();
+    const Value* const session = body.find("SessionTimeoutMs");
+    if (session && session->number() >= 6000)
+        session_timeout_ = std::min(session_timeout_, milliseconds{session->number()});
+    if (const Value* const interval = body.find("RebalanceTimeoutMs"))
+        poll_interval_ = std::max(poll_interval_, milliseconds{interval->number()});
+}
+
+void KafkaProtocol::execute(ConnectionId connection) {
+    const model::Request& step = *request(connection);
+    const wire::Request& next = *endpoint_->request(connection);
+    Client& client = clients_.at(connection);
+    client.described_for.reset();
+    client.result = {};
+    if (std::exchange(client.must_fail, false)) {
+        client.result.line = "a retriable error";
+        return endpoint_->answer(connection, retriable_error(next));
+    }
+    if (next.name() == "Fetch") {
+        for (const std::string& id : step.item_ids)
+            records_.note_delivery(id, std::to_string(client.port));
+        client.result.changed_data = !step.item_ids.empty();
+        client.result.line = line_of_words(step.item_ids);
+        return endpoint_->answer(connection, fetch(node(), next.body).response);
+    }
+
+    learn_from(next);
+    const std::uint64_t logs_before = node().log_changes();
+    const bool is_step = step.role == model::Request::Role::ordinary;
+    const std::vector<Offset> offsets_before =
+        is_step ? committed_offsets() : std::vector<Offset>();
+    if (const Value* const id = next.body.find("TransactionalId"); id && !id->text().empty()) {
+        Transaction& open = transactions_[id->text()];
+        open.texts.insert(open.texts.end(), step.texts.begin(), step.texts.end());
+        open.item_ids.insert(open.item_ids.end(), step.item_ids.begin(), step.item_ids.end());
+        if (!step.item_ids.empty()) open.topic = step.target;
+        if (next.name() == "EndTxn" || next.name() == "InitProducerId") open = {};
+    }
+    endpoint_->execute(connection);
+    memberships_.update(node(), client.port);
+    ++version_;
+    if (!is_step) return;
+    client.result.changed_data =
+        node().log_changes() != logs_before || committed_offsets() != offsets_before;
+    client.result.line = client.result.changed_data ? "OK" : "changes nothing";
+}
+
+std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
+    std::optional<Reply> reply = endpoint_->reply(connection);
+    if (!reply) return {};
+    constexpr std::size_t most_refusals = 10;
+    if (!reply->problem.empty() && refusals_.size() < most_refusals)
+        refusals_.insert("a worker " + reply->problem);
+    Response response = std::move(clients_.at(connection).result);
+    response.bytes = std::move(reply->bytes);
+    response.closes = reply->closes;
+    response.content = response.line;
+    return response;
+}
+
+void KafkaProtocol::inject(ServerFault /*fault*/, ConnectionId connection) {
+    clients_.at(connection).must_fail = true;
+}
+
+std::vector<std::string> KafkaProtocol::refusals() const {
+    return {refusals_.begin(), refusals_.end()};
+}
+
+void KafkaProtocol::set_time(sim::WallTime now) {
+    const auto step = now - std::exchange(now_, now);
+    endpoint_->advance(sim::WallTime{node().now().time_since_epoch() + step});
+    memberships_.update(node(), 0);
+    ++version_;
+}
+
+void KafkaProtocol::end_sessions(std::uint16_t port) {
+    memberships_.end_sessions(node(), port);
+    // The other members may have been waiting for this one.
+    set_time(now_);
+}
+
+void KafkaProtocol::next_trial() {
+    // A group in production has offsets, whatever its auto.offset.reset. And a last commit that
+    // failed must not bring old messages into the next trial.
+    memberships_.commit_everything(node());
+    records_.next_trial(node());
+    key_numbers_.clear();
+    ++version_;
+}
+
+Item KafkaProtocol::publish(const Fields& fields) {
+    const auto read = source();
+    HostedTopic* const topic = read ? node().topic(read->second) : nullptr;
+    if (topic == nullptr) throw ProtocolViolation("has deleted the topic for the messages");
+    WireBatch batch{.records = {record_of(fields)}};
+    WireRecord& record = batch.records.front();
+    record.timestamp_ms = std::chrono::floor<milliseconds>(now_.time_since_epoch()).count();
+    const std::size_t index =
+        key_numbers_.emplace(record.key.value_or(""), key_numbers_.size()).first->second %
+        topic->partitions.size();
+    const Offset offset =
+        node().append(topic->partitions[index], batch, write_batch(batch)).base_offset;
+    ++version_;
+    return *records_.between(node(), {topic->id, static_cast<std::int32_t>(index)}, offset).front();
+}
+
+const std::vector<Place>& KafkaProtocol::places() {
+    return places_ = records_.places(node(), memberships_);
+}
+
+std::vector<Offset> KafkaProtocol::committed_offsets() {
+    std::vector<Offset> offsets;
+    for (const auto& [group, topic] : memberships_.subscriptions())
+        for (const PartitionOffset& each : node().groups.all_committed(group))
+            offsets.push_back(each.offset);
+    return offsets;
+}
+
+std::vector<Table> KafkaProtocol::tables() {
+    std::vector<Table> tables;
+    for (const Place& place : places()) {
+        Table& table = tables.emplace_back(
+            Table{"topic " + place.name, {{"offset"}, {"record"}, {"deliveries"}, {"committed"}}});
+        for (const Item& item : place.items)
+            table.rows.push_back({item.id, line_of_words({item.text}),
+                                  std::to_string(item.deliveries),
+                                  item.state == Item::State::settled ? "yes" : ""});
+    }
+    return tables;
+}
+
+}  // namespace redeliver::model::kafka::wire
