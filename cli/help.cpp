@@ -269,13 +269,15 @@ Examples:
 docs/modelled.md lists the supported Redis commands, and docs/serve-kafka.md the Kafka requests.)";
 
 const std::string_view after_test =
-    R"(Runs your worker unchanged, in any language, against a Redis of its own. At every step of its
-protocol the worker is killed, paused or disconnected, one fault in each trial. redeliver then counts
-the effects: no message may be lost or processed twice. The summary lists what was not tested.
+    R"(Runs your worker unchanged, in any language, against a Redis or Kafka of its own. At every step
+of its protocol the worker is killed, paused or disconnected, one fault in each trial. redeliver
+then counts the effects: no message may be lost or processed twice. The summary lists what was not
+tested.
 
-The worker finds Redis in REDIS_URL, or in REDIS_HOST and REDIS_PORT. In its arguments, {host} and
-{port} become that address, {name} becomes worker-1, worker-2 and so on, and {service} becomes the
-URL of an HTTP stub that stands in for a payment or mail service.
+The worker finds Redis in REDIS_URL, or in REDIS_HOST and REDIS_PORT, and Kafka in
+KAFKA_BOOTSTRAP_SERVERS or KAFKA_BROKERS. In its arguments, {host} and {port} become the broker's
+address, {kafka} becomes Kafka's, {name} becomes worker-1, worker-2 and so on, and {service} becomes
+the URL of an HTTP stub that stands in for a payment or mail service.
 
 Examples:
   redeliver test --effects-output '^charged' -- python3 worker.py
@@ -290,6 +292,8 @@ Examples:
       a library keeps the queue, and your command enqueues the messages
   redeliver test --workers 1 --message 'order=o-{n} account=a-{k}' -- python3 worker.py
       the messages of one account must be processed in order
+  redeliver test --topic orders:3 --message '{"order": "o-{n}"}' -- python3 consumer.py
+      Kafka, with three partitions and JSON records
   redeliver test --faults 2 --seconds 600 -- python3 worker.py
       pairs of faults too, for at most ten minutes
   redeliver test --case out/twice-o-2.json -- python3 worker.py
@@ -301,7 +305,8 @@ Kinds of fault: killed-before and killed-after (SIGKILL), request-lost and answe
 connection breaks), paused, terminated (SIGTERM), renamed (killed, and restarted under another
 {name}), failed (HTTP 503), outage (a server is down for 3 s and for a minute; or name short-outage
 or long-outage) and published-twice. These run only if --with or --only names them: slow (a late
-HTTP response), forgotten (a failover loses the step), memory-full and empty-restart.
+HTTP response), forgotten (a failover loses the step), memory-full and empty-restart. Kafka
+consumers also get killed-late (after an auto-commit), expelled, joined and slow by default.
 
 The clocks of Python, Node, Ruby and JVM workers skip ahead together with the broker's, so you can
 test with your production timeouts.

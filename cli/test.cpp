@@ -10,11 +10,11 @@
 #include <utility>
 
 #include "bridge/processes/parallel_runner.h"
-#include "bridge/redis/real_backend.h"
 #include "bridge/system/not_testable.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
+#include "cli/test_brokers.h"
 #include "cli/test_faults.h"
 #include "cli/test_progress.h"
 #include "cli/worker_findings.h"
@@ -22,8 +22,6 @@
 #include "explore/processes/coverage.h"
 #include "explore/processes/findings.h"
 #include "explore/trial/trial.h"
-#include "model/redis/wire/built_in_backend.h"
-#include "model/redis/wire/protocol.h"
 #include "reports/processes/summary.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
@@ -37,14 +35,6 @@ using processes::Record;
 
 /// Thrown into a running trial when --seconds and a short grace period have passed.
 struct OutOfTime : std::exception {};
-
-std::unique_ptr<model::Broker> make_broker(const processes::Setup& setup,
-                                           std::function<void()> attend) {
-    namespace redis = model::redis::wire;
-    return std::make_unique<redis::RedisProtocol>(
-        setup.redis ? bridge::real_redis_backend(std::move(attend)) : redis::built_in_backend(),
-        redis::RedisProtocol::Options{.stream = setup.stream, .publishes = !setup.publish});
-}
 
 std::uint32_t jobs_for(const TestOptions& options) {
     if (options.jobs) return *options.jobs;
@@ -66,6 +56,11 @@ public:
             bridge::ProcessRunner::Options{.command = options_.command,
                                            .setup = options_.setup,
                                            .folder = options_.folder,
+                                           .other_broker =
+                                               [this](std::function<void()> attend) {
+                                                   return make_other_broker(options_.setup,
+                                                                            std::move(attend));
+                                               },
                                            .attend = [this](auto what) { attend(what); }},
             [this](std::function<void()> attend) {
                 return make_broker(options_.setup, std::move(attend));
@@ -76,6 +71,9 @@ public:
         report_failure(error);
         keep_reports_without_trials(error.what());
         return ExitCode::usage;
+    } catch (const bridge::OtherBrokerFound&) {
+        progress_.erase();
+        throw;
     } catch (const OutOfTime&) {
         keep_reports_without_trials("--seconds ran out before the first trial");
         print("result", "inconclusive: --seconds ran out before the first trial");
@@ -225,8 +223,9 @@ private:
                 "without any fault, every message shows more than once in {}: if that is intended, "
                 "choose an effect that shows once",
                 words_.effects_from));
-        if (options_.format == Format::text)
-            print(reports::baseline_line(first, words_, streams_.look));
+        if (options_.format != Format::text) return;
+        if (options_.setup.is_kafka()) print("broker", runner_->alone().broker().description());
+        print(reports::baseline_line(first, words_, streams_.look));
     }
 
     /// The user has something to look at while the remaining trials run.
@@ -371,7 +370,13 @@ private:
 
 ExitCode test(const TestOptions& options, Streams& streams) {
     const Interruption interruption(Interruption::Hangup::handled);
-    return Testing(options, streams).run();
+    try {
+        return Testing(options, streams).run();
+    } catch (const bridge::OtherBrokerFound&) {
+        TestOptions with_kafka = options;
+        with_kafka.setup.broker = "kafka";
+        return Testing(with_kafka, streams).run();
+    }
 }
 
 }  // namespace redeliver::cli

@@ -12,6 +12,7 @@
 #include "cli/files.h"
 #include "cli/help.h"
 #include "cli/numbers.h"
+#include "cli/test_brokers.h"
 #include "cli/test_faults.h"
 #include "cli/test_file.h"
 #include "explore/processes/message.h"
@@ -54,6 +55,7 @@ std::uint32_t small_number(const char* option, const std::optional<std::string>&
 
 void check_broker(TestOptions& options) {
     processes::Setup& setup = options.setup;
+    check_broker_and_topics(setup);
     if (setup.redis && *setup.redis != "real")
         throw UsageError(fmt::format("--redis: found '{}', expected real", *setup.redis));
     if (!setup.publish) return;
@@ -63,14 +65,14 @@ void check_broker(TestOptions& options) {
                         "publish.js {{keys}}'",
                         *setup.publish));
     // Queue libraries need commands that the built-in Redis does not have.
-    setup.redis = "real";
+    if (!setup.is_kafka()) setup.redis = "real";
     const auto refuse = [](std::string_view what, std::string_view why) {
         throw UsageError(fmt::format("--publish cannot be combined with {}: {}", what, why));
     };
     if (setup.poison) refuse("--poison", "only your command decides what a message holds");
     if (options.has_starts)
         refuse("--at-start", "redeliver cannot tell where a library's start-up ends");
-    if (std::ranges::count(choose_faults(options).faults, Fault::slow) > 0)
+    if (!setup.is_kafka() && std::ranges::count(choose_faults(options).faults, Fault::slow) > 0)
         refuse("the fault 'slow'", "redeliver cannot tell how long a library waits for a worker");
 }
 
@@ -108,6 +110,11 @@ TestArguments::TestArguments(Syntax command) {
         "shared by all messages of a trial, and requires them to be processed in order");
     command.option("--poison", "FIELDS", poison_,
                    "one more message, which comes first and always fails");
+    command.option("--broker", "NAME", broker_,
+                   "redis or kafka (default: the one where the workers wait for messages)");
+    command.option(
+        "--topic", "NAME[:N]", topics_,
+        "a Kafka topic with N partitions (default 1); messages go to the first (repeatable)");
     command.option("--stream", "NAME", stream_,
                    "the stream for the messages (default: the first one that the workers read)");
     command.option("--redis", "real", redis_,
@@ -224,7 +231,7 @@ TestOptions TestArguments::options() const {
     check_setup(options.setup);
     // With default settings, a library's own timer takes a minute to notice a dead worker.
     constexpr std::chrono::seconds patience_with_libraries{90};
-    if (options.setup.publish && !patience_ &&
+    if (options.setup.publish && !options.setup.is_kafka() && !patience_ &&
         options.setup.patience == processes::Setup().patience)
         options.setup.patience = patience_with_libraries;
     return options;
@@ -238,6 +245,7 @@ InitWorkerOptions TestArguments::init_options() const {
     InitWorkerOptions options;
     if (!files_.empty()) options.file = files_.front();
     add_typed(options.test);
+    check_broker_and_topics(options.test.setup);
     check_setup(options.test.setup);
     return options;
 }
@@ -254,6 +262,8 @@ void TestArguments::add_typed(TestOptions& options) const {
         small_number("--messages", messages_, setup.messages, processes::most_messages);
     setup.message = message_.value_or(setup.message);
     put(setup.poison, poison_);
+    put(setup.broker, broker_);
+    if (!topics_.empty()) setup.topics = topics_;
     put(setup.stream, stream_);
     put(setup.redis, redis_);
     put(setup.publish, publish_);

@@ -34,6 +34,8 @@ private:
     std::optional<std::string> messages_;
     std::optional<std::string> message_;
     std::optional<std::string> poison_;
+    std::optional<std::string> broker_;
+    std::vector<std::string> topics_;
     std::optional<std::string> stream_;
     std::optional<std::string> redis_;
     std::optional<std::string> publish_;

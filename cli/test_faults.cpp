@@ -18,6 +18,9 @@ FaultChoice choose_faults(const TestOptions& options) {
                 return word.find("{name}") != std::string::npos;
             }))
             faults.push_back(Fault::renamed);
+        if (options.setup.is_kafka())
+            faults.insert(faults.end(),
+                          {Fault::killed_late, Fault::expelled, Fault::joined, Fault::slow});
         faults.insert(faults.end(),
                       {Fault::published_twice, Fault::short_outage, Fault::long_outage});
     }

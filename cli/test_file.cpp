@@ -23,8 +23,9 @@ using scenarios::json::Value;
 
 /// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
 /// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
-/// outages and duplicates among its usual faults.
-constexpr std::uint32_t worker_file_version = 3;
+/// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`.
+constexpr std::uint32_t worker_file_version = 4;
+constexpr std::uint32_t first_version_with_outages = 3;
 
 struct MemberInfo {
     std::string_view key;
@@ -35,7 +36,7 @@ struct MemberInfo {
 };
 
 constexpr std::array members_of_a_test = {
-    MemberInfo{"worker_file", "The version of this format.", "3"},
+    MemberInfo{"worker_file", "The version of this format.", "4"},
     MemberInfo{"command",
                "The worker's program and arguments. {name} becomes worker-1, worker-2 and so on. "
                "{host} and\n"
@@ -47,6 +48,11 @@ constexpr std::array members_of_a_test = {
                "to require\n"
                "that messages are processed in the order they were published.",
                R"("order=o-{n}")"},
+    MemberInfo{"broker", "redis or kafka. By default, the one where the workers wait for messages.",
+               R"("kafka")"},
+    MemberInfo{"topics",
+               "Kafka topics, each with its number of partitions. Messages go to the first.",
+               R"(["orders:3", "orders.dlq"])"},
     MemberInfo{"redis",
                "Use a real server in place of the built-in Redis, for Lua, blocking list commands "
                "or pub/sub.",
@@ -206,8 +212,9 @@ TestOptions read_test_file(const std::string& file) {
     TestOptions options;
     std::uint32_t version = 1;
     in.number("worker_file", version, {1, worker_file_version});
-    if (version < worker_file_version)
-        options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
+    if (version < first_version_with_outages)
+        options.old_file =
+            fmt::format("{} has no \"worker_file\": {}", file, first_version_with_outages);
     in.require({"command"});
     options.command = in.text_list("command");
     if (const Value* const command = in.take("command");

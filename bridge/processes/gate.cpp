@@ -42,6 +42,10 @@ std::uint16_t Gate::listen(ClientId client, model::Protocol& protocol) {
     return port;
 }
 
+std::uint16_t Gate::port_of(ClientId client, const model::Protocol& protocol) const {
+    return std::ranges::find(clients_.at(client).listeners, &protocol, &Listener::protocol)->port;
+}
+
 bool Gate::await_disconnect(ClientId client, std::chrono::milliseconds timeout) {
     const Moment deadline = std::chrono::steady_clock::now() + timeout;
     for (const ConnectionId id : connections_of(client)) {
@@ -60,6 +64,8 @@ bool Gate::await_disconnect(ClientId client, std::chrono::milliseconds timeout) 
 
 void Gate::remove_client(ClientId client) {
     for (const ConnectionId id : connections_of(client)) cut(id);
+    for (const Listener& listener : clients_.at(client).listeners)
+        listener.protocol->client_gone(listener.port);
     clients_.erase(client);
 }
 
@@ -148,7 +154,7 @@ void Gate::accept(ClientId client, Listener& listener) {
         ::setsockopt(descriptor.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
         listener.has_connected = true;
         const ConnectionId id{++last_connection_};
-        listener.protocol->open(id);
+        listener.protocol->open_on(id, listener.port);
         sockets_.emplace(id, Socket{{.client = client,
                                      .protocol = listener.protocol,
                                      .client_port = ntohs(peer.sin_port),

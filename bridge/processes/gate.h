@@ -51,6 +51,7 @@ public:
     ClientId add_client(std::shared_ptr<const processes::WorkerLog> log);
     /// Returns the port.
     std::uint16_t listen(ClientId client, model::Protocol& protocol);
+    std::uint16_t port_of(ClientId client, const model::Protocol& protocol) const;
     /// Waits for the connections of a killed process to close. False if one stays open.
     bool await_disconnect(ClientId client, std::chrono::milliseconds timeout);
     /// Resets the client's connections and closes its ports.

@@ -26,6 +26,8 @@ public:
 
     /// Returns the first of `count` consecutive numbers.
     std::uint64_t reserve(std::uint32_t count);
+    /// No message has had this number or a higher one, in this run or an earlier one.
+    std::uint64_t next() { return reserve(0); }
 
 private:
     std::uint64_t first_free(std::uint64_t first, std::uint32_t count);

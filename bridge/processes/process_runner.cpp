@@ -19,10 +19,14 @@ using processes::Record;
 using processes::Setup;
 using processes::TrialPlan;
 
-std::vector<std::unique_ptr<model::Protocol>> servers_for(const Setup& setup) {
+std::vector<std::unique_ptr<model::Protocol>> servers_for(const ProcessRunner::Options& options) {
+    const Setup& setup = options.setup;
     std::vector<std::unique_ptr<model::Protocol>> servers;
     servers.push_back(http_stub(setup.answer.value_or(default_stub_answer)));
     if (setup.postgres) servers.push_back(postgres_proxy(DatabaseAddress(*setup.postgres)));
+    if (options.other_broker)
+        if (auto other = options.other_broker([&] { options.attend("the broker"); }))
+            servers.push_back(std::move(other));
     return servers;
 }
 
@@ -61,12 +65,14 @@ ProcessRunner::ProcessRunner(Options options, std::unique_ptr<model::Broker> bro
       message_(options_.setup.message),
       poison_(options_.setup.poison),
       broker_(std::move(broker)),
-      other_servers_(servers_for(options_.setup)),
+      groups_(dynamic_cast<model::GroupBroker*>(broker_.get())),
+      other_servers_(servers_for(options_)),
       protocols_(all_of(*broker_, other_servers_)),
       effects_(options_.setup, effects_command(options_.setup), protocols_),
       pool_(gate_, protocols_,
             {.command = options_.command,
              .workers = options_.setup.workers,
+             .has_spare = groups_ != nullptr,
              .on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
                             : std::function<void(std::string_view)>(),
@@ -93,6 +99,8 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     seen_.futile_waits.insert(theirs.futile_waits.begin(), theirs.futile_waits.end());
     seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
     seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
+    seen_.unread_retry_topics.insert(theirs.unread_retry_topics.begin(),
+                                     theirs.unread_retry_topics.end());
     seen_.was_restarted |= theirs.was_restarted;
     seen_.has_claims |= theirs.has_claims;
     seen_.longest_threshold = std::max(seen_.longest_threshold, theirs.longest_threshold);
@@ -212,8 +220,8 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
 
 Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches) {
-    Trial trial({options_.setup, message_, poison_, *broker_, protocols_, gate_, pool_, effects_,
-                 numbers_, seen_, options_.attend},
+    Trial trial({options_.setup, message_, poison_, *broker_, groups_, protocols_, gate_, pool_,
+                 effects_, numbers_, seen_, options_.attend},
                 plan, messages);
     if (matches_batches) trial.match_batches();
     Record record = trial.run();
@@ -229,11 +237,19 @@ void ProcessRunner::start_all() {
     stop();
     pool_.restore_names();
     pool_.set_ahead({});
-    broker_->clear_all();
+    // Message numbers never repeat, and no message needs this many offsets.
+    constexpr std::uint64_t offsets_per_message = 100;
+    if (groups_) groups_->start_logs_at(offsets_per_message * numbers_.next());
+    for (model::Protocol* const protocol : protocols_)
+        if (auto* const each = dynamic_cast<model::Broker*>(protocol)) each->clear_all();
     used_places_.clear();
+    start_missing();
+}
+
+void ProcessRunner::start_missing() {
     std::vector<Worker>& workers = pool_.workers();
-    for (std::size_t i = 0; i < workers.size() && (crew_ == 0 || i < crew_); ++i)
-        pool_.start(workers[i]);
+    for (std::size_t i = 0; i < options_.setup.workers && (crew_ == 0 || i < crew_); ++i)
+        if (!workers[i].child) pool_.start(workers[i]);
 }
 
 /// Returns when the broker holds no message and every worker waits for one.
@@ -245,9 +261,7 @@ void ProcessRunner::prepare(Processes which) {
                 if (!place.expires_in && !start_places_.contains(place.name))
                     used_places_.push_back(place);
         broker_->clear(std::exchange(used_places_, {}));
-        std::vector<Worker>& workers = pool_.workers();
-        for (std::size_t i = 0; i < workers.size() && (crew_ == 0 || i < crew_); ++i)
-            if (!workers[i].child) pool_.start(workers[i]);
+        start_missing();
         // What ends a worker here may have come from the last trial, so a fresh start decides.
         const Record record = run_trial({}, 0);
         if (record.ended.empty() && record.ending != Record::Ending::undecided) return;
@@ -284,7 +298,7 @@ std::string ProcessRunner::shown_key(std::uint32_t message) const {
 }
 
 bool ProcessRunner::is_hasty() const {
-    return !options_.setup.publish && seen_.shortest_threshold &&
+    return !options_.setup.publish && !groups_ && seen_.shortest_threshold &&
            seen_.hold >= *seen_.shortest_threshold;
 }
 
@@ -292,7 +306,8 @@ processes::Usage ProcessRunner::usage() const {
     return {.skipped = seen_.requests.skipped(),
             .servers = seen_.servers,
             .was_restarted = seen_.was_restarted,
-            .unchecked_effects = effects_.unchecked()};
+            .unchecked_effects = effects_.unchecked(),
+            .commits_by_timer = seen_.commit_delay > std::chrono::milliseconds{700}};
 }
 
 std::vector<std::string> ProcessRunner::notes() const {
@@ -312,6 +327,13 @@ std::vector<std::string> ProcessRunner::notes() const {
         notes.push_back(fmt::format(
             "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",
             server));
+    for (const std::string& topic : seen_.unread_retry_topics)
+        notes.push_back(
+            fmt::format("no worker reads '{}', so messages that were forwarded there count neither "
+                        "as lost nor as done",
+                        topic));
+    if (seen_.drops_poison)
+        notes.emplace_back("the poison message was committed, and reached no dead-letter topic");
     if (seen_.futile_waits.contains("SIGTERM"))
         notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
     return notes;

@@ -23,6 +23,9 @@ public:
         processes::Setup setup = {};
         /// Where the next message number is kept between runs.
         std::filesystem::path folder = {};
+        /// Makes a second broker that the workers may use, such as Redis beside Kafka, or null.
+        std::function<std::unique_ptr<model::Broker>(std::function<void()> attend)> other_broker =
+            {};
         /// Called all the time, with what the runner is waiting for. It may throw.
         std::function<void(std::string_view waiting_for)> attend = [](std::string_view) {};
     };
@@ -67,11 +70,13 @@ private:
                                                std::uint32_t messages);
     void prepare(processes::Processes which);
     void start_all();
+    void start_missing();
 
     Options options_;
     processes::MessageTemplate message_;
     std::optional<processes::MessageTemplate> poison_;
     std::unique_ptr<model::Broker> broker_;
+    model::GroupBroker* groups_;
     std::vector<std::unique_ptr<model::Protocol>> other_servers_;
     std::vector<model::Protocol*> protocols_;
     Gate gate_;

@@ -17,7 +17,8 @@ Trial::Trial(const TrialContext& context, processes::TrialPlan plan, std::uint32
       plan_(std::move(plan)),
       message_count_(messages),
       ahead_(faults_of(plan_)),
-      clock_runs_(!is_tracked() || plan_.clock == processes::Clock::runs) {}
+      clock_runs_(!is_tracked() || (groups != nullptr && !has_clock()) ||
+                  plan_.clock == processes::Clock::runs) {}
 
 Trial::~Trial() {
     end_stretch(RecoveryHistory::Result::unknown);
@@ -29,7 +30,8 @@ processes::Record Trial::run() {
     broker_time_ = sim::WallTime(std::chrono::duration_cast<sim::Duration>(
         std::chrono::system_clock::now().time_since_epoch() + pool.ahead()));
     broker_began_ = broker_time_;
-    broker.rewind(broker_time_);
+    for (model::Protocol* const protocol : protocols)
+        if (auto* const each = dynamic_cast<model::Broker*>(protocol)) each->rewind(broker_time_);
     gate.next_trial();
     effects.next_trial();
     for (model::Protocol* const protocol : protocols) protocol->next_trial();
@@ -53,7 +55,8 @@ processes::Record Trial::run() {
     while (!is_over_) {
         attend(waiting_for_);
         serve();
-        if (poll_timeout_ > 0ms && turns_.empty() && to_publish_.empty() && !is_over_) settle();
+        if (poll_timeout_ > 0ms && turns_.empty() && to_publish_.empty() && !is_over_)
+            groups ? settle_groups() : settle();
         if (now() - began_ > limit && !is_over_)
             give_up(fmt::format("the workers were still busy after {} s", limit.count()));
     }
@@ -61,6 +64,7 @@ processes::Record Trial::run() {
     if (paused_) resume();
     if (resumed_ && resumed_->first->child) resumed_->first->child->signal(SIGCONT);
     gate.end_outage();
+    if (groups) pool.stop(pool.spare());
     record_.has_worker_clock = has_clock();
     if (memory_full_) broker.heal(model::ServerFault::memory_full);
     if (slow_ && gate.find(slow_->first)) gate.answer(slow_->first);
@@ -126,7 +130,7 @@ bool Trial::take_turn() {
     if (turns_.empty() && to_publish_.empty()) return false;
     // Turns are given once every worker has shown its next request, so that their order does not
     // depend on which process was quicker.
-    if (plan_.clock == processes::Clock::stands &&
+    if (plan_.clock == processes::Clock::stands && (!groups || to_publish_.empty()) &&
         std::ranges::any_of(workers, [&](const Worker& each) { return awaits_next_request(each); }))
         return false;
     const auto next = std::ranges::min_element(turns_, {}, [&](const Turn& turn) {
@@ -134,8 +138,8 @@ bool Trial::take_turn() {
                         exchanges_.at(turn.connection).messages);
     });
     // All messages but one come at once, so that a worker that takes batches gets one. The last
-    // message comes while the workers are busy.
-    if (!to_publish_.empty() && (to_publish_.size() > 1 || next == turns_.end() ||
+    // message comes while the workers are busy, except in a log, whose readers fetch ahead anyway.
+    if (!to_publish_.empty() && (groups || to_publish_.size() > 1 || next == turns_.end() ||
                                  producers_turn_ <= next->worker->last_turn)) {
         publish_next();
         return true;
@@ -166,6 +170,8 @@ bool Trial::awaits_next_request(const Worker& worker) const {
     constexpr auto together = 2ms;
     const auto silence = now() - worker.heard;
     if (!worker.is_served() || silence > 300ms) return false;
+    // A member without partitions never shows a request.
+    if (groups) return silence < together;
     const bool has_turn = std::ranges::count(turns_, &worker, &Turn::worker) > 0;
     const bool sleeps_between_polls =
         !worker.last_waiting && worker.in_hand.empty() && silence > 10ms;
@@ -176,8 +182,7 @@ void Trial::tick() {
     const Moment moment = now();
     const auto elapsed = moment - std::exchange(ticked_, moment);
     if (!clock_runs_) return;
-    broker_time_ += std::chrono::duration_cast<sim::Duration>(elapsed);
-    broker.set_time(broker_time_);
+    set_broker_time(broker_time_ + std::chrono::duration_cast<sim::Duration>(elapsed));
     if (plan_.clock != processes::Clock::runs || !seen.shortest_threshold) return;
     // Once a message is old enough to be claimed, the waiting workers must get to look.
     for (const Worker& holder : pool.workers())
@@ -188,6 +193,13 @@ void Trial::tick() {
             sought_.push_back(number);
             for (Worker& worker : pool.workers()) wake_readers(worker, false);
         }
+}
+
+/// Redis beside Kafka follows the same clock.
+void Trial::set_broker_time(sim::WallTime time) {
+    broker_time_ = time;
+    for (model::Protocol* const protocol : protocols)
+        if (auto* const each = dynamic_cast<model::Broker*>(protocol)) each->set_time(time);
 }
 
 void Trial::count_effects(const std::function<void()>& meanwhile) {
@@ -282,9 +294,9 @@ bool Trial::has_marked_workers() const {
                 connections_to(worker, *key.second) < before)
                 return true;
     // A worker may still be busy with a message that was left.
-    return !probes_.empty() || has_lost_data_ ||
+    return !probes_.empty() || has_lost_data_ || has_given_up_on_members_ ||
            record_.ending == processes::Record::Ending::undecided ||
-           (!is_tracked() && record_.ending == processes::Record::Ending::unfinished);
+           ((!is_tracked() || groups) && record_.ending == processes::Record::Ending::unfinished);
 }
 
 std::vector<model::Place> Trial::used_places() {

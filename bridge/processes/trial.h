@@ -98,6 +98,15 @@ private:
         /// Workers that have ended, and start again afterwards.
         std::vector<Worker*> absent = {};
     };
+    /// A step that is not executed while time passes.
+    struct HeldRequest {
+        processes::Fault fault{};
+        ConnectionId connection{};
+        Worker* worker = nullptr;
+        ClientId client{};
+        std::uint32_t message = 0;
+        Milliseconds since{0};
+    };
     enum class Awaited : std::uint8_t { recovery, effect, readers, probe };
     /// A stretch of skipped time in which the trial waits for one thing.
     struct Stretch {
@@ -118,6 +127,7 @@ private:
     bool take_turn();
     bool awaits_next_request(const Worker& worker) const;
     void tick();
+    void set_broker_time(sim::WallTime time);
     void count_effects(const std::function<void()>& meanwhile);
     void give_up(std::string why);
     void repeat(std::string why);
@@ -129,7 +139,7 @@ private:
     std::chrono::microseconds trial_time() const;
     bool is_baseline() const { return !plan_.fault && plan_.clock == processes::Clock::stands; }
     /// Whether the broker knows the state of each message.
-    bool is_tracked() const { return !setup.publish; }
+    bool is_tracked() const { return groups != nullptr || !setup.publish; }
     bool has_messages() const { return !published_.empty(); }
     static Moment now() { return std::chrono::steady_clock::now(); }
     Moment::duration quiet() const { return now() - moved_; }
@@ -221,6 +231,30 @@ private:
     bool waits_once(const std::string& name, Moment::duration limit, Moment::duration short_limit,
                     std::string_view what);
     Milliseconds work_time() const;
+
+    // trial_groups.cpp: the same with consumer groups, and requests that are held.
+    std::uint16_t port_of(const Worker& worker) const;
+    void settle_groups();
+    void settle_group_start_up();
+    bool passes_time(Milliseconds limit, const std::string& what);
+    /// The time that counts for waits: what was skipped, or in real time all of it.
+    Milliseconds clock_time() const;
+    Milliseconds group_horizon() const;
+    Milliseconds commit_time() const;
+    /// Workers that run and are in no group.
+    std::vector<Worker*> strangers();
+    bool awaits_members();
+    bool recount_effects();
+    Messages missing_effects() const;
+    bool may_work_unseen(const Messages& missing);
+    bool is_set_aside(std::uint32_t number);
+    bool awaits_progress(const Messages& missing);
+    bool awaits_group_probe(const Messages& missing);
+    void finish_group_trial();
+    void note_group_step(const Exchange& exchange, const model::Request& request);
+    void hold_request(processes::Fault fault, ConnectionId id, Worker& worker);
+    void settle_held_request();
+    void release_request();
 
     // trial_clock.cpp: skipping time on all clocks.
     bool has_clock() const { return pool.has_clock(); }
@@ -352,6 +386,16 @@ private:
     bool has_background_ = false;
     std::set<ClientId> woken_batchers_;
     Messages sought_;
+
+    // With consumer groups.
+    std::optional<HeldRequest> held_;
+    /// Messages whose commit a worker has sent since it last fetched them, with their topics.
+    std::set<std::pair<std::uint32_t, std::string>> offered_;
+    std::uint32_t group_probe_ = 0;
+    bool has_given_up_on_members_ = false;
+    std::chrono::microseconds last_work_{0};
+    /// The values of `moved_` and `skips_` when the effects were last counted.
+    std::pair<Moment, std::uint32_t> counted_for_;
 };
 
 }  // namespace redeliver::bridge

@@ -134,6 +134,8 @@ bool Trial::nudges_blocked_workers(Milliseconds elapsed, Milliseconds end) {
 /// Takes one step to the next deadline, within these limits, if the workers are ready for it.
 void Trial::advance(Milliseconds least, Milliseconds most) {
     if (!are_all_asleep()) return;
+    // Every member must get to send a heartbeat before its session ends.
+    if (groups) most = std::min({most, groups->session_timeout() / 3, Milliseconds(10s)});
     const Milliseconds deadline = next_deadline();
     const Milliseconds step = std::min(std::max(deadline, least), most);
     if (!is_skipping()) {
@@ -203,6 +205,8 @@ bool Trial::are_all_asleep() {
         }
         // A worker that polls or reconnects without a pause is never seen to sleep.
         const bool is_polling = worker.repeats > repeats_at_skip_[worker.client] + 20;
+        // A member that only lacks the processor would miss its heartbeats, so it gets longer.
+        if (groups && waited < (worker.is_spinning || is_polling ? 100ms : 3s)) return false;
         worker.is_spinning |= waited > (is_polling ? 20ms : outage_ ? 250ms : 1s + work_time());
         if (!worker.is_spinning || (!is_polling && waited < 2ms)) return false;
     }
@@ -247,7 +251,7 @@ void Trial::log_skipped_time(Milliseconds time, bool is_on_broker_alone) {
 /// stopped reading right after one, the trial is repeated with shorter steps.
 bool Trial::blames_clock(const Worker& worker) {
     constexpr std::uint32_t max_limits = 3;
-    if (worker.overshoot == 0ms || seen.step_limits >= max_limits) return false;
+    if (groups || worker.overshoot == 0ms || seen.step_limits >= max_limits) return false;
     ++seen.step_limits;
     seen.longest_step = std::max<Milliseconds>(worker.overshoot / 2, 250ms);
     repeat("a step of the clock was too long for " + worker.name);

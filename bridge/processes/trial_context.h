@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -17,7 +18,7 @@
 #include "explore/processes/message.h"
 #include "explore/processes/request_history.h"
 #include "explore/processes/setup.h"
-#include "model/protocol.h"
+#include "model/group_broker.h"
 
 namespace redeliver::bridge {
 
@@ -56,6 +57,12 @@ struct Observations {
     std::optional<Milliseconds> shortest_threshold;
     bool has_claims = false;
 
+    /// With consumer groups: the longest time from the work to its commit, without faults.
+    Milliseconds commit_delay{0};
+    /// Retry topics that got a message, and that no worker reads.
+    std::set<std::string> unread_retry_topics;
+    bool drops_poison = false;
+
     /// Whether idle workers wait in a blocking read.
     bool blocks = false;
     /// Whether a worker that does not ask for messages has taken a probe.
@@ -74,12 +81,17 @@ struct Observations {
     std::set<std::string> fatal_outages;
 };
 
+/// A worker joins a consumer group on a server that was not taken for the broker.
+struct OtherBrokerFound : std::exception {};
+
 /// Everything that outlives a trial.
 struct TrialContext {
     const processes::Setup& setup;
     processes::MessageTemplate& message;
     std::optional<processes::MessageTemplate>& poison;
     model::Broker& broker;
+    /// The broker again if it has consumer groups, and otherwise null.
+    model::GroupBroker* groups;
     /// Including the broker.
     const std::vector<model::Protocol*>& protocols;
     Gate& gate;

@@ -35,6 +35,7 @@ void Trial::inject(Fault fault, ConnectionId id, Worker& worker) {
         worker.child->signal(SIGSTOP);
         paused_.emplace(&worker, std::exchange(worker.state, Worker::State::paused));
         skips_in_pause_ = 0;
+        if (groups) groups->end_sessions(port_of(worker));
         return;
     case Fault::terminated:
         worker.child->signal(SIGTERM);
@@ -50,7 +51,14 @@ void Trial::inject(Fault fault, ConnectionId id, Worker& worker) {
         memory_full_.emplace(now(), record_.steps.size());
         disturb(worker);
         break;
+    case Fault::killed_late:
+    case Fault::joined: return hold_request(fault, id, worker);
+    case Fault::expelled:
+        groups->end_sessions(port_of(worker));
+        disturb(worker);
+        break;
     case Fault::slow:
+        if (groups) return hold_request(fault, id, worker);
         server.inject(ServerFault::slow, id);
         exchange.fault_after = fault;
         break;
@@ -269,7 +277,7 @@ bool Trial::has_started(Worker& worker) {
     const auto since = now() - worker.connected.value_or(now());
     // A worker that polls slowly, or only subscribes, shows nothing but that it has gone quiet.
     const bool is_silent = !is_tracked() && since > 2s && now() - worker.heard > 1s;
-    worker.is_ready = worker.has_read || (worker.repeats >= 3 && since > 300ms) ||
+    worker.is_ready = worker.has_read || (!groups && worker.repeats >= 3 && since > 300ms) ||
                       (is_silent && !worker.child->activity().runs);
     if (worker.is_ready) {
         moved_ = now();
@@ -277,7 +285,14 @@ bool Trial::has_started(Worker& worker) {
     }
     const auto timeout =
         setup.start_timeout.value_or(std::max<std::chrono::seconds>(60s, setup.patience));
-    if (now() - worker.started > timeout)
+    if (now() - worker.started <= timeout) return false;
+    if (groups && worker.connected)
+        give_up(fmt::format(
+            "{} did not join a consumer group within {} s of its start: if it subscribes by a "
+            "pattern, create a matching topic with --topic, and if it needs longer, raise "
+            "--start-timeout",
+            worker.name, timeout.count()));
+    else
         give_up(
             worker.connected
                 ? fmt::format("{} did not ask for messages within {} s of its start: if it needs "
@@ -286,7 +301,8 @@ bool Trial::has_started(Worker& worker) {
                 : fmt::format("{} did not connect to {} within {} s: it must use the address in "
                               "{}, and if it needs longer, raise --start-timeout",
                               worker.name, broker.name(), timeout.count(),
-                              broker.address_variable()));
+                              broker.address_variable()) +
+                      (setup.broker ? "" : "; for a Kafka worker, add --broker kafka"));
     return false;
 }
 

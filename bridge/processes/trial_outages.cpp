@@ -78,7 +78,7 @@ void Trial::end_outage() {
     const Outage outage = *std::exchange(outage_, std::nullopt);
     // The broker's clock has stood still for the part that passed in real time.
     if (!clock_runs_ && broker.has_own_clock())
-        broker.set_time(broker_time_ += std::chrono::floor<Milliseconds>(now() - outage.began));
+        set_broker_time(broker_time_ + std::chrono::floor<Milliseconds>(now() - outage.began));
     gate.end_outage();
     log_event(processes::Event::Kind::server_back, "", 0,
               fmt::format("{} is back", outage.server->name()))

@@ -81,8 +81,17 @@ void Trial::publish_next() {
     const std::uint32_t index = to_publish_.front();
     to_publish_.erase(to_publish_.begin());
     const auto [number, is_poison] = numbers_[index - 1];
+    const processes::MessageTemplate& pattern = is_poison ? *poison : message;
+    model::Broker::Fields fields = pattern.fields(number);
+    if (!groups && fields.front().first == "@value" && pattern.text().starts_with('{'))
+        throw NotTestable(
+            fmt::format("--message: found '{}', expected fields such as 'order=o-{{n}} cents=999', "
+                        "because the broker is {}",
+                        pattern.text(), broker.name()));
+    // It comes first, so that a key of the user's replaces it.
+    if (groups) fields.insert(fields.begin(), {"@key", pattern.partition_key(number)});
     try {
-        tracker_.add_item(index, broker.publish((is_poison ? *poison : message).fields(number)));
+        tracker_.add_item(index, broker.publish(fields));
     } catch (const model::ProtocolViolation& violation) {
         throw NotTestable(fmt::format("a worker {}", violation.what()));
     }
@@ -179,7 +188,8 @@ void Trial::learn_publication() {
     if (!publisher_->holds_workers || !publisher_->first_write) return;
 
     const auto is_line = [](Kind kind) {
-        return kind == Kind::list || kind == Kind::sorted_set || kind == Kind::stream;
+        return kind == Kind::list || kind == Kind::sorted_set || kind == Kind::stream ||
+               kind == Kind::topic;
     };
     const auto queued_items = [&](const std::vector<model::Place>& places) {
         std::size_t items = 0;

@@ -97,7 +97,7 @@ bool Trial::wakes_batching_reader() {
 
 void Trial::skip_time(Milliseconds time) {
     if (!broker.has_own_clock()) return;
-    effects.keep_expiring([&] { broker.set_time(broker_time_ += time); });
+    effects.keep_expiring([&] { set_broker_time(broker_time_ + time); });
     record_.skipped += time;
 }
 

@@ -38,6 +38,7 @@ void Trial::serve_connection(ConnectionId id, Worker& worker) {
         const Gate::Connection* const connection = gate.find(id);
         if (!connection || !worker.is_served() || is_over_ || connection->state == State::running)
             return;
+        if (held_ && held_->connection == id) return;
         if (connection->state == State::answered) {
             if (slow_ && slow_->first == id) return;
             finish_request(id, worker);
@@ -54,7 +55,7 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
     const Gate::Connection& connection = *gate.find(id);
     Exchange& exchange = exchanges_[id];
     if (exchange.step && exchange.number == connection.number) {
-        // It was held while its worker was paused.
+        // It was held by a fault.
         gate.execute(id);
         return true;
     }
@@ -62,6 +63,9 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
         exchange = {.number = connection.number, .shape = processes::shape_of(request)};
         seen.servers.emplace(connection.protocol->name());
         if (connection.protocol == &broker) pool.check_reach(worker, connection);
+        if (request.joins_group && !setup.broker && !seen.has_baseline &&
+            !(is_tracked() && broker.can_publish()))
+            throw OtherBrokerFound();
         observe_request(worker, request);
         note_read(worker, request, true);
         if (message_count_ == 0 && connection.protocol == &broker && request.role != Role::setup &&
@@ -77,7 +81,8 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
 
     if (request.role == Role::waiting) {
         worker.last_waiting = now();
-        worker.has_read = seen.blocks = true;
+        worker.has_read |= !groups;
+        seen.blocks = true;
         if (connection.has_left) {
             gate.cut(id);
             return false;
@@ -109,7 +114,8 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
 void Trial::observe_request(Worker& worker, const model::Request& request) {
     if (message_count_ == 0) seen.requests.add_background(request);
     for (const std::string& text : request.texts) numbers.avoid(text);
-    if (request.meaning == Meaning::reads || seen.fetches.contains(request.name))
+    if (groups ? request.joins_group
+               : request.meaning == Meaning::reads || seen.fetches.contains(request.name))
         worker.has_read = true;
     if (request.idle_threshold || request.meaning == Meaning::claims ||
         request.meaning == Meaning::lists_pending)

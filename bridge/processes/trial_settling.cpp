@@ -119,7 +119,9 @@ bool Trial::awaits_servers() {
         for (const ConnectionId id : gate.connections_of(worker.client)) {
             const Gate::Connection& connection = *gate.find(id);
             const Exchange& exchange = exchanges_[id];
+            // A request to join a group waits for the other members, and so for their timers.
             if (connection.state != Gate::Connection::State::running ||
+                (groups && connection.protocol == &broker) ||
                 (!exchange.step && seen.requests.is_background(exchange.shape)))
                 continue;
             const auto running = now() - std::max(connection.asked_at, moved_);
@@ -235,13 +237,7 @@ bool Trial::awaits_effects() {
     }
     if (is_over_ || moved_ != before) return true;
 
-    Messages missing;
-    for (const std::uint32_t number : expected_) {
-        const auto lacks = [&](const auto& place) { return !place.second.contains(number); };
-        if (!record_.effects.contains(number) ||
-            std::ranges::any_of(record_.effects_by_place, lacks))
-            missing.push_back(number);
-    }
+    const Messages missing = missing_effects();
     if (has_counted_ && record_.effects.size() > known && skips_ == 0)
         seen.lateness = std::max(
             seen.lateness,

@@ -63,6 +63,19 @@ std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
     traits.is_for_broker = &server == &broker;
     for (const model::ServerFault fault : request.faults)
         traits.server_faults.insert(fault_of(fault));
+    // Only the broker can be rolled back or filled up.
+    if (!traits.is_for_broker)
+        for (const Fault fault : {Fault::forgotten, Fault::memory_full})
+            traits.server_faults.erase(fault);
+    if (groups && first > 0) {
+        note_group_step(exchange, request);
+        const bool is_work = request.item_ids.empty() || !traits.is_for_broker;
+        traits.server_faults.insert({Fault::expelled, Fault::joined});
+        if (is_work) traits.server_faults.insert(Fault::killed_late);
+        // In real time, it would take minutes to outlast the poll interval.
+        traits.server_faults.erase(Fault::slow);
+        if (is_work && has_clock()) traits.server_faults.insert(Fault::slow);
+    }
     std::vector<processes::Step> addresses = {step};
     for (const std::string& each : request.former_names) {
         const std::string former = tracker_.generalised(each);
@@ -92,10 +105,12 @@ std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
     const Fault fault = due->fault;
     const bool needs_undo = fault == Fault::killed_before || fault == Fault::request_lost ||
                             fault == Fault::renamed || fault == Fault::forgotten;
-    const bool needs_notice =
-        fault == Fault::memory_full || fault == Fault::failed || fault == Fault::slow;
+    const bool needs_notice = fault == Fault::memory_full || fault == Fault::failed ||
+                              fault == Fault::slow || is_for_groups(fault);
     // The step was early in the baseline. The fault is too late now, and counts as not fired.
     if (is_late && ((needs_undo && !exchange.has_checkpoint) || needs_notice)) return {};
+    // A case that was edited by hand may name a fault that this step cannot have.
+    if (is_for_groups(fault) && !traits.server_faults.contains(fault)) return {};
     exchange.step = step;
     ahead_.erase(due);
     record_.was_struck = ahead_.empty();

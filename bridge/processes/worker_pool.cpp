@@ -35,7 +35,7 @@ WorkerPool::WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Opti
     : gate_(gate),
       protocols_(std::move(protocols)),
       options_(std::move(options)),
-      workers_(options_.workers) {
+      workers_(options_.workers + (options_.has_spare ? 1 : 0)) {
     restore_names();
 }
 

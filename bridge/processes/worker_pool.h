@@ -105,6 +105,8 @@ public:
     struct Options {
         std::vector<std::string> command;
         std::uint32_t workers = 1;
+        /// Adds a last slot, which only a fault fills.
+        bool has_spare = false;
         /// If set, workers print to a pseudo-terminal, and this gets each line.
         std::function<void(std::string_view line)> on_line = {};
         /// Why workers keep the machine's clock. Empty if they get redeliver's.
@@ -114,6 +116,7 @@ public:
     WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Options options);
 
     std::vector<Worker>& workers() { return workers_; }
+    Worker& spare() { return workers_.back(); }
 
     void start(Worker& worker);
     /// Kills the process and closes its connections. Throws NotTestable if the worker survives.

@@ -132,6 +132,7 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
     add(setup.answer && !usage.servers.contains("HTTP"), "--answer",
         "no worker called the HTTP stub");
     add(setup.is_supervised && !usage.was_restarted, "--restart", "no worker exited by itself");
+    add(setup.is_kafka() && setup.stream, "--stream", "the broker is Kafka, so use --topic");
     add(setup.publish && setup.stream, "--stream", "--publish decides where messages go");
     add(setup.publish && MessageTemplate(setup.message).fields(1).size() > 1,
         "all of --message but the key", "--publish decides what a message holds");
@@ -158,6 +159,13 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
         gaps.push_back({Gap::Kind::baseline,
                         "a trial without faults was undecided: " + result.baseline.problem, true});
     check_settlement(result.baseline, gaps);
+    if (usage.commits_by_timer &&
+        plan_singles(result.baseline.points, {Fault::killed_late}, plan.expected).empty())
+        gaps.push_back({Gap::Kind::settlement,
+                        "the loss of a message by auto-commit, because offsets are committed by a "
+                        "timer and the work has no request that redeliver could hold: let it call "
+                        "the HTTP stub, or use --postgres",
+                        true});
     if (setup.postgres) check_database(result.baseline.points, usage, gaps);
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});

@@ -36,6 +36,8 @@ struct Usage {
     bool was_restarted = false;
     /// Places that may show effects and are not checked, each with the reason.
     std::vector<std::string> unchecked_effects = {};
+    /// Offsets are committed some time after the work, and not as part of it.
+    bool commits_by_timer = false;
 };
 
 /// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.

@@ -22,6 +22,10 @@ constexpr std::array faults = {
     FaultInfo{Fault::memory_full, "memory full", "the broker's memory is full at {}"},
     FaultInfo{Fault::failed, "failed", "the HTTP stub answers {} with 503 and does nothing"},
     FaultInfo{Fault::slow, "slow", "the HTTP stub answers {} only after the idle threshold"},
+    FaultInfo{Fault::killed_late, "killed late",
+              "{} does not get through for a while, and then its worker is killed"},
+    FaultInfo{Fault::expelled, "expelled", "its worker is removed from the consumer group at {}"},
+    FaultInfo{Fault::joined, "joined", "another worker joins the consumer group during {}"},
     FaultInfo{Fault::short_outage, "short outage", "the server is down for 3 s {}"},
     FaultInfo{Fault::long_outage, "long outage", "the server is down for a minute {}"},
     FaultInfo{Fault::published_twice, "published twice", "it is published a second time {}"},
@@ -56,6 +60,8 @@ std::vector<std::string_view> fault_names() {
     }
     return names;
 }
+
+bool is_for_groups(Fault fault) { return fault >= Fault::killed_late && fault <= Fault::joined; }
 
 bool is_new_kind(Fault fault) { return fault >= Fault::short_outage; }
 

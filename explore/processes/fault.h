@@ -26,6 +26,9 @@ enum class Fault : std::uint8_t {
     memory_full,
     failed,
     slow,
+    killed_late,
+    expelled,
+    joined,
     short_outage,
     long_outage,
     published_twice,
@@ -52,6 +55,8 @@ std::optional<Fault> fault_named(std::string_view name);
 std::vector<Fault> faults_named(std::string_view name);
 /// What `faults_named` knows.
 std::vector<std::string_view> fault_names();
+/// Whether only members of a consumer group can have it.
+bool is_for_groups(Fault fault);
 /// Whether it came after the release of commit 41af4f6, whose files must not get it unasked.
 bool is_new_kind(Fault fault);
 

@@ -74,6 +74,8 @@ std::pair<std::string, std::string> take_field(std::string_view& text, std::stri
 }  // namespace
 
 MessageTemplate::MessageTemplate(std::string_view text) : text_(text) {
+    if (text.starts_with('{') && text.ends_with('}') && text.find('"') < text.find('='))
+        fields_.emplace_back("@value", std::exchange(text, {}));
     while (true) {
         while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
         if (text.empty()) break;
@@ -110,6 +112,17 @@ MessageTemplate::Fields MessageTemplate::fields(std::uint64_t number) const {
 }
 
 std::string MessageTemplate::key(std::uint64_t number) const { return with_number(key_, number); }
+
+std::string MessageTemplate::partition_key(std::uint64_t number) const {
+    for (const auto& [name, value] : fields_) {
+        const auto mark = value.find(shared_mark);
+        if (mark == std::string::npos) continue;
+        auto begin = mark;
+        while (begin > 0 && belongs_to_key(value[begin - 1])) --begin;
+        return value.substr(begin, mark - begin) + std::to_string(first_shared + first_number_);
+    }
+    return key(number);
+}
 
 std::vector<std::uint64_t> MessageTemplate::numbers_in(std::string_view text) const {
     const NumberMark mark = *find_number_mark(key_);

@@ -16,7 +16,8 @@ class MessageTemplate {
 public:
     using Fields = std::vector<std::pair<std::string, std::string>>;
 
-    /// `order=o-{n} cents=999`. A value with spaces goes in single or double quotes. Throws
+    /// `order=o-{n} cents=999`. A value with spaces goes in single or double quotes. A JSON
+    /// object is the one field `@value`. Throws
     /// std::invalid_argument, which says what was found and what is allowed.
     explicit MessageTemplate(std::string_view text);
 
@@ -24,6 +25,8 @@ public:
     Fields fields(std::uint64_t number) const;
     /// The word around the first `{n}`, by which a message is recognised: `o-17`.
     std::string key(std::uint64_t number) const;
+    /// What chooses the partition: the word around `{k}`, or else the key.
+    std::string partition_key(std::uint64_t number) const;
     /// `o-{n}`
     const std::string& key_pattern() const { return key_; }
     /// The numbers of everything in a text that looks like a key.

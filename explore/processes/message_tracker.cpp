@@ -1,7 +1,6 @@
 #include "explore/processes/message_tracker.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <utility>
 
@@ -47,6 +46,13 @@ std::vector<Place> additions(const std::vector<Place>& before, const std::vector
         if (!place.items.empty()) added.push_back(std::move(place));
     }
     return added;
+}
+
+bool has_any_word(std::string_view place, std::initializer_list<std::string_view> words) {
+    std::string name(place);
+    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return std::ranges::any_of(
+        words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
 }
 
 }  // namespace
@@ -229,12 +235,11 @@ Locations MessageTracker::locate(const std::vector<Place>& places) {
 }
 
 bool is_for_failures(std::string_view place) {
-    std::string name(place);
-    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    constexpr std::array<std::string_view, 7> words = {"dead",   "dlq",   "failed", "failure",
-                                                       "poison", "error", "reject"};
-    return std::ranges::any_of(
-        words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
+    // `-dlt` and `.DLT` are the names that Spring gives to dead-letter topics.
+    return has_any_word(
+        place, {"dead", "dlq", "-dlt", ".dlt", "failed", "failure", "poison", "error", "reject"});
 }
+
+bool is_for_retries(std::string_view place) { return has_any_word(place, {"retry", "retries"}); }
 
 }  // namespace redeliver::processes

@@ -79,5 +79,6 @@ private:
 
 /// Whether the name suggests a place for messages that could not be processed.
 bool is_for_failures(std::string_view place);
+bool is_for_retries(std::string_view place);
 
 }  // namespace redeliver::processes

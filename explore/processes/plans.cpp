@@ -23,6 +23,9 @@ std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Reco
     case Fault::forgotten: applies = can_precede && traits.server_faults.contains(fault); break;
     case Fault::memory_full:
     case Fault::failed:
+    case Fault::killed_late:
+    case Fault::expelled:
+    case Fault::joined:
     case Fault::slow: applies = !traits.is_late && traits.server_faults.contains(fault); break;
     case Fault::published_twice:
     case Fault::empty_restart: applies = false; break;

@@ -105,7 +105,7 @@ struct StepTraits {
     bool changes_broker = false;
     /// A timer or a race between workers caused it, so another trial may not have it.
     bool is_incidental = false;
-    /// Which of `forgotten`, `memory_full`, `failed` and `slow` its server can inject.
+    /// The faults that it can have, among those that depend on its server or on the broker.
     std::set<Fault> server_faults = {};
     std::string server = {};  ///< `Redis`
     std::vector<std::string> former_names = {};

@@ -36,6 +36,8 @@ Setup read_setup(scenarios::json::Reader& in) {
     in.number("messages", setup.messages, {1, most_messages});
     setup.message = in.text("message").value_or(setup.message);
     setup.poison = in.text("poison");
+    setup.broker = in.text("broker");
+    setup.topics = in.text_list("topics");
     setup.stream = in.text("stream");
     setup.redis = in.text("redis");
     setup.publish = in.text("publish");
@@ -60,6 +62,12 @@ void write_setup(const Setup& setup, Value& object) {
     put(object, "messages", number_value(setup.messages));
     put(object, "message", text_value(setup.message));
     put_text("poison", setup.poison);
+    put_text("broker", setup.broker);
+    if (!setup.topics.empty()) {
+        Value topics = scenarios::json::list_value();
+        for (const std::string& topic : setup.topics) topics.children.push_back(text_value(topic));
+        put(object, "topics", std::move(topics));
+    }
     put_text("stream", setup.stream);
     put_text("redis", setup.redis);
     put_text("publish", setup.publish);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "scenarios/json/value.h"
 
@@ -25,6 +26,10 @@ struct Setup {
     std::string message = "order=o-{n}";
     /// What one more message looks like that comes first, and whose work always fails.
     std::optional<std::string> poison = {};
+    /// `redis` or `kafka`. Without it, the workers show which one they use.
+    std::optional<std::string> broker = {};
+    /// `orders` or `orders:3`: topics that exist from the start. Messages go to the first.
+    std::vector<std::string> topics = {};
     /// Where the messages go; otherwise to the stream that the workers read.
     std::optional<std::string> stream = {};
     /// `real` for a redis-server instead of the modelled broker.
@@ -52,6 +57,8 @@ struct Setup {
     bool is_real_time = false;
     /// How much time must pass without progress before a message is lost or stuck.
     std::chrono::seconds horizon = std::chrono::hours{2};
+
+    bool is_kafka() const { return broker == "kafka"; }
     friend bool operator==(const Setup&, const Setup&) = default;
 };
 

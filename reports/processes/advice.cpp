@@ -13,6 +13,7 @@ struct Window {
     std::vector<processes::PlannedFault> faults;
     processes::StepTraits step;
     bool is_about_poison = false;
+    bool is_on_kafka = false;
 
     bool has(std::initializer_list<Fault> kinds) const {
         return std::ranges::any_of(faults, [&](const processes::PlannedFault& each) {
@@ -30,7 +31,7 @@ std::string_view advice_on_duplicate(const Window& window) {
         return "Check that the timeout for redelivery is longer than the work, and that the "
                "worker does not retry an effect that has succeeded. Make the effect idempotent "
                "as well.";
-    if (window.has({Fault::paused, Fault::slow}))
+    if (window.has({Fault::paused, Fault::slow, Fault::expelled, Fault::joined}))
         return "A slow worker goes on after another one has taken over its message. Make the "
                "effect idempotent with a unique constraint or an idempotency key. A longer "
                "timeout only makes this rarer.";
@@ -51,6 +52,10 @@ std::string_view advice_on_loss(const Window& window) {
     if (window.faults.empty())
         return "Check that the worker does not acknowledge a message that it has skipped or "
                "failed on, and that the effect is counted in the right place.";
+    if (window.is_on_kafka && !window.has({Fault::failed}))
+        return "Commit an offset only when that record and all records before it are done, and "
+               "everything produced for them is acknowledged. Turn auto-commit off, or store "
+               "offsets only after the work.";
     if (window.has({Fault::terminated}))
         return "On SIGTERM, stop fetching and finish the messages in progress. Leave the others "
                "unacknowledged, and do not delete a consumer that still has pending messages.";
@@ -69,6 +74,9 @@ std::string_view advice_on_stuck_message(const Window& window) {
     if (window.is_about_poison)
         return "Limit the number of deliveries. After the last one, move the message to a dead-"
                "letter queue and acknowledge it.";
+    if (window.is_on_kafka)
+        return "Retry a record that has failed, or forward it to a retry topic and commit it. A "
+               "running consumer never gets it again by itself.";
     if (window.has({Fault::renamed}))
         return "A worker with a new name does not get the messages of its old name. Have every "
                "worker claim messages that have been idle for too long, or keep names stable "
@@ -97,7 +105,8 @@ std::string_view advice_for(const processes::Finding& finding) {
     const processes::Record& record = finding.record;
     Window window = {.faults = faults_of(finding.plan),
                      .step = {},
-                     .is_about_poison = finding.breach.message == record.poison};
+                     .is_about_poison = finding.breach.message == record.poison,
+                     .is_on_kafka = record.broker == "Kafka"};
     if (!window.faults.empty() && record.traits.contains(window.faults.back().at))
         window.step = record.traits.at(window.faults.back().at);
     switch (finding.breach.promise) {

@@ -148,6 +148,23 @@ std::string server_of(const processes::Step& step, const Record& record) {
                : step.command.substr(name + 1, step.command.size() - name - 2);
 }
 
+/// The sentence for a fault, with `{}` for its step. Some faults mean something else with Kafka.
+std::string_view pattern_of(const processes::PlannedFault& planned,
+                            const processes::Finding& finding) {
+    using processes::Fault;
+    const Record& record = finding.record;
+    const auto traits = record.traits.find(planned.at);
+    if (planned.fault == Fault::failed && traits != record.traits.end() &&
+        traits->second.server == "Kafka")
+        return "Kafka refuses {} with a retriable error";
+    if (planned.fault == Fault::slow && record.broker == "Kafka")
+        return "{} takes longer than the poll interval";
+    if (planned.fault == Fault::killed_late && finding.breach.promise == Promise::none_lost)
+        return "the committed offset moves past it while {} is under way, and then its worker is "
+               "killed";
+    return info_of(planned.fault).sentence;
+}
+
 /// What happens to the message or the worker.
 std::string consequence_of(const processes::Finding& finding) {
     const auto& [promise, message] = finding.breach;
@@ -270,7 +287,7 @@ std::string output_lines(const processes::WorkerLog& log) {
 std::string sentence(const processes::Finding& finding) {
     std::string text;
     for (const processes::PlannedFault& planned : faults_of(finding.plan)) {
-        std::string happens(info_of(planned.fault).sentence);
+        std::string happens(pattern_of(planned, finding));
         happens.replace(happens.find("{}"), 2, moment_of(planned));
         if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
             const std::string server = server_of(planned.at, finding.record);

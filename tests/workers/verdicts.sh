@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs test_verdicts.py and test_time_and_outages.py with their packages from PyPI and a PostgreSQL of their own.
-# --short leaves out the workers of public libraries, Redis 8 and Valkey. The two servers come from conda-forge,
+# Runs the tests of verdicts with their packages from PyPI and a PostgreSQL of their own. --short leaves out the
+# workers of public libraries, most Kafka consumers, Redis 8 and Valkey. The two servers come from conda-forge,
 # if micromamba is there.
 #
 #   tests/workers/verdicts.sh REDELIVER [--short]
@@ -28,8 +28,10 @@ psql --quiet "$PG" --command 'create table paid (order_id text); create table pa
     create table paid_once (order_id text primary key)'
 
 classes=(NoUntruePass NoFalseAlarm ClearRefusals)
+kafka_classes=(Essentials)
 if [[ ${2-} != --short ]]; then
     classes+=(Libraries)
+    kafka_classes+=(Verdicts)
     install_packages "$scratch/arq" arq==0.28.0
     if command -v micromamba >/dev/null; then
         export NEWER_SERVERS=$scratch
@@ -39,3 +41,4 @@ if [[ ${2-} != --short ]]; then
 fi
 "$scratch/python/bin/python3" "$here/test_verdicts.py" "${classes[@]}"
 "$scratch/python/bin/python3" "$here/test_time_and_outages.py"
+"$scratch/python/bin/python3" "$here/test_kafka.py" "${kafka_classes[@]}"

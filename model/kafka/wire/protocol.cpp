@@ -186,8 +186,9 @@ std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
     return response;
 }
 
-void KafkaProtocol::inject(ServerFault /*fault*/, ConnectionId connection) {
-    clients_.at(connection).must_fail = true;
+void KafkaProtocol::inject(ServerFault fault, ConnectionId connection) {
+    Client& client = clients_.at(connection);
+    client.must_fail = client.request.faults.contains(fault);
 }
 
 std::vector<std::string> KafkaProtocol::refusals() const {

@@ -1,0 +1,152 @@
+"""Consumers on confluent-kafka, right and wrong: kafka_worker.py HABIT [setting=value ...]"""
+
+import contextlib
+import json
+import os
+import select
+import socket
+import sys
+import threading
+import time
+import urllib.request
+
+import redis
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+HABIT = sys.argv[1]
+BROKER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+SETTINGS = {"group.id": "payment", "enable.auto.commit": HABIT.startswith("auto")}
+consumer = Consumer(BROKER | SETTINGS | dict(each.split("=") for each in sys.argv[2:]))
+
+
+def order_of(record):
+    return json.loads(record.value())["order"]
+
+
+def try_to_charge(record):
+    headers = {} if HABIT == "no_key" else {"Idempotency-Key": order_of(record)}
+    request = urllib.request.Request(os.environ["REDELIVER_SERVICE_URL"] + "/charges", record.value(), headers)
+    try:
+        urllib.request.urlopen(request).close()
+    except OSError:
+        return False
+    return True
+
+
+def charge(record):
+    while not try_to_charge(record):
+        time.sleep(0.5)
+
+
+def commit(record):
+    with contextlib.suppress(KafkaException):
+        consumer.commit(record, asynchronous=False)
+
+
+def records(*topics):
+    consumer.subscribe(list(topics or ["orders"]))
+    while True:
+        record = consumer.poll(1)
+        if record and not record.error():
+            yield record
+
+
+def right():
+    for record in records():
+        charge(record)
+        commit(record)
+
+
+def auto_commit():
+    for record in records():
+        charge(record)
+
+
+def auto_commit_and_print():
+    for record in records():
+        print("charged", order_of(record))
+
+
+def prints_record():
+    for record in records():
+        with open("records.txt", "a") as file:
+            print(record.partition(), record.offset(), record.key(), record.value(), record.headers(), file=file)
+        commit(record)
+
+
+def waits_unseen():
+    """It commits first, and then waits longer than its session for something that no clock can skip."""
+    ours, theirs = socket.socketpair()
+    for record in records():
+        commit(record)
+        if os.fork() == 0:
+            os.dup2(theirs.fileno(), 1)
+            os.execve("/bin/sh", ["sh", "-c", "sleep 0.7; echo"], {"PATH": os.defpath})
+        select.select([ours], [], [])
+        ours.recv(1)
+        charge(record)
+
+
+def hangs_after_error():
+    for record in records():
+        if not try_to_charge(record):
+            threading.Event().wait()
+        commit(record)
+
+
+def marks_in_redis_first():
+    store = redis.Redis.from_url(os.environ["REDIS_URL"])
+    for record in records():
+        if store.set("seen:" + order_of(record), 1, nx=True, ex=86400):
+            charge(record)
+        commit(record)
+
+
+def forwards():
+    """A failure goes to a retry topic, and after ten minutes there to the dead-letter topic."""
+    producer = Producer(BROKER)
+    consumer.subscribe(["orders"] if HABIT == "forwards_to_others" else ["orders", "orders.retry"])
+    due = None
+    while True:
+        if due and time.time() >= due:
+            consumer.resume(consumer.assignment())
+            due = None
+        record = consumer.poll(1)
+        if not record or record.error():
+            continue
+        is_retry = record.topic() == "orders.retry"
+        if is_retry and time.time() < record.timestamp()[1] / 1000 + 600:
+            place = TopicPartition(record.topic(), record.partition(), record.offset())
+            consumer.pause([place])
+            consumer.seek(place)
+            due = record.timestamp()[1] / 1000 + 600
+            continue
+        if order_of(record).startswith("p-") or not try_to_charge(record):
+            producer.produce("orders.dlq" if is_retry or HABIT == "gives_up" else "orders.retry", record.value())
+            producer.flush()
+        commit(record)
+
+
+def copies_in_transactions():
+    producer = Producer(BROKER | {"transactional.id": "copier"})
+    producer.init_transactions()
+    for record in records():
+        producer.begin_transaction()
+        producer.produce("copies", record.value())
+        producer.flush()
+        if HABIT == "offsets_in_transaction":
+            after = TopicPartition(record.topic(), record.partition(), record.offset() + 1)
+            producer.send_offsets_to_transaction([after], consumer.consumer_group_metadata())
+        producer.commit_transaction()
+        if HABIT == "offsets_after_transaction":
+            commit(record)
+
+
+SAME_LOOP = {
+    "no_key": right,
+    "forwards_to_others": forwards,
+    "gives_up": forwards,
+    "offsets_in_transaction": copies_in_transactions,
+    "offsets_after_transaction": copies_in_transactions,
+}
+(SAME_LOOP.get(HABIT) or globals()[HABIT])()
