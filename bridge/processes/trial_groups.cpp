@@ -223,7 +223,7 @@ void Trial::finish_group_trial() {
         std::vector<Worker*> deaf = strangers();
         const auto served = std::ranges::count_if(pool.workers(), &Worker::is_served);
         record_.is_deafness_hidden = !deaf.empty() && std::ssize(deaf) < served;
-        for (Worker& worker : pool.workers()) {
+        for (const Worker& worker : pool.workers()) {
             if (!worker.is_served() || (!deaf.empty() && std::ranges::count(deaf, &worker) == 0))
                 continue;
             record_.deaf.push_back({worker.name, worker.log});

@@ -9,6 +9,7 @@ import sys
 import threading
 import time
 import urllib.request
+from pathlib import Path
 
 import redis
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
@@ -25,7 +26,8 @@ def order_of(record):
 
 def try_to_charge(record):
     headers = {} if HABIT == "no_key" else {"Idempotency-Key": order_of(record)}
-    request = urllib.request.Request(os.environ["REDELIVER_SERVICE_URL"] + "/charges", record.value(), headers)
+    url = os.environ["REDELIVER_SERVICE_URL"] + "/charges"
+    request = urllib.request.Request(url, record.value(), headers)
     try:
         urllib.request.urlopen(request).close()
     except OSError:
@@ -69,8 +71,9 @@ def auto_commit_and_print():
 
 def prints_record():
     for record in records():
-        with open("records.txt", "a") as file:
-            print(record.partition(), record.offset(), record.key(), record.value(), record.headers(), file=file)
+        parts = (record.partition(), record.offset(), record.key(), record.value(), record.headers())
+        with Path("records.txt").open("a") as file:
+            print(*parts, file=file)
         commit(record)
 
 
@@ -122,7 +125,8 @@ def forwards():
             due = record.timestamp()[1] / 1000 + 600
             continue
         if order_of(record).startswith("p-") or not try_to_charge(record):
-            producer.produce("orders.dlq" if is_retry or HABIT == "gives_up" else "orders.retry", record.value())
+            topic = "orders.dlq" if is_retry or HABIT == "gives_up" else "orders.retry"
+            producer.produce(topic, record.value())
             producer.flush()
         commit(record)
 

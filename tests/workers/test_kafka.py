@@ -1,4 +1,4 @@
-"""The right verdict of `redeliver test` for Kafka consumers. verdicts.sh runs this, and it needs REDELIVER."""
+"""The right verdict of `redeliver test` for Kafka consumers. verdicts.sh runs this, with REDELIVER set."""
 
 import json
 import sys
@@ -39,7 +39,9 @@ class Essentials(WithKafka):
         self.gives(2, ["the loss of a message by auto-commit"], *options, *consumer("auto_commit_and_print"))
 
     def test_bad_options(self):
-        self.gives(64, ["--broker: found 'pulsar', expected redis or kafka"], "--broker", "pulsar", "--", "true")
+        self.gives(
+            64, ["--broker: found 'pulsar', expected redis or kafka"], "--broker", "pulsar", "--", "true"
+        )
         self.gives(64, ["--topic: found 'a b'"], "--topic", "a b", "--", "true")
         self.gives(64, ["--topic: found '0'"], "--topic", "orders:0", "--", "true")
 
@@ -50,7 +52,9 @@ class Verdicts(WithKafka):
             self.gives(0, ["passed"], *ONE, *consumer("right", f"group.protocol={protocol}"))
 
     def test_several_partitions(self):
-        self.gives(0, ["passed"], "--topic", "orders:3", *KILLED_AFTER, "--only", "joined", *consumer("right"))
+        self.gives(
+            0, ["passed"], "--topic", "orders:3", *KILLED_AFTER, "--only", "joined", *consumer("right")
+        )
 
     def test_duplicate_without_a_crash(self):
         for fault in ("expelled", "slow", "paused"):

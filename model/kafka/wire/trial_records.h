@@ -18,7 +18,7 @@ public:
     void next_trial(Node& node);
 
     /// Those at offsets in [from, to) that a consumer with this isolation sees.
-    std::vector<Item*> between(Node& node, TopicPartition partition, Offset from,
+    std::vector<Item*> between(Node& node, TopicPartition which, Offset from,
                                Offset to = std::numeric_limits<Offset>::max(),
                                Isolation isolation = Isolation::read_committed);
     void note_delivery(const std::string& id, const std::string& consumer);
