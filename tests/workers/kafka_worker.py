@@ -59,6 +59,12 @@ def right():
         commit(record)
 
 
+def reads_two_topics():
+    for record in records("orders", "refunds"):
+        charge(record)
+        commit(record)
+
+
 def auto_commit():
     for record in records():
         charge(record)

@@ -51,6 +51,10 @@ class Verdicts(WithKafka):
         for protocol in ("classic", "consumer"):
             self.gives(0, ["passed"], *ONE, *consumer("right", f"group.protocol={protocol}"))
 
+    def test_topic_without_messages_is_named(self):
+        texts = ["also subscribe to 'refunds'"]
+        self.gives(0, texts, *ONE, *ALONE, *FAILED, "--topic", "orders", *consumer("reads_two_topics"))
+
     def test_several_partitions(self):
         self.gives(
             0, ["passed"], "--topic", "orders:3", *KILLED_AFTER, "--only", "joined", *consumer("right")

@@ -101,7 +101,7 @@ Value metadata(const Call& call) {
     if (topics.is_null() || (call.request.version == 0 && topics.items().empty()))
         for (const HostedTopic& topic : call.node.topics())
             if (!topic.partitions.empty()) add_topic_metadata(response, topic);
-    // A topic that is named many times must not multiply the response.
+    // A topic that is requested many times must not multiply the response.
     std::set<std::string> seen;
     for (const Value& wanted : topics.items()) {
         const std::string& name = wanted["Name"].text();

@@ -172,12 +172,6 @@ const Request* Endpoint::request(ConnectionId connection) {
     return &*own.request;
 }
 
-bool Endpoint::would_wait(ConnectionId connection) {
-    const Request* const next = request(connection);
-    return next != nullptr && next->name() == "Fetch" && next->body["MaxWaitMs"].number() > 0 &&
-           !fetch(state_->node, next->body).is_complete;
-}
-
 void Endpoint::execute(ConnectionId connection) {
     const Request* const next = request(connection);
     sim::ensure(next != nullptr, "a connection has a request when it is executed");

@@ -38,8 +38,6 @@ public:
     /// The request to execute next. Null if none has fully arrived, or if the reply to the last one
     /// has not been taken. It changes nothing in the broker. Throws ProtocolViolation.
     const Request* request(ConnectionId connection);
-    /// Whether that request is a Fetch that would have to wait for records.
-    bool would_wait(ConnectionId connection);
     void execute(ConnectionId connection);
     /// Responds with this body in place of `execute`.
     void answer(ConnectionId connection, const Value& body);

@@ -43,6 +43,7 @@ public:
     const std::vector<Place>& places() override;
     std::vector<Table> tables() override;
     void next_trial() override;
+    std::vector<std::string> notes() const override;
     std::vector<std::string> refusals() const override;
 
     bool can_publish() const override { return source().has_value(); }
@@ -111,6 +112,8 @@ private:
     std::vector<Place> places_;
     std::chrono::milliseconds session_timeout_{45'000};
     std::chrono::milliseconds poll_interval_{0};
+    /// Those from which a worker has fetched a record of a trial.
+    std::set<std::string> tested_topics_;
     std::string library_;
     std::set<std::string> refusals_;
 };

@@ -147,6 +147,7 @@ void KafkaProtocol::execute(ConnectionId connection) {
     if (next.name() == "Fetch") {
         for (const std::string& id : step.item_ids)
             records_.note_delivery(id, std::to_string(client.port));
+        tested_topics_.insert(step.target);
         client.result.changed_data = !step.item_ids.empty();
         client.result.line = line_of_words(step.item_ids);
         return endpoint_->answer(connection, fetch(node(), next.body).response);
@@ -189,6 +190,17 @@ std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
 void KafkaProtocol::inject(ServerFault fault, ConnectionId connection) {
     Client& client = clients_.at(connection);
     client.must_fail = client.request.faults.contains(fault);
+}
+
+std::vector<std::string> KafkaProtocol::notes() const {
+    std::set<std::string> notes;
+    for (const auto& [group, topic] : memberships_.subscriptions())
+        if (!tested_topics_.contains(topic) && !is_for_retries_or_failures(topic))
+            notes.insert(
+                fmt::format("the workers also subscribe to '{0}', where redeliver put no message: "
+                            "test it with --topic {0}",
+                            topic));
+    return {notes.begin(), notes.end()};
 }
 
 std::vector<std::string> KafkaProtocol::refusals() const {

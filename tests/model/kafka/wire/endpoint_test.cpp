@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "model/kafka/wire/codec.h"
+#include "model/kafka/wire/handlers.h"
 
 namespace redeliver::model::kafka::wire {
 namespace endpoint_test {
@@ -142,7 +143,7 @@ TEST_F(KafkaEndpoint, ShowsARequestBeforeItTakesEffect) {
 TEST_F(KafkaEndpoint, AnswersAnEmptyFetchAtItsDeadlineAndOnlyThenTheNextRequest) {
     feed(bob, "Fetch", fetch_body(0));
     feed(bob, "Metadata", {});
-    EXPECT_TRUE(endpoint.would_wait(bob));
+    EXPECT_FALSE(wire::fetch(endpoint.node(), endpoint.request(bob)->body).is_complete);
     endpoint.execute(bob);
     EXPECT_EQ(endpoint.next_deadline(), sim::wall_start + 500ms);
     endpoint.advance(sim::wall_start + 499ms);
@@ -194,7 +195,7 @@ TEST_F(KafkaEndpoint, HidesAnOpenTransactionAndReportsItAsAbortedAfterItsTimeout
     ask("AddPartitionsToTxn", add);
     EXPECT_EQ(error_in(produce(batch)), Error::none);
     feed(bob, "Fetch", fetch_body(0));
-    EXPECT_TRUE(endpoint.would_wait(bob));
+    EXPECT_FALSE(wire::fetch(endpoint.node(), endpoint.request(bob)->body).is_complete);
 
     endpoint.advance(endpoint.next_deadline().value());
     endpoint.execute(bob);
