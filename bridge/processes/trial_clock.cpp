@@ -136,6 +136,12 @@ void Trial::advance(Milliseconds least, Milliseconds most) {
     if (!are_all_asleep()) return;
     // Every member must get to send a heartbeat before its session ends.
     if (groups) most = std::min({most, groups->session_timeout() / 3, Milliseconds(10s)});
+    // A fetch of kafka-go times out after 10 s, even if its response has come.
+    const auto is_go = [](const Worker& each) {
+        return each.clock && each.clock->has_go_process();
+    };
+    if (groups && std::ranges::any_of(pool.workers(), is_go))
+        most = std::min<Milliseconds>(most, 5s);
     const Milliseconds deadline = next_deadline();
     const Milliseconds step = std::min(std::max(deadline, least), most);
     if (!is_skipping()) {
@@ -148,7 +154,7 @@ void Trial::advance(Milliseconds least, Milliseconds most) {
             pool.check_clock();
             if (!has_clock()) return repeat("a worker's timers run in the kernel");
         }
-        worker.clock->hold();
+        worker.clock->prepare_for(pool.ahead() + step);
     }
     skip_time(step);
     gate.add_skipped_time(step);

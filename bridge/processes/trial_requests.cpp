@@ -63,6 +63,8 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
         exchange = {.number = connection.number, .shape = processes::shape_of(request)};
         seen.servers.emplace(connection.protocol->name());
         if (connection.protocol == &broker) pool.check_reach(worker, connection);
+        if (id > worker.last_connection) pool.add_to_clock(worker, connection);
+        worker.last_connection = std::max(worker.last_connection, id);
         if (request.joins_group && !setup.broker && !seen.has_baseline &&
             !(is_tracked() && broker.can_publish()))
             throw OtherBrokerFound();

@@ -100,10 +100,20 @@ void WorkerPool::check_clock() {
                         true)
                     clients.push_back(process);
         if (clients.empty() && !family.empty()) clients.push_back(family.back());
-        for (const pid_t process : clients)
+        for (const pid_t process : clients) {
+            if (is_go_program(process)) worker.clock->add_go_process(process);
             if (std::string why = worker.clock->why_ignored_by(process); !why.empty())
                 return use_real_time(std::move(why));
+        }
     }
+}
+
+void WorkerPool::add_to_clock(Worker& worker, const Gate::Connection& connection) const {
+    if (!worker.clock || !has_clock()) return;
+    for (const pid_t process : worker.child->processes())
+        if (!worker.clock->has_tried(process) && is_go_program(process) &&
+            has_connection({process}, connection.client_port, connection.server_port) == true)
+            worker.clock->add_go_process(process);
 }
 
 std::unique_ptr<WorkerClock> WorkerPool::make_clock() const {

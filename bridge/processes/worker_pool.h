@@ -40,6 +40,8 @@ struct WorkerProcess {
     Moment started = {};
     /// When it first connected to the broker.
     std::optional<Moment> connected = {};
+    /// Connections are numbered as they come. Those up to this one have had `add_to_clock`.
+    ConnectionId last_connection{};
     /// It has finished its start-up.
     bool is_ready = false;
 
@@ -131,6 +133,8 @@ public:
     void use_real_time(std::string why) { options_.why_real_time = std::move(why); }
     /// Calls `use_real_time` unless every process that talks to a server follows the clock.
     void check_clock();
+    /// Lets the process behind this connection follow the clock, if it is a Go program.
+    void add_to_clock(Worker& worker, const Gate::Connection& connection) const;
     /// A clock at the workers' time, for another program. Null in real time.
     std::unique_ptr<WorkerClock> make_clock() const;
     std::chrono::milliseconds ahead() const { return ahead_; }

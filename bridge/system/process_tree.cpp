@@ -5,6 +5,7 @@
 #include <linux/futex.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
@@ -51,11 +52,16 @@ void add_children(const std::string& thread, std::vector<pid_t>& family) {
     for (pid_t child = 0; children >> child;) family.push_back(child);
 }
 
-bool is_running(const std::string& thread) {
+/// The letter that `ps` shows, or 0 if the thread is gone.
+char state_of(const std::string& thread) {
     const std::string stat = text_of(thread + "/stat");
     const auto name_end = stat.rfind(')');
-    return name_end != std::string::npos && name_end + 2 < stat.size() &&
-           (stat[name_end + 2] == 'R' || stat[name_end + 2] == 'D');
+    return name_end != std::string::npos && name_end + 2 < stat.size() ? stat[name_end + 2] : '\0';
+}
+
+bool is_running(const std::string& thread) {
+    const char state = state_of(thread);
+    return state == 'R' || state == 'D';
 }
 
 struct SystemCall {
@@ -164,11 +170,42 @@ std::vector<pid_t> threads_in_timed_waits(pid_t process) {
     return threads;
 }
 
-bool has_mapped(pid_t process, std::string_view name) {
+std::vector<pid_t> thread_ids_of(pid_t process) {
+    std::vector<pid_t> threads;
+    for (const std::string& thread : entries_of(process, "task")) threads.push_back(id_of(thread));
+    return threads;
+}
+
+std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process) {
+    std::optional<std::chrono::milliseconds> shortest;
+    for (const std::string& thread : entries_of(process, "task")) {
+        const SystemCall call = system_call_of(thread);
+        if (call.number != SYS_epoll_pwait || !has_timeout(call)) continue;
+        const std::chrono::milliseconds timeout{static_cast<int>(call.arguments[3])};
+        shortest = std::min(shortest.value_or(timeout), timeout);
+    }
+    return shortest;
+}
+
+std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process) {
+    std::vector<std::uint64_t> addresses;
+    for (const std::string& thread : entries_of(process, "task")) {
+        if (state_of(thread) != 'T') return {};
+        const std::string call = text_of(thread + "/syscall");
+        const auto last = call.rfind(" 0x");
+        if (last == std::string::npos) return {};
+        addresses.push_back(std::stoull(call.substr(last), nullptr, 16));
+    }
+    return addresses;
+}
+
+std::optional<Mapping> mapping_of(pid_t process, std::string_view name) {
     std::ifstream maps(fmt::format("/proc/{}/maps", process));
     for (std::string line; std::getline(maps, line);)
-        if (line.find(name) != std::string::npos) return true;
-    return false;
+        if (line.find(name) != std::string::npos)
+            return Mapping{std::stoull(line, nullptr, 16),
+                           std::stoull(line.substr(line.find('-') + 1), nullptr, 16)};
+    return {};
 }
 
 std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,

@@ -2,6 +2,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -30,8 +31,18 @@ std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 bool is_any_thread_running(pid_t ancestor);
 /// The threads that are in a system call with a timeout.
 std::vector<pid_t> threads_in_timed_waits(pid_t process);
-/// Whether the process has mapped a file with this text in its name.
-bool has_mapped(pid_t process, std::string_view name);
+std::vector<pid_t> thread_ids_of(pid_t process);
+/// As it was when the wait began.
+std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process);
+/// The address of each thread's next instruction. Nothing until all threads have stopped.
+std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process);
+
+struct Mapping {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+};
+/// The first range of the process's memory that has this text in its name.
+std::optional<Mapping> mapping_of(pid_t process, std::string_view name);
 
 /// Whether one of the processes has the client's end of a loopback connection. Nothing if that
 /// cannot be told.

@@ -28,9 +28,23 @@ std::map<std::string, std::string> WorkerClock::environment() const {
     return {{"LD_PRELOAD", library.preload()}, {ClockPage::variable, file_.path()}};
 }
 
+void WorkerClock::add_go_process(pid_t process) {
+    if (has_tried(process)) return;
+    tried_.push_back(process);
+    page_.has_changed_vdso = true;
+    if (auto clock = GoClock::install(process, Duration(page_.ahead)))
+        go_clocks_.push_back(std::move(*clock));
+}
+
+bool WorkerClock::has_tried(pid_t process) const { return std::ranges::count(tried_, process) > 0; }
+
 std::string WorkerClock::why_ignored_by(pid_t process) const {
-    if (!has_mapped(process, page_name))
-        return "the worker ignores the preloaded clock, as Go and statically linked programs do";
+    if (std::ranges::count(go_clocks_, process, &GoClock::process) > 0) return {};
+    if (is_go_program(process))
+        return "the clock of a Go program can be set only on x86-64, and only if the system lets "
+               "redeliver write to the memory of its own child";
+    if (!mapping_of(process, page_name))
+        return "the worker ignores the preloaded clock, as statically linked programs do";
     if (has_kernel_timers()) return "the worker's timers run in the kernel (timerfd)";
     // A thread may be between two waits, so one look proves nothing.
     constexpr int looks = 5;
@@ -45,8 +59,18 @@ std::string WorkerClock::why_ignored_by(pid_t process) const {
     return unknown.empty() ? "" : "the worker has timers that bypass the C library";
 }
 
+void WorkerClock::prepare_for(Duration ahead) {
+    page_.is_moving = true;
+    // Go's waits cannot be held, so its time moves first.
+    for (const GoClock& clock : go_clocks_) clock.set_ahead(ahead);
+}
+
 void WorkerClock::set_ahead(Duration ahead) {
     page_.ahead = ahead.count();
+    for (const GoClock& clock : go_clocks_) {
+        clock.set_ahead(ahead);
+        clock.wake();
+    }
     for (const ClockPage::Wait& wait : page_.waits)
         if (const int process = wait.process;
             process != 0 && until(wait) < Duration(ClockPage::longest_slice))
@@ -63,6 +87,9 @@ std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
     std::optional<Duration> next;
     for (const ClockPage::Wait& wait : page_.waits)
         if (wait.thread != 0) next = std::min(next.value_or(Duration::max()), until(wait));
+    for (const GoClock& clock : go_clocks_)
+        if (const auto deadline = clock.next_deadline())
+            next = std::min(next.value_or(*deadline), *deadline);
     return next;
 }
 

@@ -6,7 +6,9 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "bridge/system/go_clock.h"
 #include "bridge/system/memory_file.h"
 #include "bridge/system/worker_clock_page.h"
 
@@ -22,13 +24,17 @@ public:
     explicit WorkerClock(Duration ahead);
 
     std::map<std::string, std::string> environment() const;
+    /// Lets a Go process of this worker follow the clock, if the system allows that.
+    void add_go_process(pid_t process);
+    bool has_go_process() const { return !go_clocks_.empty(); }
+    bool has_tried(pid_t process) const;
     /// Why this process does not follow the clock. Empty if it does.
     std::string why_ignored_by(pid_t process) const;
     /// Whether the worker has set timers that `set_ahead` does not bring forward.
     bool has_kernel_timers() const { return page_.has_kernel_timers; }
 
-    /// Keeps the worker's waits from returning until `set_ahead`.
-    void hold() { page_.is_moving = true; }
+    /// Until `set_ahead` with this time, no reply reaches the worker at the old time.
+    void prepare_for(Duration ahead);
     /// Wakes the threads whose waits time out.
     void set_ahead(Duration ahead);
 
@@ -44,6 +50,8 @@ private:
 
     MemoryFile file_;
     ClockPage& page_;
+    std::vector<GoClock> go_clocks_;
+    std::vector<pid_t> tried_;
 };
 
 }  // namespace redeliver::bridge

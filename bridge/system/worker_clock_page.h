@@ -31,6 +31,8 @@ struct ClockPage {
     std::atomic<bool> is_moving;
     /// The worker has set a timer in the kernel, which `ahead` does not affect.
     std::atomic<bool> has_kernel_timers;
+    /// A process of the worker has a vDSO that adds `ahead` by itself.
+    std::atomic<bool> has_changed_vdso;
     std::array<Wait, 1024> waits;
 };
 

@@ -93,7 +93,7 @@ Nanoseconds count(const ::timespec& time) {
 ::timespec split(Nanoseconds time) { return {time / second, time % second}; }
 
 int read_machine_clock(::clockid_t clock, ::timespec* time) {
-    if (library_clock) return library_clock(clock, time);
+    if (library_clock && !(page && page->has_changed_vdso)) return library_clock(clock, time);
     return static_cast<int>(with_errno(kernel(SYS_clock_gettime, clock, address(time))));
 }
 
@@ -117,9 +117,6 @@ bool counts_cpu_time(::clockid_t clock) {
 
 __attribute__((constructor)) void map_page() {
     library_clock = next<::clock_gettime>("clock_gettime");
-    // The Go runtime reads the machine's clock, so the C code in its process must do so too.
-    if (::dlsym(RTLD_DEFAULT, "_cgo_topofstack")) return;
-    ::dlerror();
     const char* const path = std::getenv(ClockPage::variable);
     const int file = path ? ::open(path, O_RDWR | O_CLOEXEC) : -1;
     if (file < 0) return;
