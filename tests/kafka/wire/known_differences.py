@@ -1,0 +1,84 @@
+"""Where our broker answers in a different way than Kafka, and why. Any other difference fails the test."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from comparison import Difference
+
+
+@dataclass(frozen=True)
+class Known:
+    """`api` and `label` must match as a whole, and `field` at the end of the path. All are patterns."""
+
+    api: str
+    label: str
+    field: str
+    reason: str
+
+    def covers(self, difference: Difference) -> bool:
+        return bool(
+            re.fullmatch(self.api, difference.api)
+            and re.fullmatch(self.label, difference.label)
+            and re.fullmatch(rf"(.*\.)?({self.field})", difference.field)
+        )
+
+
+ANY = ".*"
+INTENDED = [
+    Known("ApiVersions", ANY, "ApiKeys|.*Features.*", "We serve fewer requests, and have no feature flags."),
+    Known("SaslAuthenticate", "wrong password|after authentication", "ErrorCode", "Any login is accepted."),
+    Known(
+        "DescribeCluster", "with authorized operations", "ClusterAuthorizedOperations", "There are no ACLs."
+    ),
+    Known("Metadata", "creating a topic", "ErrorCode|Partitions|TopicId", "A new topic is ready at once."),
+    Known("CreateTopics", "three replicas", ANY, "Production settings must work on one node."),
+    Known("CreateTopics", "unknown setting", ANY, "Settings are stored without a list of valid names."),
+    Known("CreateTopics", ANY, "Configs", "The response does not list the settings of the topic."),
+    Known("CreateTopics", "only validated|defaults|assigned", "TopicId", "A validated topic gets no id."),
+    Known("DescribeConfigs", ANY, "ReadOnly|ConfigType", "Settings have only a name, a value and a source."),
+    Known("Produce", "duplicate.*", "LogAppendTimeMs", "Kafka returns the create time of the original here."),
+    Known("Fetch", "asking for a session", "SessionId", "There are no fetch sessions."),
+    Known("Fetch", "newer leader epoch", ANY, "The leader epoch is always 0, and is not checked."),
+    Known("OffsetFetch", "with a leader epoch", "CommittedLeaderEpoch", "The leader epoch is not stored."),
+    Known("ConsumerGroupHeartbeat", "regular expression", ANY, "The broker evaluates no patterns."),
+    Known(
+        "ConsumerGroupDescribe",
+        "reconciling",
+        r"TargetAssignment\..*",
+        "The assignment is shown as the target.",
+    ),
+]
+# These are mistakes of our broker. Remove an entry when you fix it.
+NOT_FIXED = [
+    Known("JoinGroup", "without a member id", ANY, "From v4, Kafka first answers MEMBER_ID_REQUIRED."),
+    Known(
+        "Fetch", "past the end|negative offset", "HighWatermark|L.*Offset", "Kafka sends -1 with the error."
+    ),
+    Known(
+        "DescribeGroups", "rebalancing", "Client.*|MemberAssignment", "Details are missing in a rebalance."
+    ),
+    Known("SyncGroup", "other protocol", ANY, "Kafka checks the protocol name of v5."),
+    Known("Heartbeat|SyncGroup|LeaveGroup", "no group id", ANY, "Kafka answers INVALID_GROUP_ID."),
+    Known("Produce", "cut off|no batch|no records|two batches", "ErrorCode", "Kafka answers INVALID_RECORD."),
+    Known(
+        "Produce",
+        "overlap|gap|.*sixth.*|.*epoch.*|no sequence|no records|control batch|outside.*",
+        "LogStartOffset",
+        "Kafka sends it when the log refuses a batch.",
+    ),
+    Known("Produce", "zstd in any version", ANY, "Kafka refuses zstd before v7."),
+    Known(
+        "OffsetCommit",
+        "current epoch|epoch from the future|last epoch, .*",
+        "ErrorCode",
+        "Kafka requires v9 from members of the consumer protocol.",
+    ),
+    Known("InitProducerId", "id without an epoch", "ErrorCode", "Kafka answers INVALID_REQUEST."),
+    Known("ConsumerGroupDescribe", ANY, "RackId|SubscribedTopicRegex", "Both are always null."),
+    Known("ConsumerGroupDescribe", "reconciling", r"Assignment\..*", "Kafka includes what is being revoked."),
+    Known("DescribeCluster", "controllers", ANY, "Kafka answers MISMATCHED_ENDPOINT_TYPE."),
+    Known("CreateTopics", "named twice", "Topics", "Kafka answers INVALID_REQUEST."),
+    Known("DescribeConfigs", ANY, "Documentation", "Kafka sends null."),
+]
