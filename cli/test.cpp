@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <exception>
 #include <filesystem>
@@ -43,6 +44,13 @@ std::uint32_t jobs_for(const TestOptions& options) {
     // Trials mostly wait, but starting their workers takes a core.
     constexpr std::uint32_t most = 8;
     return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
+}
+
+/// How clients word the error UNKNOWN_TOPIC_OR_PARTITION.
+bool lacks_a_topic(std::string_view log) {
+    return std::ranges::any_of(
+        std::array{"Unknown Topic", "Unknown topic", "UnknownTopic", "UNKNOWN_TOPIC"},
+        [&](const char* words) { return log.find(words) != std::string_view::npos; });
 }
 
 /// One run of `redeliver test`.
@@ -341,6 +349,10 @@ private:
         std::string why = error.what();
         if (runner_)
             for (const std::string& refusal : runner_->alone().refusals()) why += "; " + refusal;
+        if (options_.setup.is_kafka() && error.log() && lacks_a_topic(error.log()->text()))
+            why +=
+                "; if it produces to a topic that it does not ask for by name, create all its "
+                "topics with --topic";
         std::string text = "redeliver: " + scenarios::printable(why) + "\n";
         if (const auto& log = error.log(); log && !log->text().empty()) {
             text += reports::output_lines(*log);

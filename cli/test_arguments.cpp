@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 
 #include "bridge/postgres/database_address.h"
 #include "cli/errors.h"
@@ -55,9 +56,12 @@ std::uint32_t small_number(const char* option, const std::optional<std::string>&
 
 void check_broker(TestOptions& options) {
     processes::Setup& setup = options.setup;
-    check_broker_and_topics(setup);
     if (setup.redis && *setup.redis != "real")
         throw UsageError(fmt::format("--redis: found '{}', expected real", *setup.redis));
+    if (setup.is_producer && !setup.publish)
+        throw UsageError(
+            "--producer needs --publish with a command that gives the program its work, such as "
+            "'./insert-orders {keys}'");
     if (!setup.publish) return;
     if (setup.publish->find("{keys}") == std::string::npos)
         throw UsageError(
@@ -65,15 +69,40 @@ void check_broker(TestOptions& options) {
                         "publish.js {{keys}}'",
                         *setup.publish));
     // Queue libraries need commands that the built-in Redis does not have.
-    if (!setup.is_kafka()) setup.redis = "real";
+    if (!setup.is_kafka() && !setup.is_producer) setup.redis = "real";
     const auto refuse = [](std::string_view what, std::string_view why) {
         throw UsageError(fmt::format("--publish cannot be combined with {}: {}", what, why));
     };
     if (setup.poison) refuse("--poison", "only your command decides what a message holds");
     if (options.has_starts)
         refuse("--at-start", "redeliver cannot tell where a library's start-up ends");
-    if (!setup.is_kafka() && std::ranges::count(choose_faults(options).faults, Fault::slow) > 0)
+    if (!setup.has_groups() && std::ranges::count(choose_faults(options).faults, Fault::slow) > 0)
         refuse("the fault 'slow'", "redeliver cannot tell how long a library waits for a worker");
+}
+
+/// The bytes become part of the message, so that a case replays without the file.
+void read_message_files(processes::Setup& setup) {
+    if (setup.broker == "redis") return;
+    const auto read = [&](const char* option, std::string& message) {
+        if (!processes::names_a_file(message)) return;
+        try {
+            message = processes::with_file_content(message, [](const std::string& path) {
+                constexpr std::uintmax_t most = 256 * 1024;
+                std::error_code error;
+                const std::uintmax_t size = std::filesystem::file_size(path, error);
+                std::ifstream file(path, std::ios::binary);
+                if (error || !file || size > most)
+                    throw std::invalid_argument(fmt::format(
+                        "found '@file={}', expected a readable file of at most 256 KiB", path));
+                return std::string(std::istreambuf_iterator<char>(file), {});
+            });
+        } catch (const std::invalid_argument& error) {
+            throw UsageError(fmt::format("{}: {}", option, error.what()));
+        }
+        setup.broker = "kafka";
+    };
+    read("--message", setup.message);
+    if (setup.poison) read("--poison", *setup.poison);
 }
 
 void check_setup(const processes::Setup& setup) {
@@ -123,6 +152,9 @@ TestArguments::TestArguments(Syntax command) {
     command.option("--publish", "COMMAND", publish_,
                    "a shell command that enqueues messages with your queue library; {keys} becomes "
                    "their keys, such as o-1 o-2 o-3");
+    command.flag("--producer", producer_,
+                 "the program only produces, like an outbox relay: --publish gives it work, and "
+                 "each message must reach the broker");
     command.option(
         "--postgres", "URL", postgres_,
         "the workers' PostgreSQL on this machine; its statements become steps, and workers "
@@ -161,9 +193,9 @@ TestArguments::TestArguments(Syntax command) {
     command.option("--patience", "SECONDS", patience_,
                    "how long a trial waits for a busy worker, in real time (default 10, or 90 with "
                    "--publish)");
-    command.option(
-        "--horizon", "TIME", horizon_,
-        "how much time is skipped before a message counts as lost or stuck (default 2h)");
+    command.option("--horizon", "TIME", horizon_,
+                   "how much time is skipped before a message counts as lost or stuck (default 2h, "
+                   "or 15m for Kafka consumers)");
     command.flag("--real-time", real_time_,
                  "leave the workers' clocks alone, and wait for their timers");
     const Option jobs = command.option(
@@ -227,12 +259,14 @@ TestOptions TestArguments::options() const {
     } else if (options.accepted) {
         options.known = {};
     }
+    check_broker_and_topics(options.setup);
+    read_message_files(options.setup);
     check_broker(options);
     check_setup(options.setup);
     // With default settings, a library's own timer takes a minute to notice a dead worker.
     constexpr std::chrono::seconds patience_with_libraries{90};
-    if (options.setup.publish && !options.setup.is_kafka() && !patience_ &&
-        options.setup.patience == processes::Setup().patience)
+    if (options.setup.publish && !options.setup.is_kafka() && !options.setup.is_producer &&
+        !patience_ && options.setup.patience == processes::Setup().patience)
         options.setup.patience = patience_with_libraries;
     return options;
 }
@@ -246,7 +280,9 @@ InitWorkerOptions TestArguments::init_options() const {
     if (!files_.empty()) options.file = files_.front();
     add_typed(options.test);
     check_broker_and_topics(options.test.setup);
-    check_setup(options.test.setup);
+    processes::Setup with_files = options.test.setup;
+    read_message_files(with_files);
+    check_setup(with_files);
     return options;
 }
 
@@ -267,6 +303,7 @@ void TestArguments::add_typed(TestOptions& options) const {
     put(setup.stream, stream_);
     put(setup.redis, redis_);
     put(setup.publish, publish_);
+    setup.is_producer = setup.is_producer || producer_;
     put(setup.postgres, postgres_);
     put(setup.answer, answer_);
     if (effects_ || effects_in_ || effects_output_) {

@@ -55,6 +55,7 @@ private:
     std::vector<std::string> without_;
     std::optional<std::string> horizon_;
     std::optional<std::string> jobs_;
+    bool producer_ = false;
     bool real_time_ = false;
     std::optional<std::string> faults_;
     std::optional<std::string> random_;

@@ -18,11 +18,11 @@ FaultChoice choose_faults(const TestOptions& options) {
                 return word.find("{name}") != std::string::npos;
             }))
             faults.push_back(Fault::renamed);
-        if (options.setup.is_kafka())
+        if (options.setup.has_groups())
             faults.insert(faults.end(),
                           {Fault::killed_late, Fault::expelled, Fault::joined, Fault::slow});
-        faults.insert(faults.end(),
-                      {Fault::published_twice, Fault::short_outage, Fault::long_outage});
+        if (!options.setup.is_producer) faults.push_back(Fault::published_twice);
+        faults.insert(faults.end(), {Fault::short_outage, Fault::long_outage});
     }
     std::vector<std::string_view> by_option;
     std::vector<std::string_view> by_age;

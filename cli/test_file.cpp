@@ -23,8 +23,9 @@ using scenarios::json::Value;
 
 /// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
 /// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
-/// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`.
-constexpr std::uint32_t worker_file_version = 4;
+/// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`,
+/// and version 5 `producer`.
+constexpr std::uint32_t worker_file_version = 5;
 constexpr std::uint32_t first_version_with_outages = 3;
 
 struct MemberInfo {
@@ -36,7 +37,7 @@ struct MemberInfo {
 };
 
 constexpr std::array members_of_a_test = {
-    MemberInfo{"worker_file", "The version of this format.", "4"},
+    MemberInfo{"worker_file", "The version of this format.", "5"},
     MemberInfo{"command",
                "The worker's program and arguments. {name} becomes worker-1, worker-2 and so on. "
                "{host} and\n"
@@ -61,6 +62,11 @@ constexpr std::array members_of_a_test = {
                "A shell command that enqueues messages with your queue library. {keys} becomes "
                "their keys.",
                R"("node publish.js {keys}")"},
+    MemberInfo{"producer",
+               "The worker only produces, like an outbox relay. Each message that `publish` gives "
+               "it must\n"
+               "reach the broker.",
+               "true"},
     MemberInfo{
         "postgres",
         "The workers' PostgreSQL on this machine. Its statements become steps. Workers find it in\n"
@@ -160,6 +166,8 @@ std::string on_one_line(const Value& value) {
 }
 
 void check_message(const Reader& in, std::string_view key, const std::string& text) {
+    // It is checked when that file has been read.
+    if (processes::names_a_file(text)) return;
     try {
         const processes::MessageTemplate message(text);
     } catch (const std::invalid_argument& error) {

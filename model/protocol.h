@@ -67,6 +67,8 @@ struct Request {
     bool reads_published = false;
     /// It makes the worker a member of a consumer group.
     bool joins_group = false;
+    /// It appends records to a topic.
+    bool produces = false;
     /// It belongs to the same transaction as the connection's previous request.
     bool continues_transaction = false;
     /// It may touch data that it does not name.
@@ -138,6 +140,10 @@ public:
     virtual std::map<std::string, std::string> environment(std::uint16_t port) const = 0;
     /// The same as placeholders for its arguments: `{port}`.
     virtual std::map<std::string, std::string> placeholders(std::uint16_t port) const = 0;
+
+    /// Clients ask it once and remember the answer. So its outage shows only in a new process that
+    /// gets its first message.
+    virtual bool is_cached_by_clients() const { return false; }
 
     // A connection has one request at a time: `request`, then `execute`, then `reply`. All of these
     // may throw ProtocolViolation.

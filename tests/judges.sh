@@ -16,8 +16,8 @@ readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
 readonly all=(redis postgresql kafka pages exports advice arena audit bugs backend workers)
 
 # How long each takes on two cores that nobody else uses, rounded up.
-declare -rA minutes=([exports]=1 [backend]=1 [workers]=70 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
-    [redis]=25 [kafka]=20)
+declare -rA minutes=([exports]=1 [backend]=1 [workers]=90 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
+    [redis]=25 [kafka]=25)
 readonly quick_first=(exports backend advice bugs arena kafka pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
@@ -36,7 +36,8 @@ declare -rA folders=(
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
-    [workers]="model/protocol.h model/redis/wire bridge explore/processes examples/workers tests/workers"
+    [workers]="model/protocol.h model/redis/wire model/kafka/wire bridge explore/processes examples/workers
+        examples/orders tests/workers"
 )
 
 # Every file that these short forms compile or read, as pathspecs of git. Each builds a program of its own,
@@ -55,6 +56,7 @@ kafka() {
     python3 -B tests/kafka/wire/tables.py
     python3 -B tests/kafka/judge.py "$@"
     [[ ${1-} == --short ]] || tests/kafka/wire/clients.sh "$redeliver"
+    [[ ${1-} == --short ]] || tests/kafka/wire/real.sh "$redeliver"
     [[ ${1-} == --short ]] || python3 -B tests/kafka/cluster/check.py "$redeliver"
 }
 pages() { tests/page/check.sh "$redeliver" "$@"; }
@@ -88,6 +90,8 @@ workers() {
     tests/workers/databases.sh "$redeliver" "$@"
     tests/workers/libraries.sh "$redeliver" "$@"
     tests/workers/verdicts.sh "$redeliver" "$@"
+    tests/workers/kafka_clients.sh "$redeliver" "$@"
+    tests/workers/orders.sh "$redeliver" "$@"
 }
 
 usage() {

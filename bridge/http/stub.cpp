@@ -1,8 +1,6 @@
 #include "bridge/http/stub.h"
 
 #include <algorithm>
-#include <array>
-#include <ctime>
 #include <set>
 #include <utility>
 
@@ -10,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "bridge/http/request_reader.h"
+#include "bridge/http/response.h"
 #include "explore/processes/decoding.h"
 
 namespace redeliver::bridge {
@@ -76,29 +75,6 @@ std::string fingerprint_of(const HttpRequest& request) {
         body = fmt::format("{}", fmt::join(pairs, "&"));
     }
     return fmt::format("{} {}\n{}", request.method, request.target, body);
-}
-
-/// RFC 9110, section 5.6.7.
-std::string http_date() {
-    const std::time_t now = std::time(nullptr);
-    std::tm utc{};
-    ::gmtime_r(&now, &utc);
-    std::array<char, 32> text{};
-    return {text.data(),
-            std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &utc)};
-}
-
-Response response(const HttpRequest& request, std::string_view status, std::string_view body) {
-    const bool is_json = body.starts_with('{') || body.starts_with('[');
-    const bool closes = !request.keeps_alive || !request.error.empty();
-    return {.bytes = fmt::format(
-                "HTTP/1.1 {}\r\nDate: {}\r\n"
-                "Content-Type: {}\r\nContent-Length: {}\r\nConnection: {}\r\n\r\n{}",
-                status, http_date(), is_json ? "application/json" : "text/plain", body.size(),
-                closes ? "close" : "keep-alive", request.method == "HEAD" ? "" : body),
-            .content = std::string(status),
-            .closes = closes,
-            .line = std::string(status)};
 }
 
 class HttpStub final : public model::Protocol {
@@ -188,19 +164,20 @@ private:
         const HttpRequest& http = *client.http;
         if (!http.error.empty()) {
             refusals_.insert("the HTTP stub answered 400 to a malformed request: " + http.error);
-            return response(http, "400 Bad Request", R"({"status": "malformed"})");
+            return http_response(http, "400 Bad Request", R"({"status": "malformed"})");
         }
         if (client.fault == ServerFault::failed)
-            return response(http, "503 Service Unavailable", R"({"status": "unavailable"})");
+            return http_response(http, "503 Service Unavailable", R"({"status": "unavailable"})");
         const std::string text = fmt::format("{}", fmt::join(client.request.texts, "\n"));
         if (http.method == "GET" || http.method == "HEAD" || http.method == "OPTIONS")
-            return is_unknown(text) ? response(http, "404 Not Found", R"({"status": "unknown"})")
-                                    : response(http, "200 OK", answer_);
+            return is_unknown(text)
+                       ? http_response(http, "404 Not Found", R"({"status": "unknown"})")
+                       : http_response(http, "200 OK", answer_);
 
         std::string key = field_of(http, "idempotency-key");
         if (key.empty()) key = field_of(http, "x-idempotency-key");
         std::erase(key, '"');
-        Response reply = response(http, "200 OK", answer_);
+        Response reply = http_response(http, "200 OK", answer_);
         if (!key.empty()) {
             const auto [first, is_new] = fingerprints_.emplace(key, fingerprint_of(http));
             if (first->second != fingerprint_of(http)) {
@@ -208,10 +185,11 @@ private:
                     "the HTTP stub answered 422 to a {}: its Idempotency-Key had been used with "
                     "another payload or endpoint",
                     http.method));
-                return response(http, "422 Unprocessable Content", R"({"status": "key reused"})");
+                return http_response(http, "422 Unprocessable Content",
+                                     R"({"status": "key reused"})");
             }
             if (running_keys_.contains(key))
-                return response(http, "409 Conflict", R"({"status": "in progress"})");
+                return http_response(http, "409 Conflict", R"({"status": "in progress"})");
             if (!is_new) return reply;
             if (client.fault == ServerFault::slow) running_keys_.insert(key);
         }

@@ -154,7 +154,7 @@ void EffectCounter::list_unchecked(const Tallies& tallies) {
             unchecked_.push_back(fmt::format(
                 "effects of the calls '{0}', which name no message (use --effects-in '{0}')",
                 name));
-    if (setup_.postgres && !command_)
+    if (setup_.postgres && !command_ && !setup_.is_producer)
         unchecked_.emplace_back("effects in PostgreSQL (use --effects with a query)");
 }
 
@@ -182,6 +182,9 @@ void EffectCounter::refuse_missing_effects(const Tallies& tallies) {
         if (!queues_.contains(processes::masked(place.name)))
             hint = fmt::format("to count {}{}, use --effects-in '{}'", text(place),
                                tally.expires ? ", which expire" : "", place.name);
+    if (setup_.postgres && !setup_.is_producer)
+        hint += fmt::format(
+            "; if the database remembers {} from a run with another --out, empty it", key);
     throw NotTestable(fmt::format("no effect was seen: {} {}; {}",
                                   setup_.effects_in
                                       ? fmt::format("'{}' does not show", *setup_.effects_in)

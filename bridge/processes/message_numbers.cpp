@@ -57,7 +57,9 @@ std::uint64_t MessageNumbers::reserve(std::uint32_t count) {
     std::uint64_t number = 0;
     for (std::string text; lines >> number && std::getline(lines >> std::ws, text);)
         next_by_message[text] = std::min(number, highest_number);
-    std::string name = message_.text();
+    // The content of a file would make the line too long.
+    const bool has_file = message_.text().find("@hex=") != std::string::npos;
+    std::string name = has_file ? message_.key_pattern() : message_.text();
     std::ranges::replace(name, '\n', ' ');
     std::uint64_t& stored = next_by_message[name.substr(name.find_first_not_of(" \t"))];
     // Two templates may differ only in other fields, and then their keys are the same.

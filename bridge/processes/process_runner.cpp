@@ -1,10 +1,12 @@
 #include "bridge/processes/process_runner.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "bridge/http/schema_registry.h"
 #include "bridge/http/stub.h"
 #include "bridge/postgres/proxy.h"
 #include "bridge/processes/trial.h"
@@ -24,6 +26,9 @@ std::vector<std::unique_ptr<model::Protocol>> servers_for(const ProcessRunner::O
     std::vector<std::unique_ptr<model::Protocol>> servers;
     servers.push_back(http_stub(setup.answer.value_or(default_stub_answer)));
     if (setup.postgres) servers.push_back(postgres_proxy(DatabaseAddress(*setup.postgres)));
+    // A Redis worker keeps the registry that the user has given it.
+    if (setup.is_kafka() || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
+        servers.push_back(schema_registry());
     if (options.other_broker)
         if (auto other = options.other_broker([&] { options.attend("the broker"); }))
             servers.push_back(std::move(other));
@@ -65,7 +70,8 @@ ProcessRunner::ProcessRunner(Options options, std::unique_ptr<model::Broker> bro
       message_(options_.setup.message),
       poison_(options_.setup.poison),
       broker_(std::move(broker)),
-      groups_(dynamic_cast<model::GroupBroker*>(broker_.get())),
+      groups_(options_.setup.is_producer ? nullptr
+                                         : dynamic_cast<model::GroupBroker*>(broker_.get())),
       other_servers_(servers_for(options_)),
       protocols_(all_of(*broker_, other_servers_)),
       effects_(options_.setup, effects_command(options_.setup), protocols_),
@@ -101,6 +107,11 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
     seen_.unread_retry_topics.insert(theirs.unread_retry_topics.begin(),
                                      theirs.unread_retry_topics.end());
+    for (const auto& [topic, delay] : theirs.retry_delays) {
+        auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
+        shortest = std::min(shortest, delay);
+    }
+    seen_.has_resent |= theirs.has_resent;
     seen_.was_restarted |= theirs.was_restarted;
     seen_.has_claims |= theirs.has_claims;
     seen_.longest_threshold = std::max(seen_.longest_threshold, theirs.longest_threshold);
@@ -135,7 +146,11 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     if (std::exchange(crew_, plan.workers) != plan.workers) can_keep_ = false;
     if (!seen_.has_baseline) return run_first(plan, messages);
     if (strikes_at_start(plan)) return run_with_faults_at_start(plan, messages);
-    prepare(plan.processes);
+    const bool needs_empty_caches = std::ranges::any_of(protocols_, [&](const auto* server) {
+        return plan.fault && server->is_cached_by_clients() &&
+               plan.fault->at.command == processes::idle_step_of(server->name());
+    });
+    prepare(needs_empty_caches ? Processes::fresh : plan.processes);
     Record record = run_trial(plan, messages);
     // Timers and races can keep a step away, and some steps come only in a new process.
     for (const Processes which : {plan.processes, Processes::kept, Processes::fresh}) {
@@ -332,8 +347,12 @@ std::vector<std::string> ProcessRunner::notes() const {
             fmt::format("no worker reads '{}', so messages that were forwarded there count neither "
                         "as lost nor as done",
                         topic));
-    if (seen_.drops_poison)
-        notes.emplace_back("the poison message was committed, and reached no dead-letter topic");
+    for (const auto& [topic, delay] : seen_.retry_delays)
+        notes.push_back(fmt::format("a message in '{}' is retried after about {}", topic,
+                                    processes::time_text(delay)));
+    if (seen_.has_resent)
+        notes.emplace_back(
+            "after some faults a message reached the broker twice, so consumers must deduplicate");
     if (seen_.futile_waits.contains("SIGTERM"))
         notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
     return notes;

@@ -11,6 +11,16 @@
 namespace redeliver::bridge {
 using namespace std::chrono_literals;
 using processes::Event;
+namespace {
+
+/// Returns whether there were any.
+bool forgive_duplicates(processes::Record& record) {
+    bool has_any = false;
+    for (auto& [number, times] : record.effects) has_any |= std::exchange(times, 1) > 1;
+    return has_any;
+}
+
+}  // namespace
 
 Trial::Trial(const TrialContext& context, processes::TrialPlan plan, std::uint32_t messages)
     : TrialContext(context),
@@ -66,6 +76,11 @@ processes::Record Trial::run() {
     gate.end_outage();
     if (groups) pool.stop(pool.spare());
     record_.has_worker_clock = has_clock();
+    record_.is_of_producer = setup.is_producer;
+    for (const model::Protocol* const protocol : protocols)
+        if (protocol->is_cached_by_clients() &&
+            seen.servers.contains(std::string(protocol->name())))
+            record_.cached_servers.emplace(protocol->name());
     if (memory_full_) broker.heal(model::ServerFault::memory_full);
     if (slow_ && gate.find(slow_->first)) gate.answer(slow_->first);
     if (!message.is_ordered()) record_.order.clear();
@@ -210,6 +225,8 @@ void Trial::count_effects(const std::function<void()>& meanwhile) {
     });
     if (!problem.empty() && meanwhile && record_.effects.size() < expected_.size())
         give_up(problem);
+    // No producer can avoid sending again what was not acknowledged.
+    if (setup.is_producer) seen.has_resent |= forgive_duplicates(record_);
     Messages messages;
     for (const auto& [number, times] : record_.effects)
         if (!before.contains(number) || times > before.at(number)) messages.push_back(number);
@@ -293,6 +310,8 @@ bool Trial::has_marked_workers() const {
             if (worker.child && worker.client == key.first &&
                 connections_to(worker, *key.second) < before)
                 return true;
+    // In real time, a member notices its broken connection only at its next heartbeat.
+    if (groups && !has_clock() && !disturbed_.empty()) return true;
     // A worker may still be busy with a message that was left.
     return !probes_.empty() || has_lost_data_ || has_given_up_on_members_ ||
            record_.ending == processes::Record::Ending::undecided ||

@@ -107,6 +107,12 @@ private:
         std::uint32_t message = 0;
         Milliseconds since{0};
     };
+    /// A message that a worker has produced to another topic.
+    struct Forwarding {
+        std::string topic;
+        std::chrono::microseconds at{0};
+        bool is_fetched = false;
+    };
     enum class Awaited : std::uint8_t { recovery, effect, readers, probe };
     /// A stretch of skipped time in which the trial waits for one thing.
     struct Stretch {
@@ -192,6 +198,7 @@ private:
     bool awaits_lasting_fault();
     bool awaits_processes();
     bool has_started(Worker& worker);
+    bool has_producer_started(const Worker& worker) const;
 
     // trial_outages.cpp
     void begin_idle_outage();
@@ -247,7 +254,6 @@ private:
     bool recount_effects();
     Messages missing_effects() const;
     bool may_work_unseen(const Messages& missing);
-    bool is_set_aside(std::uint32_t number);
     bool awaits_progress(const Messages& missing);
     bool awaits_group_probe(const Messages& missing);
     void finish_group_trial();
@@ -255,6 +261,13 @@ private:
     void hold_request(processes::Fault fault, ConnectionId id, Worker& worker);
     void settle_held_request();
     void release_request();
+
+    // trial_forwarding.cpp: retry topics, dead-letter topics and the poison message.
+    void note_forwarding(const Exchange& exchange, const model::Request& request);
+    bool measures_retry_delay() const;
+    bool is_set_aside(std::uint32_t number);
+    void follow_missing(const Messages& missing);
+    void check_poison();
 
     // trial_clock.cpp: skipping time on all clocks.
     bool has_clock() const { return pool.has_clock(); }
@@ -354,6 +367,8 @@ private:
     Moment next_count_{};
     bool has_counted_ = false;
     Moment next_lock_check_{};
+    /// When no server was last seen to work for a connection that has closed.
+    Moment without_orphans_ = now();
     Moment next_wake_{};
 
     sim::WallTime broker_began_{};
@@ -389,8 +404,11 @@ private:
 
     // With consumer groups.
     std::optional<HeldRequest> held_;
-    /// Messages whose commit a worker has sent since it last fetched them, with their topics.
-    std::set<std::pair<std::uint32_t, std::string>> offered_;
+    /// Records whose commit a worker has sent since it last fetched them.
+    std::set<std::string> offered_;
+    std::map<std::uint32_t, Forwarding> forwarded_;
+    /// When the first message other than the poison took effect, on the scale of `clock_time`.
+    std::optional<Milliseconds> first_effect_;
     std::uint32_t group_probe_ = 0;
     bool has_given_up_on_members_ = false;
     std::chrono::microseconds last_work_{0};

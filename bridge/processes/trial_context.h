@@ -3,6 +3,7 @@
 #include <chrono>
 #include <exception>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -61,7 +62,10 @@ struct Observations {
     Milliseconds commit_delay{0};
     /// Retry topics that got a message, and that no worker reads.
     std::set<std::string> unread_retry_topics;
-    bool drops_poison = false;
+    /// How long messages wait in each topic that a worker has forwarded them to.
+    std::map<std::string, Milliseconds> retry_delays;
+    /// A producer has sent a message more than once.
+    bool has_resent = false;
 
     /// Whether idle workers wait in a blocking read.
     bool blocks = false;

@@ -271,6 +271,15 @@ bool Trial::awaits_processes() {
     return awaits;
 }
 
+/// A producer may connect to the broker only when it has something to send.
+bool Trial::has_producer_started(const Worker& worker) const {
+    const bool has_connected = std::ranges::any_of(protocols, [&](const model::Protocol* server) {
+        return gate.has_connected(worker.client, *server);
+    });
+    return now() - worker.heard > (has_connected ? 100ms : 1000ms) &&
+           (worker.repeats >= 3 || !worker.child->runs());
+}
+
 bool Trial::has_started(Worker& worker) {
     if (worker.is_ready) return true;
     if (!worker.connected && gate.has_connected(worker.client, broker)) worker.connected = now();
@@ -278,7 +287,8 @@ bool Trial::has_started(Worker& worker) {
     // A worker that polls slowly, or only subscribes, shows nothing but that it has gone quiet.
     const bool is_silent = !is_tracked() && since > 2s && now() - worker.heard > 1s;
     worker.is_ready = worker.has_read || (!groups && worker.repeats >= 3 && since > 300ms) ||
-                      (is_silent && !worker.child->activity().runs);
+                      (is_silent && !worker.child->activity().runs) ||
+                      (setup.is_producer && has_producer_started(worker));
     if (worker.is_ready) {
         moved_ = now();
         return true;
@@ -287,11 +297,13 @@ bool Trial::has_started(Worker& worker) {
         setup.start_timeout.value_or(std::max<std::chrono::seconds>(60s, setup.patience));
     if (now() - worker.started <= timeout) return false;
     if (groups && worker.connected)
-        give_up(fmt::format(
-            "{} did not join a consumer group within {} s of its start: if it subscribes by a "
-            "pattern, create a matching topic with --topic, and if it needs longer, raise "
-            "--start-timeout",
-            worker.name, timeout.count()));
+        give_up(
+            fmt::format(
+                "{} did not join a consumer group within {} s of its start: if it subscribes by a "
+                "pattern, create a matching topic with --topic, and if it needs longer, raise "
+                "--start-timeout",
+                worker.name, timeout.count()) +
+            (setup.publish ? "; if it only produces, add --producer" : ""));
     else
         give_up(
             worker.connected
@@ -302,7 +314,8 @@ bool Trial::has_started(Worker& worker) {
                               "{}, and if it needs longer, raise --start-timeout",
                               worker.name, broker.name(), timeout.count(),
                               broker.address_variable()) +
-                      (setup.broker ? "" : "; for a Kafka worker, add --broker kafka"));
+                      (setup.broker ? "" : "; for a Kafka worker, add --broker kafka") +
+                      (setup.publish ? "; if it only produces, add --producer" : ""));
     return false;
 }
 

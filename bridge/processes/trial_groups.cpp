@@ -20,7 +20,7 @@ using processes::Fault;
 using processes::Location;
 
 /// It outlasts the usual poll interval of 5 minutes, and a retry topic of 10.
-constexpr std::chrono::milliseconds usual_horizon = 15min;
+constexpr std::chrono::seconds usual_horizon = 15min;
 
 }  // namespace
 
@@ -82,7 +82,10 @@ bool Trial::passes_time(Milliseconds limit, const std::string& what) {
     }
     waiting_for_ = what;
     if (!has_clock()) return true;
-    const Milliseconds step = std::min<Milliseconds>(elapsed < 30s ? 3s : 10s, limit - elapsed);
+    const Milliseconds step = std::min<Milliseconds>(measures_retry_delay() ? 1s
+                                                     : elapsed < 30s        ? 3s
+                                                                            : 10s,
+                                                     limit - elapsed);
     advance(step, step);
     return true;
 }
@@ -93,7 +96,7 @@ Trial::Milliseconds Trial::clock_time() const {
 
 Trial::Milliseconds Trial::group_horizon() const {
     if (!has_clock()) return setup.patience;
-    return setup.horizon == processes::Setup().horizon ? usual_horizon : setup.horizon;
+    return setup.horizon.value_or(usual_horizon);
 }
 
 /// Long enough for a commit by timer, and for a worker that has lost its partition to notice.
@@ -135,6 +138,8 @@ bool Trial::recount_effects() {
         if (is_baseline() && skips_ == 0 && has_counted_)
             seen.lateness = std::max(seen.lateness, std::chrono::ceil<Milliseconds>(quiet()));
     }
+    const auto has_effect = [&](std::uint32_t number) { return record_.effects.contains(number); };
+    if (!first_effect_ && std::ranges::any_of(expected_, has_effect)) first_effect_ = clock_time();
     has_counted_ = true;
     return !is_over_ && moved_ == before;
 }
@@ -164,10 +169,6 @@ bool Trial::may_work_unseen(const Messages& missing) {
                  "a worker to finish its work");
 }
 
-bool Trial::is_set_aside(std::uint32_t number) {
-    return std::ranges::any_of(locations_[number], processes::is_for_failures, &Location::place);
-}
-
 /// Waits for effects that are missing, for commits, and after a fault for late duplicates.
 bool Trial::awaits_progress(const Messages& missing) {
     if (has_given_up_on_members_ || group_probe_ > 0 ||
@@ -178,7 +179,7 @@ bool Trial::awaits_progress(const Messages& missing) {
     for (const std::uint32_t number : unfinished()) {
         // Some clients never repeat a commit that has failed.
         const bool is_open = std::ranges::any_of(locations_[number], [&](const Location& each) {
-            return is_unfinished(each) && !offered_.contains({number, each.place});
+            return is_unfinished(each) && !offered_.contains(each.record);
         });
         if (!is_open || (seen.futile_waits.contains("commit") && record_.effects.contains(number)))
             continue;
@@ -238,20 +239,8 @@ void Trial::finish_group_trial() {
         return number == record_.poison ? is_set_aside(number)
                                         : std::ranges::count(missing, number) == 0;
     });
-    for (const std::uint32_t number : missing)
-        for (const Location& location : locations_[number]) {
-            if (processes::is_for_failures(location.place))
-                record_.last_seen_in[number] = location.place;
-            // Another program will retry it, so nothing can be said about it here.
-            if (location.state == model::Item::State::untracked && !is_set_aside(number) &&
-                plan_.fault && processes::is_for_retries(location.place)) {
-                record_.unpublished.insert(number);
-                seen.unread_retry_topics.insert(location.place);
-            }
-        }
-    if (record_.poison > 0 && !record_.unpublished.contains(record_.poison) && left.empty() &&
-        locations_[record_.poison].size() == 1)
-        seen.drops_poison = true;
+    follow_missing(missing);
+    if (left.empty()) check_poison();
     record_.effects.erase(group_probe_);
     if (!has_clock() && !left.empty() && record_.ended.empty() && record_.deaf.empty())
         return give_up(
@@ -264,9 +253,10 @@ void Trial::finish_group_trial() {
 /// Remembers which commits the workers have tried, and how long after the work they come.
 void Trial::note_group_step(const Exchange& exchange, const model::Request& request) {
     using Meaning = model::Request::Meaning;
-    for (const std::uint32_t number : exchange.messages) {
-        if (request.meaning == Meaning::reads) offered_.erase({number, request.target});
-        if (request.meaning == Meaning::settles) offered_.emplace(number, request.target);
+    note_forwarding(exchange, request);
+    for (const std::string& id : request.item_ids) {
+        if (request.meaning == Meaning::reads) offered_.erase(id);
+        if (request.meaning == Meaning::settles) offered_.insert(id);
     }
     const auto delay = std::chrono::ceil<Milliseconds>(trial_time() - last_work_);
     if (is_baseline() && request.meaning == Meaning::settles)

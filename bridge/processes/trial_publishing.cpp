@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "bridge/postgres/database_address.h"
 #include "bridge/processes/trial.h"
 #include "bridge/system/not_testable.h"
 
@@ -32,7 +33,7 @@ void Trial::name_messages() {
         if (take_fault(Fault::published_twice, processes::publish_step, number))
             postponed_.insert(std::ranges::find(postponed_, number), number);
     begin_idle_outage();
-    if (!outage_) publish(std::exchange(postponed_, {}));
+    if (!outage_ || outage_->server->is_cached_by_clients()) publish(std::exchange(postponed_, {}));
 }
 
 void Trial::publish(const Messages& messages) {
@@ -112,13 +113,19 @@ void Trial::start_publisher(const Messages& messages) {
                             replaced(record_.keys[index - 1], "'", "'\\''"));
     auto log = std::make_shared<processes::WorkerLog>("the --publish command");
     const ClientId client = gate.add_client(log);
-    const std::uint16_t port = gate.listen(client, broker);
     std::string command = replaced(*setup.publish, "{keys}", keys);
-    for (const auto& [placeholder, value] : broker.placeholders(port))
-        command = replaced(std::move(command), placeholder, value);
+    std::map<std::string, std::string> environment;
+    for (model::Protocol* const server : protocols) {
+        if (server != &broker && !server->is_cached_by_clients()) continue;
+        const std::uint16_t port = gate.listen(client, *server);
+        environment.merge(server->environment(port));
+        for (const auto& [placeholder, value] : server->placeholders(port))
+            command = replaced(std::move(command), placeholder, value);
+    }
+    if (setup.postgres && setup.is_producer)
+        environment.merge(DatabaseAddress(*setup.postgres).environment());
     // Libraries stamp a job with the publisher's time.
     auto clock = pool.make_clock();
-    std::map<std::string, std::string> environment = broker.environment(port);
     if (clock) environment.merge(clock->environment());
     publisher_ = Publisher{.client = client,
                            .log = std::move(log),
@@ -127,6 +134,8 @@ void Trial::start_publisher(const Messages& messages) {
                            .clock = std::move(clock),
                            .child = std::make_unique<Child>(Child::Command{
                                .words = {"/bin/sh", "-c", command}, .environment = environment})};
+    // Its writes cannot be seen, and a producer should find all of its work at once.
+    if (setup.is_producer) publisher_->first_write = now();
     for (const std::uint32_t index : messages)
         if (std::ranges::count(published_, index) == 0) published_.push_back(index);
 }
@@ -151,10 +160,11 @@ void Trial::serve_publisher() {
         }
     if (end && (end->code != 0 || end->signal != 0))
         throw NotTestable("the --publish command failed with " + text(*end), publisher.log);
-    if (end && !gate.has_connected(publisher.client, broker))
+    if (end && !setup.is_producer && !gate.has_connected(publisher.client, broker))
         throw NotTestable(
             fmt::format(
-                "the --publish command did not connect to {}: it must use the address in {}",
+                "the --publish command did not connect to {}: it must use the address in {}; to "
+                "test a program that only produces, add --producer",
                 broker.name(), broker.address_variable()),
             publisher.log);
     const auto timeout = std::max(setup.start_timeout.value_or(60s), setup.patience);
@@ -172,6 +182,8 @@ void Trial::serve_publisher() {
             log_event(processes::Event::Kind::published, "producer", index, "published");
     }
     if (!end) return;
+    // The outage must last for its whole time after the messages have arrived.
+    if (outage_ && outage_->server->is_cached_by_clients()) outage_->began = now();
     gate.remove_client(publisher.client);
     publisher_.reset();
     moved_ = now();
@@ -185,7 +197,7 @@ void Trial::learn_publication() {
     tracker_.learn_ids(before, after, common_ids);
     relocate();
     moved_ = last_step_ = now();
-    if (!publisher_->holds_workers || !publisher_->first_write) return;
+    if (setup.is_producer || !publisher_->holds_workers || !publisher_->first_write) return;
 
     const auto is_line = [](Kind kind) {
         return kind == Kind::list || kind == Kind::sorted_set || kind == Kind::stream ||

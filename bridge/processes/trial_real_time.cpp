@@ -107,7 +107,8 @@ void Trial::skip_past_threshold() {
     for (std::uint32_t i = 0; i < idle_skips_; ++i) time *= 10;
     time += 1s;
     if (idle_skips_ + 1 == max_idle_skips)
-        time = std::max<Milliseconds>({time, setup.horizon, latest_expiry()});
+        time = std::max<Milliseconds>(
+            {time, setup.horizon.value_or(processes::default_horizon), latest_expiry()});
     skip_time(time);
     record_.waited_on_broker = (idle_skips_ == 0 ? 0ms : record_.waited_on_broker) + time;
     ++skips_;

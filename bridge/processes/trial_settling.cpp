@@ -125,11 +125,13 @@ bool Trial::awaits_servers() {
                 (!exchange.step && seen.requests.is_background(exchange.shape)))
                 continue;
             const auto running = now() - std::max(connection.asked_at, moved_);
-            if (paused_ && running > 50ms && now() > next_lock_check_) {
-                // A lock of the paused worker is released only when that worker resumes.
+            if ((paused_ || held_) && running > 50ms && now() > next_lock_check_) {
+                // A worker that is paused or held releases its locks only when it goes on.
                 const bool is_overdue = running > 3 * seen.slowest_request + 1s;
-                if (connection.protocol->waits_for_lock(id).value_or(is_overdue)) resume();
+                if (connection.protocol->waits_for_lock(id).value_or(is_overdue))
+                    paused_ ? resume() : release_request();
                 next_lock_check_ = now() + 250ms;
+                return true;
             }
             waiting_for_ = fmt::format("{} to answer {}", connection.protocol->name(),
                                        connection.request.name);
@@ -143,10 +145,12 @@ bool Trial::awaits_servers() {
     }
     for (model::Protocol* const protocol : protocols) {
         if (paused_ || !protocol->has_orphaned_requests()) continue;
-        if (!waits(limit, "a query of a killed worker to end"))
+        waiting_for_ = "a query of a killed worker to end";
+        if (now() - std::max(without_orphans_, moved_) > limit)
             give_up("a query of a killed worker is still running");
         return true;
     }
+    without_orphans_ = now();
     return false;
 }
 

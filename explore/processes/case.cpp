@@ -63,14 +63,17 @@ Value fault_value(const PlannedFault& planned) {
 /// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
 /// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
 /// that are published twice, empty restarts, DEAF and the options for time. Version 5 adds Kafka.
+/// Version 6 adds producers and values from files.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
+    if (setup.is_producer ||
+        (setup.message + setup.poison.value_or("")).find("@hex=") != std::string::npos)
+        return 6;
     if (setup.broker || !setup.topics.empty() ||
         std::ranges::any_of(faults_of(plan), is_for_groups, &PlannedFault::fault))
         return 5;
-    if (setup.is_real_time || setup.horizon != Setup().horizon ||
-        recorded.breach.promise == Promise::none_deaf ||
+    if (setup.is_real_time || setup.horizon || recorded.breach.promise == Promise::none_deaf ||
         std::ranges::any_of(faults_of(plan), is_new_kind, &PlannedFault::fault))
         return 4;
     if (setup.effects_output || setup.start_timeout || has_single_message(plan) ||

@@ -24,7 +24,7 @@ struct Case {
 };
 
 /// The newest version, of those that can be read. What the first one can say is still written so.
-inline constexpr std::uint64_t case_version = 5;
+inline constexpr std::uint64_t case_version = 6;
 
 /// The command is not in it: it is typed behind `--`.
 std::string write_case(const Case& recorded);

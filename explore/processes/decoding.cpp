@@ -41,17 +41,6 @@ std::optional<char> hex_byte(std::string_view digits) {
     return static_cast<char>(value);
 }
 
-/// Empty unless the whole text is hexadecimal.
-std::string hex_decoded(std::string_view text) {
-    std::string bytes;
-    for (std::size_t at = 0; at < text.size(); at += 2) {
-        const auto byte = hex_byte(text.substr(at, 2));
-        if (!byte) return {};
-        bytes += *byte;
-    }
-    return bytes;
-}
-
 /// Accepts both alphabets of RFC 4648.
 std::string base64_decoded(std::string_view text) {
     constexpr std::string_view alphabet =
@@ -176,6 +165,16 @@ bool has_word(std::string_view bytes, std::string_view key) {
 }
 
 }  // namespace
+
+std::string hex_decoded(std::string_view text) {
+    std::string bytes;
+    for (std::size_t at = 0; at < text.size(); at += 2) {
+        const auto byte = hex_byte(text.substr(at, 2));
+        if (!byte) return {};
+        bytes += *byte;
+    }
+    return bytes;
+}
 
 DecodedText::DecodedText(std::string_view bytes) : forms_{std::string(bytes)} {
     std::size_t total = 0;

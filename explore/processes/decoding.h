@@ -26,6 +26,9 @@ private:
 /// `%23` becomes `#`.
 std::string percent_decoded(std::string_view text);
 
+/// Empty unless the whole text is hexadecimal.
+std::string hex_decoded(std::string_view text);
+
 /// What the gzip or zlib data at the start of `bytes` holds, up to 16 MiB. Empty for other data.
 std::string inflated(std::string_view bytes);
 

@@ -66,6 +66,8 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
         if (fewest < times && !is_left) breaches.push_back({Promise::none_lost, message});
         if (seen > times) breaches.push_back({Promise::none_twice, message});
     }
+    if (record.is_poison_dropped) breaches.push_back({Promise::none_lost, record.poison});
+    if (record.held_up.count() > 0) breaches.push_back({Promise::none_stuck, record.poison});
     for (const TakenMessage& taken : record.taken)
         breaches.push_back({Promise::none_taken, taken.message});
     // If no worker is there to take a message, the finding is about the workers.

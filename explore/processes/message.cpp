@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "explore/processes/decoding.h"
+
 namespace redeliver::processes {
 namespace {
 
@@ -79,7 +81,10 @@ MessageTemplate::MessageTemplate(std::string_view text) : text_(text) {
     while (true) {
         while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
         if (text.empty()) break;
-        fields_.push_back(take_field(text, text_));
+        auto& [name, value] = fields_.emplace_back(take_field(text, text_));
+        if (name != "@hex") continue;
+        name = "@value";
+        value = hex_decoded(value);
     }
     for (const auto& [name, value] : fields_) {
         const auto mark = find_number_mark(value);
@@ -144,6 +149,39 @@ bool MessageTemplate::is_ordered() const {
     return std::ranges::any_of(fields_, [](const auto& field) {
         return field.second.find(shared_mark) != std::string::npos;
     });
+}
+
+bool names_a_file(std::string_view text) {
+    return text.starts_with("@file=") ||
+           (!text.starts_with('{') && text.find(" @file=") != std::string_view::npos);
+}
+
+std::string with_file_content(std::string_view text,
+                              const std::function<std::string(const std::string& path)>& read) {
+    std::string result;
+    bool has_number = false;
+    for (std::string_view rest = text; !rest.empty();) {
+        if (is_blank(rest.front())) {
+            rest.remove_prefix(1);
+            continue;
+        }
+        const std::string_view before = rest;
+        auto [name, value] = take_field(rest, text);
+        if (!result.empty()) result += ' ';
+        if (name == "@file") {
+            value = read(value);
+            result += "@hex=";
+            for (const char byte : value)
+                result += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+        } else {
+            result += before.substr(0, before.size() - rest.size());
+        }
+        has_number |= find_number_mark(value).has_value();
+    }
+    if (!has_number)
+        throw std::invalid_argument(fmt::format(
+            "found '{}', expected {{n}} in the file or in a field such as @key=o-{{n}}", text));
+    return result;
 }
 
 }  // namespace redeliver::processes

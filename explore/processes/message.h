@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,7 +18,7 @@ public:
     using Fields = std::vector<std::pair<std::string, std::string>>;
 
     /// `order=o-{n} cents=999`. A value with spaces goes in single or double quotes. A JSON
-    /// object is the one field `@value`. Throws
+    /// object is the one field `@value`, and `@hex` is that field in hexadecimal. Throws
     /// std::invalid_argument, which says what was found and what is allowed.
     explicit MessageTemplate(std::string_view text);
 
@@ -42,5 +43,11 @@ private:
     std::string key_;
     std::uint64_t first_number_ = 1;
 };
+
+/// Whether the text has the field `@file=PATH`.
+bool names_a_file(std::string_view text);
+/// The text with `@hex` and what `read` returns in place of `@file`. Throws std::invalid_argument.
+std::string with_file_content(std::string_view text,
+                              const std::function<std::string(const std::string& path)>& read);
 
 }  // namespace redeliver::processes

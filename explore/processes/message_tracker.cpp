@@ -227,6 +227,7 @@ Locations MessageTracker::locate(const std::vector<Place>& places) {
             location.state = item.state;
             location.consumer = item.consumer;
             location.deliveries = item.deliveries;
+            if (place.kind == Place::Kind::topic) location.record = item.id;
             add(messages_of(place, item));
         }
     }

@@ -28,6 +28,8 @@ struct Location {
     model::Item::State state = model::Item::State::untracked;
     std::string consumer = {};
     std::uint32_t deliveries = 0;
+    /// The `Item::id` of a record in a topic, which may hold the same message again.
+    std::string record = {};
     friend auto operator<=>(const Location&, const Location&) = default;
 };
 

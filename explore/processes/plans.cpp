@@ -46,9 +46,11 @@ std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& 
         return steps;
     }
     std::set<Step> steps = {{std::string(idle_step)}};
-    if (fault != Fault::empty_restart)
+    if (fault != Fault::empty_restart) {
         for (const auto& [step, traits] : calm.traits)
             if (!traits.is_for_broker) steps.insert({idle_step_of(traits.server)});
+        for (const std::string& server : calm.cached_servers) steps.insert({idle_step_of(server)});
+    }
     return {steps.begin(), steps.end()};
 }
 

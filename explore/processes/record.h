@@ -161,6 +161,14 @@ struct Record {
     std::vector<std::string> keys = {};
     /// The number of the poison message, or 0.
     std::uint32_t poison = 0;
+    /// It was committed, and is in no dead-letter topic.
+    bool is_poison_dropped = false;
+    /// How long it has held up the messages behind it, if that was too long.
+    std::chrono::milliseconds held_up{0};
+    /// Whether the workers only produce.
+    bool is_of_producer = false;
+    /// The servers that the workers have used, and whose answers they cache.
+    std::set<std::string> cached_servers = {};
     /// Messages that this trial left out. No effect is expected of them.
     std::set<std::uint32_t> unpublished = {};
     /// One for each process that took part.

@@ -41,6 +41,7 @@ Setup read_setup(scenarios::json::Reader& in) {
     setup.stream = in.text("stream");
     setup.redis = in.text("redis");
     setup.publish = in.text("publish");
+    in.boolean("producer", setup.is_producer);
     setup.postgres = in.text("postgres");
     setup.effects = in.text("effects");
     setup.effects_in = in.text("effects_in");
@@ -50,7 +51,7 @@ Setup read_setup(scenarios::json::Reader& in) {
     setup.patience = seconds("patience_s", most_patience).value_or(setup.patience);
     setup.start_timeout = seconds("start_timeout_s", most_patience);
     in.boolean("real_time", setup.is_real_time);
-    setup.horizon = seconds("horizon_s", most_horizon).value_or(setup.horizon);
+    setup.horizon = seconds("horizon_s", most_horizon);
     return setup;
 }
 
@@ -71,6 +72,8 @@ void write_setup(const Setup& setup, Value& object) {
     put_text("stream", setup.stream);
     put_text("redis", setup.redis);
     put_text("publish", setup.publish);
+    if (setup.is_producer)
+        put(object, "producer", Value{.kind = Value::Kind::boolean, .text = "true"});
     if (setup.postgres) put(object, "postgres", text_value(without_password(*setup.postgres)));
     put_text("effects", setup.effects);
     put_text("effects_in", setup.effects_in);
@@ -84,8 +87,8 @@ void write_setup(const Setup& setup, Value& object) {
             number_value(static_cast<std::uint64_t>(setup.start_timeout->count())));
     if (setup.is_real_time)
         put(object, "real_time", Value{.kind = Value::Kind::boolean, .text = "true"});
-    if (setup.horizon != Setup().horizon)
-        put(object, "horizon_s", number_value(static_cast<std::uint64_t>(setup.horizon.count())));
+    if (setup.horizon)
+        put(object, "horizon_s", number_value(static_cast<std::uint64_t>(setup.horizon->count())));
 }
 
 }  // namespace redeliver::processes

@@ -18,6 +18,7 @@ inline constexpr std::uint32_t most_workers = 16;
 inline constexpr std::uint32_t most_messages = 1000;
 inline constexpr std::uint32_t most_patience = 3600;
 inline constexpr std::uint32_t most_horizon = 30 * 24 * 3600;
+inline constexpr std::chrono::seconds default_horizon = std::chrono::hours{2};
 
 /// What a command is tested with.
 struct Setup {
@@ -36,6 +37,8 @@ struct Setup {
     std::optional<std::string> redis = {};
     /// A shell command that puts the messages into a queue there whose keys stand for `{keys}`.
     std::optional<std::string> publish = {};
+    /// The workers only produce. `publish` gives them work, and each message must reach the broker.
+    bool is_producer = false;
     /// The URL of the PostgreSQL server that the workers use, whose steps are hit too.
     std::optional<std::string> postgres = {};
     /// A shell command that prints a line with the key of the message for each effect, or a query
@@ -55,10 +58,12 @@ struct Setup {
     std::optional<std::chrono::seconds> start_timeout = {};
     /// Whether workers keep the machine's clock.
     bool is_real_time = false;
-    /// How much time must pass without progress before a message is lost or stuck.
-    std::chrono::seconds horizon = std::chrono::hours{2};
+    /// How much time must pass without progress before a message is lost or stuck. The default
+    /// depends on the broker.
+    std::optional<std::chrono::seconds> horizon = {};
 
     bool is_kafka() const { return broker == "kafka"; }
+    bool has_groups() const { return is_kafka() && !is_producer; }
     friend bool operator==(const Setup&, const Setup&) = default;
 };
 

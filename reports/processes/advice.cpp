@@ -14,6 +14,8 @@ struct Window {
     processes::StepTraits step;
     bool is_about_poison = false;
     bool is_on_kafka = false;
+    bool is_of_producer = false;
+    bool is_about_registry = false;
 
     bool has(std::initializer_list<Fault> kinds) const {
         return std::ranges::any_of(faults, [&](const processes::PlannedFault& each) {
@@ -49,6 +51,15 @@ std::string_view advice_on_loss(const Window& window) {
         return "The broker lost data that it had confirmed. Turn on persistence and wait for "
                "replicas, or keep each message in an outbox and publish it again until it is "
                "done.";
+    if (window.is_of_producer)
+        return "Mark a row as sent only after the broker has acknowledged it. Ask for "
+               "acknowledgements from all replicas, and check the result of every send.";
+    if (window.is_about_poison)
+        return "Produce the record to a dead-letter topic, and wait for the acknowledgement "
+               "before you commit its offset. If you drop such records on purpose, use --accept.";
+    if (window.is_about_registry)
+        return "Tell a registry that cannot be reached from a record that cannot be decoded. Retry "
+               "the first, and set only the second aside.";
     if (window.faults.empty())
         return "Check that the worker does not acknowledge a message that it has skipped or "
                "failed on, and that the effect is counted in the right place.";
@@ -71,6 +82,9 @@ std::string_view advice_on_loss(const Window& window) {
 }
 
 std::string_view advice_on_stuck_message(const Window& window) {
+    if (window.is_about_poison && window.is_on_kafka)
+        return "Retry a record in place only briefly. Then forward it to a retry topic or a "
+               "dead-letter topic, and commit it.";
     if (window.is_about_poison)
         return "Limit the number of deliveries. After the last one, move the message to a dead-"
                "letter queue and acknowledge it.";
@@ -106,7 +120,11 @@ std::string_view advice_for(const processes::Finding& finding) {
     Window window = {.faults = faults_of(finding.plan),
                      .step = {},
                      .is_about_poison = finding.breach.message == record.poison,
-                     .is_on_kafka = record.broker == "Kafka"};
+                     .is_on_kafka = record.broker == "Kafka",
+                     .is_of_producer = record.is_of_producer};
+    for (const std::string& server : record.cached_servers)
+        for (const processes::PlannedFault& each : window.faults)
+            window.is_about_registry |= each.at.command == processes::idle_step_of(server);
     if (!window.faults.empty() && record.traits.contains(window.faults.back().at))
         window.step = record.traits.at(window.faults.back().at);
     switch (finding.breach.promise) {

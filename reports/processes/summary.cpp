@@ -179,6 +179,13 @@ std::string consequence_of(const processes::Finding& finding) {
         return fmt::format("{} is alive, but has taken no message{}{}", record.deaf.front().name,
                            evidence_of(record),
                            record.is_deafness_hidden ? ", which another worker hides" : "");
+    if (promise == Promise::none_lost && message == record.poison)
+        return "this poison message is committed, and reaches no dead-letter topic";
+    if (promise == Promise::none_stuck && record.held_up.count() > 0 && message == record.poison)
+        return fmt::format("this poison message holds up its partition for {}",
+                           processes::time_text(record.held_up));
+    if (promise == Promise::none_lost && record.is_of_producer)
+        text = "it never reaches the broker";
     const auto place = record.last_seen_in.find(message);
     const bool has_place = place != record.last_seen_in.end();
     if (promise == Promise::none_lost)
@@ -288,12 +295,16 @@ std::string sentence(const processes::Finding& finding) {
     std::string text;
     for (const processes::PlannedFault& planned : faults_of(finding.plan)) {
         std::string happens(pattern_of(planned, finding));
-        happens.replace(happens.find("{}"), 2, moment_of(planned));
+        const std::string server = server_of(planned.at, finding.record);
+        const bool is_cached = finding.record.cached_servers.contains(server);
+        happens.replace(
+            happens.find("{}"), 2,
+            is_cached ? "when new workers get their first message" : moment_of(planned));
         if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
-            const std::string server = server_of(planned.at, finding.record);
             happens.replace(0, any.size(),
                             server.empty()     ? "the broker"
                             : server == "HTTP" ? "the HTTP stub"
+                            : is_cached        ? "the " + server
                                                : server);
         }
         text += (text.empty() ? "" : "; then ") + happens;

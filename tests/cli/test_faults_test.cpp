@@ -72,7 +72,7 @@ TEST(WorkerFile, IsWrittenInVersion3AndReadAgain) {
     TestOptions options = file_with(R"("with": ["empty restart"], "without": ["outage"], "jobs": 3,
                                        "horizon_s": 60, "real_time": true)");
     const std::string text = test_file_text(options);
-    EXPECT_THAT(text, HasSubstr("\n  \"worker_file\": 4,\n"));
+    EXPECT_THAT(text, HasSubstr("\n  \"worker_file\": 5,\n"));
     const TemporaryFolder folder;
     options = read_test_file(folder.write("worker.json", text));
     EXPECT_THAT(options.with, ElementsAre(Fault::empty_restart));
@@ -84,7 +84,7 @@ TEST(WorkerFile, IsWrittenInVersion3AndReadAgain) {
 }
 
 TEST(WorkerFile, RefusesANewerVersionAndAnUnknownKind) {
-    EXPECT_THAT([] { file_with(R"("worker_file": 5)"); },
+    EXPECT_THAT([] { file_with(R"("worker_file": 6)"); },
                 ThrowsMessage<scenarios::BadInput>(HasSubstr("/worker_file")));
     EXPECT_THAT(
         [] { file_with(R"("without": ["outag"])"); },

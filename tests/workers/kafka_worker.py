@@ -137,6 +137,19 @@ def forwards():
         commit(record)
 
 
+def retries_in_place():
+    """A poison message is dropped. One with `seconds` is tried for that long, and then set aside."""
+    producer = Producer(BROKER)
+    for record in records():
+        if not order_of(record).startswith("p-"):
+            charge(record)
+        elif seconds := json.loads(record.value()).get("seconds"):
+            time.sleep(seconds)
+            producer.produce("orders.dlq", record.value())
+            producer.flush()
+        commit(record)
+
+
 def copies_in_transactions():
     producer = Producer(BROKER | {"transactional.id": "copier"})
     producer.init_transactions()

@@ -1,6 +1,7 @@
 """The right verdict of `redeliver test` for Kafka consumers. verdicts.sh runs this, with REDELIVER set."""
 
 import json
+import os
 import sys
 import unittest
 
@@ -44,6 +45,10 @@ class Essentials(WithKafka):
         )
         self.gives(64, ["--topic: found 'a b'"], "--topic", "a b", "--", "true")
         self.gives(64, ["--topic: found '0'"], "--topic", "orders:0", "--", "true")
+        self.gives(64, ["found '@file=no', expected a readable file"], "--message", "@file=no", "--", "true")
+        (self.folder / "same").write_text("no number")
+        self.gives(64, ["expected {n} in the file"], "--message", "@file=same", "--", "true")
+        self.gives(64, ["--producer needs --publish"], "--producer", "--", "true")
 
 
 class Verdicts(WithKafka):
@@ -74,7 +79,22 @@ class Verdicts(WithKafka):
         self.gives(1, ["LOST", "SET"], *ONE, *KILLED_AFTER, "--first", *consumer("marks_in_redis_first"))
 
     def test_retry_topic_of_ten_minutes(self):
-        self.gives(0, ["passed"], *ONE, *FAILED, "--poison", "order=p-{n}", *consumer("forwards"))
+        texts = ["passed", "a message in 'orders.retry' is retried after about 10 minutes"]
+        self.gives(0, texts, *ONE, *FAILED, "--poison", "order=p-{n}", *consumer("forwards"))
+
+    def test_poison_must_reach_a_dead_letter_topic_soon(self):
+        command = (*ONE, *ALONE, *FAILED, *consumer("retries_in_place"))
+        self.gives(0, ["passed"], "--poison", "order=p-{n} seconds=3", *command)
+        self.gives(1, ["LOST", "reaches no dead-letter topic"], "--poison", "order=p-{n}", *command)
+        texts = ["STUCK", "holds up its partition for 4 minutes"]
+        self.gives(1, texts, "--poison", "order=p-{n} seconds=250", *command)
+
+    def test_value_from_a_file(self):
+        (self.folder / "order.bin").write_bytes(b'{"order": "o-{n}",\r\n "note": "\xc3\xa9"}')
+        options = ("--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
+        self.gives(0, [], *options, "--message", "@file=order.bin @type=paid", *consumer("prints_record"))
+        line = (self.folder / "records.txt").read_text().splitlines()[0]
+        self.assertIn(r"""b'o-1' b'{"order": "o-1",\r\n "note": "\xc3\xa9"}' [('type', b'paid')]""", line)
 
     def test_retry_topic_that_others_read(self):
         self.gives(0, ["no worker reads 'orders.retry'"], *ONE, *FAILED, *consumer("forwards_to_others"))
@@ -96,8 +116,32 @@ class Verdicts(WithKafka):
         self.assertRegex(lines[-1], r"""b'(o-\d+)' b'{"order": "\1"}' None""")
         self.assertEqual(len({line.split()[1] for line in lines}), len(lines))
 
+    def test_schema_registry_and_its_outage(self):
+        script = HERE / "avro_worker.py"
+        publish = ("--broker", "kafka", "--publish", f"'{sys.executable}' '{script}' publish {{keys}}")
+        command = (*publish, *ONE, *ALONE, "--first", "--only", "long-outage", "--", sys.executable, script)
+        self.gives(0, ["passed", "idle (schema registry)"], *command, "retries")
+        self.gives(1, ["LOST", "the schema registry is down for a minute"], *command, "skips")
+
     def test_real_time(self):
         self.gives(0, ["passed"], "--real-time", *ONE, *KILLED_AFTER, *consumer("right"))
+
+
+class Producers(WithKafka):
+    def relay(self, *habit):
+        script = HERE / "outbox_relay.py"
+        publish = f"'{sys.executable}' '{script}' insert {{keys}}"
+        options = ("--producer", "--postgres", os.environ["PG"], "--publish", publish, *ALONE)
+        return (*options, "--", sys.executable, script, *habit)
+
+    def test_relay_that_marks_rows_last(self):
+        for broker, place in (("kafka", "the topic 'orders'"), ("redis", "the stream 'orders'")):
+            self.gives(0, ["passed", place, "reached the broker twice"], *ONE, *self.relay(broker))
+
+    def test_relay_that_marks_rows_first(self):
+        for broker in ("kafka", "redis"):
+            texts = ["LOST", "it never reaches the broker"]
+            self.gives(1, texts, "--first", *KILLED_BEFORE, *self.relay(broker, "marks_first"))
 
 
 if __name__ == "__main__":

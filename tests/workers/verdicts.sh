@@ -31,7 +31,7 @@ classes=(NoUntruePass NoFalseAlarm ClearRefusals)
 kafka_classes=(Essentials)
 if [[ ${2-} != --short ]]; then
     classes+=(Libraries)
-    kafka_classes+=(Verdicts)
+    kafka_classes+=(Verdicts Producers)
     install_packages "$scratch/arq" arq==0.28.0
     if command -v micromamba >/dev/null; then
         export NEWER_SERVERS=$scratch

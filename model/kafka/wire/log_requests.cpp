@@ -84,9 +84,11 @@ Error fetch_from(const Partition& partition, const Value& wanted, Isolation isol
         records += bytes;
         budget.used += std::ssize(bytes);
     }
-    result.set("HighWatermark", read.high_watermark)
-        .set("LastStableOffset", read.last_stable_offset);
-    result.set("LogStartOffset", read.start_offset).set("Records", records);
+    result.set("HighWatermark", no_offset).set("Records", records);
+    if (read.error == Error::none)
+        result.set("HighWatermark", read.high_watermark)
+            .set("LastStableOffset", read.last_stable_offset)
+            .set("LogStartOffset", read.start_offset);
     if (isolation == Isolation::read_uncommitted) result.set("AbortedTransactions", Value::null());
     for (const AbortedTransaction& aborted : read.aborted)
         result.add("AbortedTransactions")

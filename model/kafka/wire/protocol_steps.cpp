@@ -35,7 +35,10 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client) {
     } else if (name == "Produce") {
         step.role = Role::ordinary;
         for (const RequestSummary::Produced& produced : summarize(request).produced) {
-            if (step.texts.empty()) step.name += " " + produced.topic;
+            if (step.texts.empty()) {
+                step.name += " " + produced.topic;
+                step.target = produced.topic;
+            }
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }
         // Without acknowledgements there is no reply that could carry an error.
@@ -52,6 +55,7 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client) {
         step.faults = {ServerFault::failed};
     }
     step.joins_group = name == "JoinGroup" || name == "ConsumerGroupHeartbeat";
+    step.produces = name == "Produce";
     step.shape = {step.name};
     if (step.role == Role::ordinary)
         step.line =

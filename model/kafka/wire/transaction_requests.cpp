@@ -21,10 +21,11 @@ ProducerEpoch producer_of(const Call& call) {
 Value init_producer_id(const Call& call) {
     const Value& id = call.body["TransactionalId"];
     TransactionCoordinator::Initialized result{.error = Error::invalid_request};
-    if (id.is_null() || !id.text().empty())
+    const ProducerEpoch given = producer_of(call);
+    const bool is_half_given = (given.id == no_producer) != (given.epoch == no_epoch);
+    if ((id.is_null() || !id.text().empty()) && !is_half_given)
         result = call.node.transactions.init_producer(
-            id.text(), milliseconds_in(call.body["TransactionTimeoutMs"]), producer_of(call),
-            call.node.now());
+            id.text(), milliseconds_in(call.body["TransactionTimeoutMs"]), given, call.node.now());
     Value response;
     response.set("ErrorCode", for_version(call, result.error));
     return response.set("ProducerId", result.producer.id)

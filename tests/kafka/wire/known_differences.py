@@ -54,9 +54,6 @@ INTENDED = [
 NOT_FIXED = [
     Known("JoinGroup", "without a member id", ANY, "From v4, Kafka first answers MEMBER_ID_REQUIRED."),
     Known(
-        "Fetch", "past the end|negative offset", "HighWatermark|L.*Offset", "Kafka sends -1 with the error."
-    ),
-    Known(
         "DescribeGroups", "rebalancing", "Client.*|MemberAssignment", "Details are missing in a rebalance."
     ),
     Known("SyncGroup", "other protocol", ANY, "Kafka checks the protocol name of v5."),
@@ -75,7 +72,6 @@ NOT_FIXED = [
         "ErrorCode",
         "Kafka requires v9 from members of the consumer protocol.",
     ),
-    Known("InitProducerId", "id without an epoch", "ErrorCode", "Kafka answers INVALID_REQUEST."),
     Known("ConsumerGroupDescribe", ANY, "RackId|SubscribedTopicRegex", "Both are always null."),
     Known("ConsumerGroupDescribe", "reconciling", r"Assignment\..*", "Kafka includes what is being revoked."),
     Known("DescribeCluster", "controllers", ANY, "Kafka answers MISMATCHED_ENDPOINT_TYPE."),

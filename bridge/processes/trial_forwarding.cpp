@@ -1,0 +1,82 @@
+// Messages that workers forward to retry topics and dead-letter topics.
+
+#include <algorithm>
+
+#include "bridge/processes/trial.h"
+
+namespace redeliver::bridge {
+using namespace std::chrono_literals;
+using processes::Location;
+
+/// A retry's delay lasts from the Produce until the first step after the message is fetched again.
+void Trial::note_forwarding(const Exchange& exchange, const model::Request& request) {
+    const bool is_work = request.item_ids.empty();
+    for (const std::uint32_t number : exchange.messages) {
+        if (const auto found = forwarded_.find(number); found != forwarded_.end()) {
+            Forwarding& last = found->second;
+            const bool is_same_topic = request.target == last.topic;
+            // A topic may forward to itself, and the commit of the older record comes later.
+            const auto is_open = [&](const Location& location) {
+                return location.place == last.topic && is_unfinished(location);
+            };
+            const bool is_only_record = std::ranges::count_if(locations_[number], is_open) == 1;
+            if (request.meaning == model::Request::Meaning::reads) {
+                last.is_fetched |= is_same_topic;
+            } else if (last.is_fetched && (is_work || (is_same_topic && is_only_record))) {
+                // Faults can only make it longer.
+                const auto delay = std::chrono::floor<Milliseconds>(trial_time() - last.at);
+                Milliseconds& shortest = seen.retry_delays.emplace(last.topic, delay).first->second;
+                shortest = std::min(shortest, delay);
+                forwarded_.erase(found);
+            }
+        }
+        if (request.produces && !processes::is_for_failures(request.target))
+            forwarded_[number] = {request.target, trial_time()};
+    }
+}
+
+/// Time passes in short steps meanwhile, so that a delay of 30 s does not show as 40 s.
+bool Trial::measures_retry_delay() const {
+    return std::ranges::any_of(forwarded_, [&](const auto& each) {
+        const Forwarding& last = each.second;
+        return last.is_fetched && trial_time() - last.at < 2min &&
+               !seen.retry_delays.contains(last.topic);
+    });
+}
+
+bool Trial::is_set_aside(std::uint32_t number) {
+    return std::ranges::any_of(locations_[number], processes::is_for_failures, &Location::place);
+}
+
+/// Finds out where the messages without an effect have gone.
+void Trial::follow_missing(const Messages& missing) {
+    for (const std::uint32_t number : missing)
+        for (const Location& location : locations_[number]) {
+            if (processes::is_for_failures(location.place))
+                record_.last_seen_in[number] = location.place;
+            // Another program will retry it, so nothing can be said about it here.
+            if (location.state == model::Item::State::untracked && !is_set_aside(number) &&
+                plan_.fault && processes::is_for_retries(location.place)) {
+                record_.unpublished.insert(number);
+                seen.unread_retry_topics.insert(location.place);
+            }
+        }
+}
+
+/// The poison message must reach another topic, and must not keep the others waiting meanwhile.
+void Trial::check_poison() {
+    if (record_.poison == 0 || record_.unpublished.contains(record_.poison)) return;
+    const auto is_kept = [&](const Location& location) {
+        return location.state != model::Item::State::settled ||
+               processes::is_for_failures(location.place);
+    };
+    const bool was_processed = record_.effects.contains(record_.poison);
+    record_.is_poison_dropped = !was_processed && !has_lost_data_ &&
+                                std::ranges::none_of(locations_[record_.poison], is_kept);
+    // Messages that must keep their order have to wait, and so do all after a fault.
+    constexpr auto longest_hold = 1min;
+    if (is_baseline() && !message.is_ordered() && first_effect_ > longest_hold)
+        record_.held_up = *first_effect_;
+}
+
+}  // namespace redeliver::bridge
