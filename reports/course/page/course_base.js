@@ -1,0 +1,135 @@
+// What the pages of the course share: the types of their data, their words, and a way to build elements.
+
+/**
+ * @typedef {"once" | "lost" | "twice"} Outcome
+ * @typedef {{name: string, sentence: string, subject?: string, evidence?: string}} CoursePromise
+ * @typedef {{
+ *     trace: any, outcome: Outcome, broken: CoursePromise[], redone: number, longest_wait_us: number | null,
+ * }} Trial
+ * @typedef {{actor: string, operation: string, point: "after" | "during", trial: number}} Crash
+ * @typedef {{options: number[], trial: number, calm?: number, crashes?: Crash[]}} Form
+ *     One combination of the switches.
+ * @typedef {{name: string, title: string, chapter: string, question: string, file: string}} LessonLink
+ * @typedef {{title: string, intro: string, words: Record<string, string>, lessons: LessonLink[]}} Course
+ * @typedef {{label: string, options: {label: string}[]}} Switch
+ * @typedef {{
+ *     name: string, title: string, chapter: string, takeaway: string,
+ *     predict: {setup: string, question: string, answers: string[], correct: number, explanation: string},
+ *     watch: {text: string, tables?: string[], hide?: string[]},
+ *     break: {text: string, switches?: Switch[], slider?: {label: string}},
+ *     prove: {text: string, set?: string[], only?: string[]},
+ * }} Lesson
+ * @typedef {{
+ *     course: Course, lesson?: Lesson, trials: Trial[], forms: Form[],
+ *     slider?: {value: string, trial: number}[],
+ *     proof: {trial: number, faults: number, command: string, holds: CoursePromise[]},
+ * }} CourseData Only `course` is present on the index page.
+ * @typedef {Node | string | false | null | undefined} Child
+ */
+
+/** @type {CourseData} */
+const courseData = JSON.parse(document.getElementById("course-data").textContent);
+
+/**
+ * Returns a text of course.json, with each {placeholder} filled in.
+ * @param {string} key
+ * @param {Record<string, string | number>} values
+ */
+function say(key, values = {}) {
+    const pattern = courseData.course.words[key] ?? key;
+    return pattern.replace(/\{(\w+)\}/g, (whole, name) =>
+        Object.hasOwn(values, name) ? String(values[name]) : whole,
+    );
+}
+
+/**
+ * Builds an element. Strings become text nodes, so a lesson cannot inject markup.
+ * @template {keyof HTMLElementTagNameMap} Name
+ * @param {Name} name
+ * @param {Record<string, string | number | boolean | ((event: Event) => void)>} attributes
+ *     A function is the listener for the event of that name.
+ * @param {(Child | Child[])[]} children
+ */
+function tag(name, attributes = {}, ...children) {
+    const element = document.createElement(name);
+    for (const [key, value] of Object.entries(attributes)) {
+        if (typeof value === "function") element.addEventListener(key, value);
+        else element.setAttribute(key, String(value));
+    }
+    fill(element, ...children);
+    return element;
+}
+
+/**
+ * Replaces the children of an element, and skips those that are false or empty.
+ * @param {Element} element
+ * @param {(Child | Child[])[]} children
+ */
+function fill(element, ...children) {
+    element.replaceChildren(.../** @type {(Node | string)[]} */ (children.flat().filter(Boolean)));
+}
+
+/**
+ * Returns the text of a lesson, with what stands between backticks as code.
+ * @param {string} text
+ * @returns {Child[]}
+ */
+function prose(text = "") {
+    return text.split(/`([^`]+)`/).map((piece, index) => (index % 2 ? tag("code", {}, piece) : piece));
+}
+
+/**
+ * @param {string} className
+ * @param {() => void} click
+ * @param {(Child | Child[])[]} children
+ */
+function button(className, click, ...children) {
+    return tag("button", {type: "button", class: className, click}, ...children);
+}
+
+/**
+ * Returns a symbol that repeats the text next to it, so screen readers skip it.
+ * @param {string} symbol
+ */
+function sign(symbol) {
+    return tag("span", {class: "sign", "aria-hidden": true}, symbol);
+}
+
+const outcomeSigns = {once: "✓", lost: "✕", twice: "×2", broken: "!"};
+
+/** @param {keyof typeof outcomeSigns} outcome */
+function badge(outcome) {
+    return tag("span", {class: "badge", "data-outcome": outcome}, sign(outcomeSigns[outcome]), say(outcome));
+}
+
+/**
+ * A message can take effect once and still break a promise, such as its order. That must not look like success.
+ * @param {Trial} trial
+ */
+function trialBadge(trial) {
+    return badge(trial.outcome === "once" && trial.broken.length > 0 ? "broken" : trial.outcome);
+}
+
+/**
+ * Returns the outcome of a trial, with the first promise that it breaks.
+ * @param {Trial} trial
+ */
+function verdict(trial) {
+    const [broken] = trial.broken;
+    const sentence = broken ? say("verdict.broken", {promise: broken.sentence}) : say("verdict.holds");
+    return tag("p", {class: "verdict"}, trialBadge(trial), " ", sentence);
+}
+
+/** @param {number} number */
+function formatNumber(number) {
+    try {
+        return number.toLocaleString(document.documentElement.lang, {maximumFractionDigits: 1});
+    } catch {
+        // The language in a teacher's course.json may not be a valid language tag.
+        return String(number);
+    }
+}
+
+function prefersStillness() {
+    return matchMedia("(prefers-reduced-motion: reduce)").matches;
+}
