@@ -8,6 +8,7 @@
 #include "cli/explain.h"
 #include "cli/explore.h"
 #include "cli/init.h"
+#include "cli/lesson.h"
 #include "cli/list.h"
 #include "cli/replay.h"
 #include "cli/report.h"
@@ -31,10 +32,10 @@ struct NothingWanted {
     std::string help;
 };
 
-using Command =
-    std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
-                 ExplainOptions, ExploreOptions, ReportOptions, BenchOptions, ServeOptions,
-                 SweepOptions, TestOptions, VersionOptions, HelpWanted, NothingWanted>;
+using Command = std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
+                             ExplainOptions, ExploreOptions, ReportOptions, BenchOptions,
+                             ServeOptions, SweepOptions, TestOptions, LessonOptions, CourseOptions,
+                             VersionOptions, HelpWanted, NothingWanted>;
 
 /// What the arguments ask for. Throws UsageError.
 Command parse_arguments(int argc, const char* const* argv);

@@ -45,6 +45,8 @@ struct CarryOut {
         return serve(options, streams.out, streams.err);
     }
     ExitCode operator()(const TestOptions& options) const { return test(options, streams); }
+    ExitCode operator()(const LessonOptions& options) const { return lesson(options, streams); }
+    ExitCode operator()(const CourseOptions& options) const { return course(options, streams); }
     ExitCode operator()(const VersionOptions& options) const {
         return version(options.format, streams.out);
     }

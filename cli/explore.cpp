@@ -14,6 +14,7 @@
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/traced_case.h"
+#include "explore/course/crash_points.h"
 #include "explore/explain/explained_case.h"
 #include "explore/search/enumeration.h"
 #include "explore/search/exhaustive.h"
@@ -21,6 +22,7 @@
 #include "explore/search/mutation.h"
 #include "explore/search/seeded.h"
 #include "reports/campaign/exploration.h"
+#include "reports/course/lesson_text.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/scenario_fields.h"
@@ -61,6 +63,24 @@ std::string without_blanks(const scenarios::json::Value& value) {
         is_escaped = each == '\\' && !is_escaped;
     }
     return text;
+}
+
+ExitCode explore_by_step(const ExploreOptions& options, Streams& streams) {
+    const scenarios::Scenario story = select_story(options.story, options.settings).scenario;
+    // Every cell of the table is a whole trial.
+    constexpr std::uint64_t most_messages = 1000;
+    if (const std::uint64_t count = message_count(story.workload); count > most_messages)
+        throw UsageError(fmt::format(
+            "--by-step: found {} messages, allowed are at most {}; add "
+            "--set {}",
+            count, most_messages, reports::shell_word(small_workload(story.workload, 1))));
+    const scenarios::BaseTrial base(story, options.seed);
+    const explore::CrashPoints points = explore::crash_points(base);
+    if (points.points.empty())
+        throw UsageError(fmt::format("--by-step: no step of {} is about a message", options.story));
+    streams.out.print(
+        reports::crash_table(points.message, try_crashes(base, points), streams.look));
+    return ExitCode::as_expected;
 }
 
 /// One call of `redeliver explore`.
@@ -296,7 +316,8 @@ std::string_view text(ExploreOptions::Strategy strategy) {
 
 ExitCode explore(const ExploreOptions& options, Streams& streams) {
     try {
-        return Explore(options, streams).run();
+        return options.is_by_step ? explore_by_step(options, streams)
+                                  : Explore(options, streams).run();
     } catch (const sim::PlanError& error) {
         throw UsageError(fmt::format("{}: fault {} of a plan: {}", options.story, error.fault() + 1,
                                      error.what()));

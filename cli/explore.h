@@ -18,6 +18,8 @@ struct ExploreOptions {
 
     std::string story;
     Strategy strategy = Strategy::enumerate;
+    /// Prints the table of crash points in place of a search.
+    bool is_by_step = false;
     /// None is what the strategy does by itself.
     std::optional<std::uint32_t> faults;
     /// Of strategies that choose faults; none is those that it takes by itself.

@@ -40,6 +40,7 @@ private:
     std::optional<std::string> minimum_hits_;
     std::vector<std::string> settings_;
     std::optional<std::string> out_;
+    bool by_step_ = false;
     bool json_ = false;
     bool no_hints_ = false;
 };

@@ -12,6 +12,8 @@ const std::string_view program =
 const std::string_view after_program = R"(Begin with:
   redeliver test -- python3 worker.py
       inject faults into your own worker
+  redeliver course --out course
+      write the course on at-least-once delivery, course/index.html
   redeliver list
       list the included stories
   redeliver run

@@ -5,6 +5,7 @@
 #include "reports/exports/exports.h"
 #include "reports/page/page_files.h"
 #include "reports/page/page_static.h"
+#include "reports/trace/effects.h"
 #include "scenarios/story/embedded.h"
 
 namespace redeliver::reports {
@@ -50,6 +51,7 @@ std::string html(const Trace& trace) {
     fill(page, "<!-- static -->", page_static(trace));
     Trace shown = without_unseen_runs(trace);
     derive_drops(shown);
+    derive_effects(shown);
     fill(page, "<!-- trace -->",
          "<script type=\"application/json\" id=\"trace\">" + without_tags(json(shown)) +
              "</script>");

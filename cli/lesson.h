@@ -1,0 +1,29 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cli/exit_code.h"
+#include "cli/run.h"
+
+namespace redeliver::cli {
+
+struct LessonOptions {
+    /// A lesson's name or file. Nothing lists the lessons.
+    std::optional<std::string> lesson;
+    /// A folder of lesson files, in place of the built-in ones.
+    std::optional<std::string> lessons;
+};
+
+struct CourseOptions {
+    std::optional<std::string> folder;
+    std::optional<std::string> lessons;
+    /// Where to write the built-in lesson files, in place of the site.
+    std::optional<std::string> copy;
+};
+
+/// `redeliver lesson` and `redeliver course`. Both exit with 1 if the trials contradict a lesson.
+ExitCode lesson(const LessonOptions& options, Streams& streams);
+ExitCode course(const CourseOptions& options, Streams& streams);
+
+}  // namespace redeliver::cli

@@ -1,0 +1,43 @@
+#include "cli/lesson_arguments.h"
+
+#include "cli/errors.h"
+
+namespace redeliver::cli {
+
+LessonArguments::LessonArguments(Syntax lesson, Syntax course) {
+    const char* const own = "a folder of lesson files, in place of the built-in lessons";
+    lesson.option("lesson", "NAME|FILE", lesson_.lesson,
+                  "the lesson to run (default: list the lessons)");
+    lesson.option("--lessons", "DIR", lesson_.lessons, own);
+    lesson.teach(R"(A lesson has four parts: predict, watch, break it and prove it. In a terminal,
+Enter shows the next part.
+
+Examples:
+  redeliver lesson
+  redeliver lesson ack-first)");
+
+    const Option out = course.option("--out", "DIR", course_.folder, "the folder for the site");
+    const Option lessons = course.option("--lessons", "DIR", course_.lessons, own);
+    course
+        .option("--copy-lessons", "DIR", course_.copy,
+                "write the built-in lesson files, to edit or translate them")
+        .excludes(out)
+        .excludes(lessons);
+    course.teach(R"(The site needs no server and no network. Open DIR/index.html in a browser.
+If its trials contradict a lesson, nothing is written and the exit code is 1.
+
+Examples:
+  redeliver course --out course
+  redeliver course --copy-lessons mine
+  redeliver course --lessons mine --out course)");
+}
+
+LessonOptions LessonArguments::lesson_options() const { return lesson_; }
+
+CourseOptions LessonArguments::course_options() const {
+    if (course_.copy.value_or(course_.folder.value_or("")).empty())
+        throw UsageError("course: a folder is required, as in: redeliver course --out course");
+    return course_;
+}
+
+}  // namespace redeliver::cli

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "cli/lesson.h"
+#include "cli/syntax.h"
+
+namespace redeliver::cli {
+
+/// The options of `redeliver lesson` and `redeliver course`, as they are typed.
+class LessonArguments {
+public:
+    LessonArguments(Syntax lesson, Syntax course);
+
+    /// Both throw UsageError.
+    LessonOptions lesson_options() const;
+    CourseOptions course_options() const;
+
+private:
+    LessonOptions lesson_;
+    CourseOptions course_;
+};
+
+}  // namespace redeliver::cli

@@ -1,0 +1,188 @@
+#include "explore/course/lesson.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "scenarios/format/reader.h"
+#include "scenarios/json/parse.h"
+
+namespace redeliver::explore {
+namespace {
+
+using scenarios::json::Reader;
+using scenarios::json::Value;
+
+/// Every combination is a trial for each crash point, and all of them go into one page.
+constexpr std::size_t most_combinations = 24;
+constexpr std::size_t most_slider_values = 24;
+
+/// An object in a lesson file.
+class Section {
+public:
+    Section(const std::string& file, const Value& value, std::string pointer = {})
+        : in(file, value, pointer), file_(file), pointer_(std::move(pointer)) {}
+
+    std::string text(std::string_view key) {
+        in.require({key});
+        return in.text(key).value_or("");
+    }
+
+    std::vector<std::string> texts(std::string_view key, std::size_t least, std::size_t most) {
+        std::vector<std::string> list = in.text_list(key);
+        if (list.size() < least || list.size() > most)
+            in.reject(
+                key, fmt::format("found {} texts, allowed are {} to {}", list.size(), least, most));
+        return list;
+    }
+
+    void object(std::string_view key, const std::function<void(Section&)>& read) {
+        if (const Value* const value = in.take(key))
+            visit(*value, fmt::format("{}/{}", pointer_, key), read);
+    }
+
+    void each_object(std::string_view key, const std::function<void(Section&)>& read) {
+        const Value* const list = in.take(key);
+        if (list == nullptr) return;
+        if (list->kind != Value::Kind::list)
+            in.reject(key, fmt::format("found {}, allowed is a list", describe(*list)));
+        for (std::size_t i = 0; i < list->children.size(); ++i)
+            visit(list->children[i], fmt::format("{}/{}/{}", pointer_, key, i), read);
+    }
+
+    Reader in;
+
+private:
+    void visit(const Value& value, std::string pointer,
+               const std::function<void(Section&)>& read) const {
+        Section inner(file_, value, std::move(pointer));
+        read(inner);
+        inner.in.finish();
+    }
+
+    const std::string& file_;
+    std::string pointer_;
+};
+
+void read_switch(Section& section, Lesson::Switch& result) {
+    result.label = section.text("label");
+    section.each_object("options", [&](Section& option) {
+        result.options.push_back({option.text("label"), option.in.text_list("set")});
+        if (result.options.size() == 1 && !result.options.front().settings.empty())
+            option.in.reject("set", "the first option is the watched trial, so it sets nothing");
+    });
+    if (result.options.size() < 2)
+        section.in.reject("options", "found fewer than 2 options, allowed are 2 or more");
+}
+
+void read_break(Section& section, Lesson& lesson) {
+    lesson.break_text = section.text("text");
+    lesson.crash = section.in.text("crash");
+    std::size_t combinations = 1;
+    section.each_object("switches", [&](Section& each) {
+        read_switch(each, lesson.switches.emplace_back());
+        combinations *= lesson.switches.back().options.size();
+        if (combinations > most_combinations)
+            section.in.reject("switches", fmt::format("found more than {} combinations of "
+                                                      "options, which is the limit",
+                                                      most_combinations));
+    });
+    section.object("slider", [&](Section& slider) {
+        lesson.slider = {slider.text("label"), slider.text("setting"),
+                         slider.texts("values", 2, most_slider_values)};
+    });
+}
+
+void read_prove(Section& section, Lesson& lesson) {
+    Lesson::Prove& prove = lesson.prove;
+    prove.text = section.text("text");
+    prove.story = section.in.text("story").value_or(lesson.story);
+    prove.settings = section.in.text_list("set");
+    prove.holds = section.in.text_list("holds");
+    if (prove.holds.empty()) prove.holds = lesson.promises;
+    prove.reaches = section.in.text_list("reaches");
+    for (const std::string& name : section.in.text_list("only")) {
+        const auto variant = scenarios::find_variant(name);
+        if (!variant)
+            section.in.reject("only", fmt::format("found '{}', allowed are the kinds of fault that "
+                                                  "'redeliver explore --help' lists",
+                                                  name));
+        prove.only.push_back(variant.value());
+    }
+}
+
+}  // namespace
+
+Lesson read_lesson(std::string_view text, const std::string& file) {
+    constexpr std::size_t most_answers = 6;
+    constexpr std::size_t most_promises = 20;
+    Lesson lesson;
+    lesson.file = file;
+    lesson.document = scenarios::json::parse(text, file);
+    Section top(file, lesson.document);
+    if (lesson.document.find("lesson") == nullptr)
+        top.in.reject("", "key 'lesson' is missing, so this is no lesson file");
+    std::uint32_t version = 0;
+    top.in.number("lesson", version, {1, 1});
+    top.in.name("name", lesson.name);
+    if (lesson.name == "index") top.in.reject("name", "'index' is taken by the list of lessons");
+    lesson.title = top.text("title");
+    lesson.chapter = top.text("chapter");
+    lesson.story = top.text("story");
+    lesson.settings = top.in.text_list("set");
+    lesson.promises = top.texts("promises", 1, most_promises);
+    lesson.breaks = top.in.text("breaks");
+    if (lesson.breaks && std::ranges::count(lesson.promises, *lesson.breaks) == 0)
+        top.in.reject("breaks",
+                      fmt::format("found '{}', allowed is one of 'promises'", *lesson.breaks));
+    top.in.boolean("counts_as_twice", lesson.is_break_a_duplicate);
+    top.object("predict", [&](Section& section) {
+        Lesson::Predict& predict = lesson.predict;
+        predict.setup = section.text("setup");
+        predict.question = section.text("question");
+        predict.answers = section.texts("answers", 2, most_answers);
+        section.in.number("correct", predict.correct, {1, predict.answers.size()});
+        section.in.require({"correct"});
+        predict.explanation = section.text("explanation");
+    });
+    top.object("watch", [&](Section& section) {
+        lesson.watch_text = section.text("text");
+        section.in.text_list("tables");
+        lesson.hidden_nodes = section.in.text_list("hide");
+    });
+    top.object("break", [&](Section& section) { read_break(section, lesson); });
+    top.object("prove", [&](Section& section) { read_prove(section, lesson); });
+    lesson.takeaway = top.text("takeaway");
+    top.in.require({"name", "predict", "watch", "break", "prove"});
+    top.in.finish();
+    return lesson;
+}
+
+std::string CourseWords::word(const std::string& key) const {
+    const auto found = words.find(key);
+    return found == words.end() ? key : found->second;
+}
+
+CourseWords read_course_words(std::string_view text, const std::string& file,
+                              CourseWords defaults) {
+    const Value document = scenarios::json::parse(text, file);
+    Section top(file, document);
+    std::uint32_t version = 0;
+    top.in.number("course", version, {1, 1});
+    CourseWords course = std::move(defaults);
+    course.title = top.in.text("title").value_or(course.title);
+    course.intro = top.in.text("intro").value_or(course.intro);
+    course.language = top.in.text("language").value_or(course.language);
+    top.object("words", [&](Section& section) {
+        if (course.words.empty())
+            for (const Value& word : document.find("words")->children) course.words[word.key];
+        for (auto& [key, word] : course.words) word = section.in.text(key).value_or(word);
+    });
+    top.in.require({"course"});
+    top.in.finish();
+    return course;
+}
+
+}  // namespace redeliver::explore

@@ -1,0 +1,100 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/json/value.h"
+#include "scenarios/story/embedded.h"
+#include "scenarios/story/fault_kinds.h"
+
+namespace redeliver::scenarios {
+/// The files of scenarios/lessons/: the lessons in their order, and `course`.
+std::span<const EmbeddedFile> embedded_lessons();
+}  // namespace redeliver::scenarios
+
+namespace redeliver::explore {
+
+/// A lesson file. docs/course.md describes its members.
+struct Lesson {
+    using Settings = std::vector<std::string>;
+
+    struct Predict {
+        std::string setup;
+        std::string question;
+        std::vector<std::string> answers;
+        /// From 1.
+        std::uint32_t correct = 1;
+        std::string explanation;
+    };
+    /// A choice or a failure that the reader can change. The first option changes nothing.
+    struct Switch {
+        struct Option {
+            std::string label;
+            Settings settings;
+        };
+        std::string label;
+        std::vector<Option> options;
+    };
+    struct Slider {
+        std::string label;
+        std::string setting;
+        std::vector<std::string> values;
+    };
+    struct Prove {
+        std::string text;
+        std::string story;
+        Settings settings;
+        std::vector<std::string> holds;
+        std::vector<std::string> reaches;
+        std::vector<scenarios::FaultVariant> only;
+    };
+
+    /// Where it was read from, for messages and for stories beside it.
+    std::string file;
+    scenarios::json::Value document;
+
+    std::string name;
+    std::string title;
+    std::string chapter;
+    std::string story;
+    Settings settings;
+    std::vector<std::string> promises;
+    /// Nothing if the lesson has no wrong form.
+    std::optional<std::string> breaks;
+    /// Violating `breaks` counts as a duplicate, even if each message has one effect.
+    bool is_break_a_duplicate = false;
+    Predict predict;
+    std::string watch_text;
+    std::vector<std::string> hidden_nodes;
+    std::string break_text;
+    std::vector<Switch> switches;
+    /// The start of the names of the nodes that the reader can crash.
+    std::optional<std::string> crash;
+    std::optional<Slider> slider;
+    Prove prove;
+    std::string takeaway;
+};
+
+/// The texts that all lessons share, from course.json.
+struct CourseWords {
+    std::string title;
+    std::string intro;
+    std::string language;
+    std::map<std::string, std::string> words;
+
+    /// The key itself if there is no such word.
+    std::string word(const std::string& key) const;
+};
+
+/// Both throw scenarios::BadInput.
+Lesson read_lesson(std::string_view text, const std::string& file);
+/// What the file leaves out stays as it is in `defaults`, whose words are then the only valid ones.
+CourseWords read_course_words(std::string_view text, const std::string& file,
+                              CourseWords defaults = {});
+
+}  // namespace redeliver::explore

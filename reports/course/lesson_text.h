@@ -1,0 +1,23 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "reports/course/course_pages.h"
+#include "reports/text/look.h"
+
+namespace redeliver::reports {
+
+/// Predict, watch, break it and prove it, for a terminal. Each fits on one screen. `watched` is the
+/// trace of the first form, as `pictured` returns it.
+std::array<std::string, 4> lesson_parts(const explore::CourseWords& words,
+                                        const explore::Lesson& lesson,
+                                        const explore::LessonTrials& trials, const Trace& watched,
+                                        const std::string& command, const Look& look);
+
+/// The table of `explore --by-step`.
+std::string crash_table(const std::string& message,
+                        const std::vector<explore::CrashOutcome>& outcomes, const Look& look);
+
+}  // namespace redeliver::reports

@@ -1,0 +1,38 @@
+#include "reports/trace/effects.h"
+
+#include <cctype>
+
+namespace redeliver::reports {
+namespace {
+
+/// `MailSent` and `mail_sent` become the same.
+std::string letters_of(std::string_view name) {
+    std::string letters;
+    for (const char each : name)
+        if (const auto byte = static_cast<unsigned char>(each); std::isalnum(byte) != 0)
+            letters += static_cast<char>(std::tolower(byte));
+    return letters;
+}
+
+std::string counted_event(const Trace& trace) {
+    for (const TracePromise& promise : trace.promises)
+        for (const std::string_view end :
+             {"_at_most_once", "_exactly_once", "_at_least_once", "_none_lost"})
+            if (promise.name.ends_with(end))
+                return letters_of(promise.name.substr(0, promise.name.size() - end.size()));
+    return {};
+}
+
+}  // namespace
+
+void derive_effects(Trace& trace) {
+    const std::string event = counted_event(trace);
+    for (TraceStep& step : trace.steps) {
+        const bool is_counted = !event.empty() && letters_of(step.what) == event;
+        if (step.kind == "ReplyStored" || step.kind == "TookEffect" ||
+            (step.kind == "Stored" && is_counted))
+            step.meaning = "effect";
+    }
+}
+
+}  // namespace redeliver::reports
