@@ -1,0 +1,122 @@
+// Says what a step is to the picture: which sentence tells it, and which token moves where.
+
+/**
+ * @typedef {object} PictureTelling
+ * @property {string} key The sentence, without "picture.".
+ * @property {Record<string, string | number>} values
+ * @property {number} rank Of several steps at one instant, the highest is told. Rank 2 always gets a frame.
+ * @property {"good" | "bad" | ""} tone
+ * @property {{from: string, to: string, sign?: string}[]} moves
+ * @typedef {object} PictureContext What earlier steps say about the message of a step.
+ * @property {number} deliveries
+ * @property {number} executions
+ * @property {number} effects
+ * @property {string} broker The node that last made it readable.
+ * @property {string} worker The node that last received it or worked on it.
+ */
+
+/** Steps that only report what a step of this kind has in common with every system. */
+const pictureSentenceOfKind = new Map([
+    ["Submitted", "submitted"],
+    ["MessageArrived", "arrived"],
+    ["Answered", "answered"],
+    ["Accepted", "accepted"],
+    ["Appended", "sent"],
+    ["SendSucceeded", "confirmed"],
+    ["PartitionsAssigned", "assigned"],
+    ["RolledBack", "rolled_back"],
+    ["Restarted", "restarted"],
+    ["Paused", "paused"],
+    ["Resumed", "resumed"],
+    ["Healed", "healed"],
+    ["Concluded", "end"],
+]);
+
+/**
+ * @param {PictureStep} step
+ * @param {PictureRowEvent[]} events What the step did to the tables that are drawn.
+ * @param {PictureContext} context The counts include this step.
+ * @param {PictureCast} cast
+ * @returns {PictureTelling | null} null if the step is plumbing
+ */
+function pictureTell(step, events, context, cast) {
+    const {actor = "", about: message = "", what = "", meaning, mark, kind} = step;
+    const node = step.node || actor;
+    const how = pictureShort(String(step.how ?? "").replace(/,? fault[ =]\d+$/, "").replaceAll("->", "→"), 70);
+    const isAtServer = ["broker", "store"].includes(cast.zones.get(actor));
+    const client = isAtServer && cast.zones.get(actor) === "store" ? context.worker : actor;
+    const request = message && client && client !== node ? [{from: client, to: node}] : [];
+    /** @type {(key: string, rank: number, more?: Partial<PictureTelling>) => PictureTelling} */
+    const told = (key, rank, more = {}) => ({
+        key,
+        rank,
+        tone: "",
+        moves: request,
+        ...more,
+        values: {actor, node, message, what: pictureShort(what, 40), how, ...more.values},
+    });
+
+    if (pictureIsEffect(step)) {
+        const key = (cast.zones.get(node) === "store" ? "effect" : "effect_here") + (context.effects > 1 ? "_again" : "");
+        return told(key, 2, {tone: context.effects > 1 ? "bad" : "good"});
+    }
+    if (meaning === "published") return told(node === actor ? "readable" : "published", 2);
+    if (meaning === "delivered") {
+        const from = step.delivery?.from;
+        const key = from && from !== actor ? "claimed" : context.deliveries > 1 ? "delivered_again" : "delivered";
+        return told(key, 2, {values: {from}, moves: [{from: step.node || context.broker, to: actor}]});
+    }
+    if (meaning === "settled") return told("settled", 2, {moves: [{from: actor, to: node, sign: "✓"}]});
+    if (meaning === "dead_lettered") return told("dead_lettered", 2);
+    if (meaning === "dropped") return told("dropped", 2, {tone: "bad"});
+    if (!step.is_shown) return pictureTellRows(step, events, cast);
+    if (cast.isHidden(actor) && !events.length) return null;
+
+    if (kind === "WorkStarted")
+        return told(context.executions > 1 ? "work_started_again" : "work_started", 2, {
+            values: {count: context.executions},
+        });
+    if (kind === "WorkFinished") return mark ? told("work_failed", 2, {tone: "bad"}) : told("work_finished", 1);
+    if (kind === "Crashed") {
+        // A real worker's step says "killed before", and its `how` is the whole request.
+        const when = /^killed \w+$/.test(what) ? `${what.slice(7)} ${how.split(" ")[0]}` : how;
+        const key = /^(before|after|during|while|in) /.test(when) ? "crashed_how" : "crashed";
+        return told(key, 2, {tone: "bad", values: {how: when}, moves: []});
+    }
+    const key = pictureSentenceOfKind.get(kind);
+    if (key === "rolled_back") return cast.boxOf.has(node) ? told(key, 1, {moves: []}) : null;
+    if (key) return told(key, message ? 1 : 2, {tone: key === "paused" ? "bad" : ""});
+    if (mark === "absorbed" && message) return told("absorbed", 2, {tone: "good"});
+    if (mark === "forgot" && message) return told("forgot", 2, {tone: "bad"});
+    if (kind === "Disturbed")
+        return mark === "resume" ? told("fault_over", 1) : told("fault", 1, {tone: "bad"});
+    if (mark === "stored" && message) {
+        const tables = events.filter(({change}) => change === "added").map(({table}) => table.label);
+        if (tables.length) return told("stored", 1, {values: {table: [...new Set(tables)].join(", ")}});
+    }
+    // A write to a table that is not drawn, and an actor's notes for the checker, would change nothing on the stage.
+    const isUnseen = ["RowChanged", "StatusChanged"].includes(kind) || (kind === "Stored" && !isAtServer);
+    if (isUnseen && !events.length) return null;
+    return told("other", 0, {tone: ["lost", "partition", "forgot", "crash"].includes(mark) ? "bad" : ""});
+}
+
+/**
+ * A request or a reply is told only if a message enters or leaves a table with it.
+ * @param {PictureStep} step
+ * @param {PictureRowEvent[]} events
+ * @param {PictureCast} cast
+ * @returns {PictureTelling | null}
+ */
+function pictureTellRows(step, events, cast) {
+    const event = events.find(({message, change}) => cast.numbers.has(message) && change !== "changed");
+    if (!event) return null;
+    const {table, message, change} = event;
+    const isCopy = change === "added" && cast.zones.get(step.peer) === "broker" && step.actor === table.node;
+    return {
+        key: isCopy ? "copied" : `row_${change}`,
+        values: {message, table: table.label, node: table.node},
+        rank: 0,
+        tone: "",
+        moves: isCopy ? [{from: step.peer, to: table.node}] : [],
+    };
+}

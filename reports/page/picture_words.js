@@ -1,0 +1,125 @@
+// The words of the picture, and how it writes times and long values.
+
+/** The default words and sentence patterns. A translation may reorder or omit each {placeholder}. */
+const pictureWords = {
+    "picture.label": "Animated picture of the system",
+    "picture.play": "Play",
+    "picture.pause": "Pause",
+    "picture.previous": "Previous step",
+    "picture.next": "Next step",
+    "picture.speed": "Speed",
+    "picture.time": "Time",
+    "picture.position": "Step {index} of {length}, at {time}",
+    "picture.deliveries": "deliveries",
+    "picture.executions": "executions",
+    "picture.effects": "effects",
+    "picture.milliseconds": "{count} ms",
+    "picture.seconds": "{count} s",
+    "picture.minutes": "{count} min",
+    "picture.hours": "{count} h",
+    "picture.more_rows": "+{count}",
+    "picture.more_nodes": "{count} more",
+    "picture.empty": "empty",
+    "picture.state.waiting": "waiting",
+    "picture.state.busy": "busy",
+    "picture.state.working": "working",
+    "picture.state.paused": "paused",
+    "picture.state.dead": "dead",
+    "picture.state.restarted": "restarted",
+    "picture.start": "The system is ready. Press Play, or step with the arrow keys.",
+    "picture.wait": "{time} pass.",
+    "picture.wait_idle": "{time} pass. {message} is still not acknowledged.",
+    "picture.wait_due": "{time} pass. {message} has now been idle for longer than the threshold of {threshold}.",
+    "picture.end": "The trial ends.",
+    "picture.submitted": "{actor} submits {message}.",
+    "picture.arrived": "{actor} has a new message to send: {message}.",
+    "picture.answered": "{actor} gets an answer: {how}.",
+    "picture.accepted": "{actor} records {message} in {node}.",
+    "picture.sent": "{actor} sends {message} to {node}.",
+    "picture.confirmed": "{actor} is told that {message} was written.",
+    "picture.copied": "{message} is copied to {node}.",
+    "picture.row_added": "{message} is added to {table}.",
+    "picture.row_removed": "{message} is removed from {table}.",
+    "picture.published": "{actor} publishes {message} to {node}.",
+    "picture.readable": "{message} can now be read from {node}.",
+    "picture.delivered": "{actor} receives {message}.",
+    "picture.delivered_again": "{actor} receives {message} again.",
+    "picture.claimed": "{actor} claims {message} from {from}.",
+    "picture.work_started": "{actor} starts to work on {message}.",
+    "picture.work_started_again": "{actor} starts to work on {message}. This is execution {count}.",
+    "picture.work_finished": "{actor} finishes its work on {message}.",
+    "picture.work_failed": "{actor} fails to process {message}.",
+    "picture.effect": "{message} takes effect at {node} ({what}).",
+    "picture.effect_again": "{message} takes effect again at {node} ({what}).",
+    "picture.effect_here": "{message} takes effect.",
+    "picture.effect_here_again": "{message} takes effect again.",
+    "picture.stored": "{node} stores {message} in {table}.",
+    "picture.absorbed": "{node} already has {message}, and ignores the duplicate.",
+    "picture.rolled_back": "{node} rolls back the transaction of {actor}.",
+    "picture.settled": "{actor} acknowledges {message} ({what}).",
+    "picture.dead_lettered": "{message} becomes a dead letter.",
+    "picture.dropped": "{node} drops {message}.",
+    "picture.forgot": "{node} loses {message}.",
+    "picture.crashed": "{actor} crashes.",
+    "picture.crashed_how": "{actor} crashes {how}.",
+    "picture.restarted": "{actor} restarts, with nothing in its memory.",
+    "picture.paused": "{actor} freezes. It is alive, but does nothing.",
+    "picture.resumed": "{actor} wakes up, and continues where it stopped.",
+    "picture.fault": "A fault begins at {actor}: {how}.",
+    "picture.fault_over": "A fault ends at {actor}: {how}.",
+    "picture.healed": "All faults end.",
+    "picture.assigned": "{actor} is assigned {how}.",
+    "picture.other": "{actor}: {what} {message} ({how}).",
+};
+
+/**
+ * Fills in a pattern. Brackets around an empty value are left out, and so is the colon after an empty name.
+ * @param {string} pattern
+ * @param {Record<string, string | number>} values
+ * @returns {{text: string, name?: string}[]} the pieces, each value with the name of its placeholder
+ */
+function picturePieces(pattern, values) {
+    const isEmpty = (/** @type {string} */ name) => (values[name] ?? "") === "";
+    return pattern
+        .replace(/ ?\(\{(\w+)\}\)/g, (all, name) => (isEmpty(name) ? "" : all))
+        .replace(/^\{(\w+)\}: /, (all, name) => (isEmpty(name) ? "" : all))
+        .replace(/:? \{(\w+)\}/g, (all, name) => (isEmpty(name) ? "" : all))
+        .split(/\{(\w+)\}/)
+        .map((text, index) => (index % 2 ? {text: String(values[text] ?? ""), name: text} : {text}));
+}
+
+/**
+ * @param {string} pattern
+ * @param {Record<string, string | number>} values
+ */
+function pictureText(pattern, values) {
+    return picturePieces(pattern, values)
+        .map(({text}) => text)
+        .join("");
+}
+
+/**
+ * A length of time in two or three digits, such as `30 s`.
+ * @param {Record<string, string>} words
+ * @param {number} microseconds
+ */
+function pictureDuration(words, microseconds) {
+    const seconds = Math.max(0, microseconds) / 1e6;
+    const write = (/** @type {string} */ unit, /** @type {number} */ count) =>
+        pictureText(words[`picture.${unit}`], {count: Number(count.toFixed(count < 10 ? 1 : 0))});
+    if (seconds >= 7200) return write("hours", seconds / 3600);
+    if (seconds >= 120) return write("minutes", seconds / 60);
+    if (seconds >= 0.1 || seconds < 0.001) return write("seconds", seconds);
+    return write("milliseconds", Math.round(seconds * 1000));
+}
+
+/**
+ * Shortens a value. Long numbers keep their last digits, and long names keep both ends, because ids differ there.
+ * @param {string} text
+ */
+function pictureShort(text, most = 22) {
+    const letters = [...text.replace(/\d{8,}/g, (digits) => "…" + digits.slice(-3))];
+    if (letters.length <= most) return letters.join("");
+    const tail = Math.floor(most / 2);
+    return letters.slice(0, most - tail - 1).join("") + "…" + letters.slice(-tail).join("");
+}
