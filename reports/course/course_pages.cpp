@@ -120,10 +120,15 @@ Trace pictured(Trace trace) {
 
 std::string proof_command(const explore::Lesson& lesson, const std::string& story) {
     std::string command = "redeliver explore " + shell_word(story);
+    bool changes_faults = false;
     for (const auto* const settings : {&lesson.settings, &lesson.prove.settings})
-        for (const std::string& setting : *settings)
-            // The search replaces the story's own faults.
-            if (!setting.starts_with("faults.pinned")) command += " --set " + shell_word(setting);
+        for (const std::string& setting : *settings) {
+            const bool is_fault = setting.starts_with("faults.pinned");
+            changes_faults |= is_fault;
+            if (!is_fault) command += " --set " + shell_word(setting);
+        }
+    // The search replaces the story's own faults, but they may name a message that is gone.
+    if (changes_faults) command += " --set 'faults.pinned=[]'";
     for (const scenarios::FaultVariant variant : lesson.prove.only)
         command += fmt::format(" --only {}", scenarios::info_of(variant).name);
     return command;

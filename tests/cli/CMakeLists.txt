@@ -20,6 +20,7 @@ add_layer_tests(cli
         bench_test.cpp
         explain_test.cpp
         explore_test.cpp
+        lesson_test.cpp
         replay_test.cpp
         report_test.cpp
         run_test.cpp

@@ -1,0 +1,178 @@
+// `redeliver lesson`, `redeliver course` and `explore --by-step`. Pages are tested in tests/page.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <fstream>
+#include <iterator>
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "tests/cli/program.h"
+
+namespace redeliver::cli {
+namespace lesson_test {
+
+using Json = nlohmann::json;
+using testing::AllOf;
+using testing::ContainsRegex;
+using testing::HasSubstr;
+using testing::Not;
+
+class Lessons : public testing::Test {
+protected:
+    Finished run(const std::vector<std::string>& arguments) const {
+        return run_program({.arguments = arguments, .folder = folder_.path()});
+    }
+
+    std::string text(const std::string& file) const {
+        std::ifstream in(folder_.path() / file, std::ios::binary);
+        return {std::istreambuf_iterator<char>(in), {}};
+    }
+
+    Json data_of(const std::string& page) const {
+        const std::string html = text(page);
+        const auto begin = html.find('>', html.find("id=\"course-data\"")) + 1;
+        return Json::parse(html.substr(begin, html.find("</script>", begin) - begin));
+    }
+
+    /// Writes the lesson ack-first with these changes into the folder `mine`.
+    void write_lesson(const Json& changes) const {
+        if (text("all/course.json").empty()) run({"course", "--copy-lessons", "all"});
+        Json lesson = Json::parse(text("all/02-ack-first.json"), nullptr, true, true);
+        lesson.merge_patch(changes);
+        std::filesystem::create_directories(folder_.path() / "mine");
+        folder_.write("mine/lesson.json", lesson.dump());
+    }
+
+    const TemporaryFolder& folder() const { return folder_; }
+
+private:
+    TemporaryFolder folder_;
+};
+
+/// The arguments of a command whose words are plain or in single quotes.
+std::vector<std::string> arguments_of(const std::string& command) {
+    std::vector<std::string> words(1);
+    bool is_quoted = false;
+    for (const char each : command) {
+        if (each == '\'')
+            is_quoted = !is_quoted;
+        else if (each == ' ' && !is_quoted)
+            words.emplace_back();
+        else
+            words.back() += each;
+    }
+    return {words.begin() + 1, words.end()};
+}
+
+TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
+    const Finished course = run({"course", "--out", "site"});
+    ASSERT_EQ(course.exit_code, 0) << course.err;
+    const Json lessons = data_of("site/index.html")["course"]["lessons"];
+    EXPECT_GE(lessons.size(), 23U);
+    for (const Json& each : lessons) {
+        const Json data = data_of("site/" + each["file"].get<std::string>());
+        EXPECT_LE(data["trials"][0]["messages"], 2) << each["name"];
+        std::vector<std::string> arguments = arguments_of(data["proof"]["command"]);
+        arguments.emplace_back("--json");
+        const Finished proof = run(arguments);
+        ASSERT_EQ(proof.exit_code, 0) << each["name"] << proof.err;
+        EXPECT_EQ(Json::parse(proof.out)["tried"], data["proof"]["faults"]) << each["name"];
+    }
+}
+
+TEST_F(Lessons, EachPartFitsOnOneScreen) {
+    std::istringstream list(run({"lesson"}).out);
+    int count = 0;
+    for (std::string line; std::getline(list, line);) {
+        std::string name;
+        if (!line.starts_with("  ") || !(std::istringstream(line) >> name)) continue;
+        ++count;
+        const Finished lesson = run({"lesson", name});
+        ASSERT_EQ(lesson.exit_code, 0) << lesson.err;
+        EXPECT_THAT(lesson.out, Not(HasSubstr("terminal."))) << name;
+        std::size_t begin = 0;
+        for (const char* const next : {"(2/4)", "(3/4)", "(4/4)", "no such text"}) {
+            const std::string part = lesson.out.substr(begin, lesson.out.find(next) - begin);
+            EXPECT_LE(std::ranges::count(part, '\n'), 24) << name << " before " << next;
+            begin = lesson.out.find(next);
+        }
+    }
+    EXPECT_GE(count, 23);
+}
+
+TEST_F(Lessons, OneThatItsTrialsContradictIsNotShown) {
+    const auto expect_refusal = [&](const char* changes, const std::string& reason) {
+        write_lesson(Json::parse(changes));
+        const Finished course = run({"course", "--lessons", "mine", "--out", "site"});
+        EXPECT_EQ(course.exit_code, 1) << changes;
+        EXPECT_THAT(course.err, HasSubstr(reason));
+        EXPECT_THAT(text("site/index.html"), "");
+    };
+    expect_refusal(R"({"story": "ack-after-work"})", "does not violate exactly_one_reply");
+    expect_refusal(R"({"breaks": null})", "the watched trial violates exactly_one_reply");
+    expect_refusal(R"({"prove": {"story": "ack-before-work"}})",
+                   "no_acknowledgement_before_effect is violated");
+    expect_refusal(R"({"prove": {"set": []}})", "single faults violate exactly_one_reply");
+    expect_refusal(R"({"prove": {"set": ["faults.pinned.0.occurrence=9"]}})",
+                   "misses the dangerous moment");
+    expect_refusal(R"({"prove": {"reaches": ["user_gave_up"]}})", "does not reach user_gave_up");
+}
+
+TEST_F(Lessons, BadInputGetsOneLine) {
+    const auto expect_line = [&](const char* changes, const std::string& reason) {
+        write_lesson(Json::parse(changes));
+        const Finished lesson = run({"lesson", "mine/lesson.json"});
+        EXPECT_EQ(lesson.exit_code, 64) << changes;
+        EXPECT_THAT(lesson.err, AllOf(HasSubstr("mine/lesson.json"), HasSubstr(reason)));
+        EXPECT_EQ(std::ranges::count(lesson.err, '\n'), 1);
+    };
+    expect_line(R"({"predict": {"correct": 9}})", "/predict/correct");
+    expect_line(R"({"name": "../up"})", "/name");
+    expect_line(R"({"prove": null})", "'prove'");
+    expect_line(R"({"story": "ack-befor-work"})", "the nearest is 'ack-before-work'");
+    expect_line(R"({"set": ["worker.cont=1"]})", "worker.cont");
+    expect_line(R"({"promises": ["exactly_one_reply", "no_run_lots"]})",
+                "nearest is 'no_run_lost'");
+    expect_line(R"({"set": ["workload.runs=500"]})", "allowed are at most 20");
+    EXPECT_THAT(run({"lesson", "ack-frist"}).err, HasSubstr("nearest is 'ack-first'"));
+}
+
+TEST_F(Lessons, CanBeTranslatedAndUseStoriesOfTheirOwn) {
+    write_lesson({{"title", "Zuerst bestätigen </script>"},
+                  {"story", "own.json"},
+                  {"set", nullptr},
+                  {"prove", {{"story", "ack-after-work"}, {"only", {"lose_reply"}}}}});
+    folder().write("mine/own.json", R"({"name": "own", "story": "One message is lost.",
+        "system": {"worker": {"acknowledge": "before_work"}, "republisher": {"republish": "never"}},
+        "workload": {"runs": 1},
+        "faults": {"pinned": [{"operation": "work", "subject": "run-1", "point": "middle",
+                               "crash": {"restart_after": "1s"}}]}})");
+    folder().write("mine/course.json",
+                   R"({"course": 1, "language": "de", "words": {"lost": "weg"}})");
+    const Finished course = run({"course", "--lessons", "mine", "--out", "site"});
+    ASSERT_EQ(course.exit_code, 0) << course.err;
+    const Json data = data_of("site/ack-first.html");
+    EXPECT_EQ(data["lesson"]["title"], "Zuerst bestätigen </script>");
+    EXPECT_EQ(data["course"]["words"]["lost"], "weg");
+    EXPECT_EQ(data["course"]["words"]["once"], "once");
+    EXPECT_THAT(text("site/ack-first.html"), HasSubstr("lang=\"de\""));
+    EXPECT_THAT(run({"lesson", "mine/lesson.json"}).out, HasSubstr(" weg "));
+    EXPECT_THAT(run({"course", "--copy-lessons", "mine"}).err, HasSubstr("course.json exists"));
+}
+
+TEST_F(Lessons, ByStepShowsWhereACrashLosesOrRepeatsAMessage) {
+    EXPECT_THAT(
+        run({"explore", "commit-before-work", "--by-step"}).out,
+        AllOf(ContainsRegex("OffsetCommit +once +lost"), ContainsRegex("charge +lost +once")));
+    EXPECT_THAT(run({"explore", "no-reply-key", "--by-step"}).out,
+                ContainsRegex("XACK +twice +once"));
+    EXPECT_EQ(run({"explore", "no-reply-key", "--by-step", "--json"}).exit_code, 64);
+}
+
+}  // namespace lesson_test
+}  // namespace redeliver::cli
