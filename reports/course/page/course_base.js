@@ -70,12 +70,15 @@ function fill(element, ...children) {
 }
 
 /**
- * Returns the text of a lesson, with what stands between backticks as code.
+ * Returns the text of a lesson, with what stands between backticks as code. A name such as run-1 stays on one line.
  * @param {string} text
  * @returns {Child[]}
  */
 function prose(text = "") {
-    return text.split(/`([^`]+)`/).map((piece, index) => (index % 2 ? tag("code", {}, piece) : piece));
+    return text.split(/(`[^`]+`|\b[a-z]{1,12}-\d{1,4}\b)/).map((piece, index) => {
+        if (index % 2 === 0) return piece;
+        return piece.startsWith("`") ? tag("code", {}, piece.slice(1, -1)) : tag("span", {class: "name"}, piece);
+    });
 }
 
 /**

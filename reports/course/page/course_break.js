@@ -11,7 +11,7 @@ class BreakPart {
         this.crash = undefined;
         /** @type {number | undefined} The slider's position, while the picture shows one of its trials. */
         this.position = undefined;
-        /** @type {Set<Crash>} The crash points whose outcome the reader has uncovered. */
+        /** @type {Set<number>} The trials of the crashes that the reader has tried. Forms of one design share them. */
         this.tried = new Set();
     }
 
@@ -25,17 +25,20 @@ class BreakPart {
             : undefined;
         this.result = tag("div", {class: "result", role: "status"});
         this.screen = tag("div", {class: "screen"});
+        this.noFault = button("option baseline", () => this.kill("none"), say("break.baseline"));
         const tools = tag(
             "div",
-            {class: "tools", tabindex: 0, role: "group", "aria-label": say("break.tools")},
-            tag("p", {}, prose(this.content.text)),
-            this.switches,
-            this.strip,
+            {class: "tools"},
+            tag("p", {class: "soft"}, prose(this.content.text)),
+            tag("div", {class: "switches"}, this.switches, this.noFault),
             this.chart?.element,
+            this.strip,
         );
-        fill(host, tag("div", {class: "panel"}, tools, this.result), this.screen);
+        fill(host, tools, this.result, this.screen);
         this.drawStrip();
         this.update();
+        // The line that later shows each outcome begins with a hint.
+        fill(this.result, tag("p", {class: "soft"}, say(this.steps.length > 0 ? "break.hint" : "break.hint_plain")));
     }
 
     /**
@@ -58,24 +61,18 @@ class BreakPart {
     /** Lists the steps of the current design. A step shows its outcome after the reader has tried it. */
     drawStrip() {
         const crashes = this.form.crashes ?? [];
-        const hasOneActor = crashes.every(({actor}) => actor === crashes[0].actor);
         this.steps = crashes.map((crash) => {
-            const label = say(`break.${crash.point}`, {operation: crash.operation});
-            return button(
+            const step = button(
                 "step",
                 () => this.kill(crash),
-                tag("span", {}, hasOneActor ? label : say("break.actor", {actor: crash.actor, step: label})),
+                tag("span", {}, say(`break.${crash.point}`, {operation: crash.operation})),
                 tag("span", {class: "unknown"}, sign("?")),
             );
+            step.title = say("break.kill", {actor: crash.actor});
+            return step;
         });
-        this.noCrash = button("option calm", () => this.kill("none"), say("break.calm"));
-        const title = hasOneActor ? say("break.kill", {actor: crashes[0]?.actor}) : say("break.kill_any");
-        this.strip.hidden = crashes.length === 0;
-        fill(
-            this.strip,
-            tag("div", {}, tag("h2", {id: "strip-title"}, title), this.form.calm != null && this.noCrash),
-            this.steps,
-        );
+        this.strip.hidden = this.noFault.hidden = crashes.length === 0;
+        fill(this.strip, tag("h2", {id: "strip-title"}, say("break.strip")), tag("div", {}, this.steps));
     }
 
     /**
@@ -94,7 +91,7 @@ class BreakPart {
     kill(crash) {
         this.crash = crash;
         this.position = undefined;
-        if (crash !== "none") this.tried.add(crash);
+        if (crash !== "none") this.tried.add(crash.trial);
         this.replay();
     }
 
@@ -124,17 +121,18 @@ class BreakPart {
         this.steps.forEach((step, index) => {
             const crash = this.form.crashes[index];
             step.ariaPressed = String(crash === this.crash);
-            if (this.tried.has(crash)) step.lastChild.replaceWith(trialBadge(this.data.trials[crash.trial]));
+            if (this.tried.has(crash.trial)) step.lastChild.replaceWith(trialBadge(this.data.trials[crash.trial]));
         });
-        this.noCrash.ariaPressed = String(this.crash === "none");
+        this.noFault.ariaPressed = String(this.crash === "none");
         this.chart?.select(this.position);
         this.page.draw(this.screen, this.trial());
     }
 
     replay() {
-        fill(this.result, verdict(this.trial()));
+        fill(this.result, tag("span", {class: "soft"}, say("break.outcome")), " ", verdict(this.trial()));
         this.update();
         if (this.crash && this.crash !== "none") this.skipToCrash();
+        // On a phone, the picture begins below the screen.
         this.screen.scrollIntoView({block: "nearest", behavior: prefersStillness() ? "instant" : "smooth"});
         this.page.play();
     }
@@ -144,6 +142,8 @@ class BreakPart {
         /** @type {{kind: string, number: number}[]} */
         const steps = this.trial().trace.steps;
         const crashed = steps.find(({kind}) => kind === "Crashed");
-        if (crashed) this.page.picture.goToStep(crashed.number);
+        const {picture} = this.page;
+        // Playing begins with the next frame.
+        if (crashed) picture.go(picture.indexOfStep(crashed.number) - (prefersStillness() ? 0 : 1));
     }
 }

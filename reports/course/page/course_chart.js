@@ -1,4 +1,4 @@
-// The slider of Break it, below two bar charts: what each value costs in duplicate work and in recovery time.
+// The slider of Break it, next to two bar charts: what each value costs in duplicate work and in recovery time.
 
 /** @param {number | null} microseconds */
 function formatWait(microseconds) {
@@ -30,11 +30,9 @@ class TradeoffChart {
         this.element = tag(
             "div",
             {class: "chart"},
-            tag("div", {class: "reading"}, tag("h2", {}, prose(label)), this.value),
-            this.input,
+            tag("div", {class: "dial"}, tag("div", {class: "reading"}, tag("h2", {}, prose(label)), this.value), this.input),
             this.series.map(({element}) => element),
         );
-        this.element.style.setProperty("--stops", String(stops.length));
     }
 
     /**
@@ -52,12 +50,16 @@ class TradeoffChart {
             return tag("span", {title, click: () => this.onChange(position)}, bar);
         });
         const reading = tag("strong");
+        // With many values there is room only for the labels of some.
+        const every = Math.ceil(values.length / 7);
+        const labels = this.stops.map(({value}, position) => tag("span", {}, position % every === 0 && value));
         const description = columns.map(({title}) => title).join(", ");
         const element = tag(
             "div",
             {class: `series ${name}`},
+            tag("div", {class: "reading"}, tag("h2", {}, say(`chart.${name}`)), reading),
             tag("div", {class: "bars", role: "img", "aria-label": description}, columns),
-            tag("div", {class: "reading"}, tag("span", {}, say(`chart.${name}`)), reading),
+            tag("div", {class: "axis", "aria-hidden": true}, labels),
         );
         return {element, columns, reading, texts};
     }

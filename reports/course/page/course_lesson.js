@@ -66,7 +66,6 @@ class LessonPage {
 
     /** @param {string} name */
     show(name) {
-        const isFirst = this.partName === "";
         this.partName = name;
         this.isCheckingAnswer = false;
         this.links.forEach((link, index) => {
@@ -75,7 +74,6 @@ class LessonPage {
         this.slide.dataset.part = name;
         this.slide.ariaLabel = say(name);
         this.redraw();
-        if (isFirst) this.slide.blur();
     }
 
     /** Draws the current part again, and keeps the keyboard focus on the slide. */
@@ -148,7 +146,7 @@ class LessonPage {
     handleKey(event) {
         const {key, target} = event;
         if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return false;
-        const isField = target instanceof HTMLInputElement || target instanceof HTMLSelectElement;
+        const isField = target instanceof HTMLInputElement && target.matches(".dial input");
         if (isField && /^(Arrow|Home|End)/.test(key)) return false;
         if (key === " " && target instanceof HTMLButtonElement) return false;
 
@@ -162,6 +160,11 @@ class LessonPage {
             if (event.repeat) return true;
             if (isNext) this.next();
             else this.previous();
+            return true;
+        }
+        if (picture && isField && key.startsWith("Page")) {
+            // After a drag the slider has the focus, and would take a presenter's keys for itself.
+            picture.step(key === "PageDown" ? 1 : -1);
             return true;
         }
         return Boolean(this.parts[this.partName].handleKey?.(key) || picture?.handleKey(event));

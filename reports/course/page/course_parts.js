@@ -159,6 +159,7 @@ class ProvePart {
 
     evidence() {
         const {faults, holds} = this.page.data.proof;
+        const {only} = this.page.data.lesson.prove;
         const count = Math.min(faults, ProvePart.maxDots);
         const dots = tag("div", {class: "dots", "aria-hidden": true});
         for (let dot = 0; dot < count; ++dot) dots.append(tag("i"));
@@ -169,6 +170,7 @@ class ProvePart {
             {class: "evidence"},
             tag("p", {}, tag("strong", {class: "count"}, formatNumber(faults)), " ", say("prove.faults")),
             dots,
+            only?.length > 0 && tag("p", {class: "soft"}, say("prove.only", {faults: only.join(", ")})),
             tag("p", {class: "soft"}, say("prove.holds")),
             tag("ul", {}, holds.map(({sentence}) => tag("li", {}, sign("✓"), tag("span", {}, sentence)))),
         );
@@ -176,7 +178,9 @@ class ProvePart {
 
     /** @param {string} text */
     command(text) {
-        const code = tag("code", {tabindex: 0}, text);
+        // A line must not break inside an option such as --set.
+        const pieces = text.split(/ (?=--)/).flatMap((piece, index) => [index > 0 && " ", tag("span", {}, piece)]);
+        const code = tag("code", {}, pieces);
         const copy = async () => {
             // Where a page may not use the clipboard, the reader can still copy the selection.
             getSelection().selectAllChildren(code);

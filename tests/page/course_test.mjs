@@ -1,0 +1,435 @@
+// Writes the course and takes its lessons as a reader does: on a projector, at 150 % zoom and on a phone.
+//
+//     node tests/page/course_test.mjs CHROMIUM REDELIVER AXE.js FOLDER [--short]
+//
+// The pages go into FOLDER. --short takes three lessons, only the first of them on the small screens, and tries
+// only two crash points in each.
+
+import assert from "node:assert/strict";
+import {execFileSync} from "node:child_process";
+import {copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from "node:fs";
+import {join, resolve} from "node:path";
+import {fileURLToPath, pathToFileURL} from "node:url";
+import {Browser, pause} from "./browser.mjs";
+
+const [program, redeliver, axe, folder, option] = process.argv.slice(2);
+const isShort = option === "--short";
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const lessonsFolder = join(root, "scenarios/lessons");
+const projector = {name: "projector", width: 1280, height: 720, leastText: 20};
+// At 150 % zoom, a window of 1280x720 has this many CSS pixels.
+const zoomed = {name: "150 % zoom", width: 853, height: 480, leastText: 12};
+const phone = {name: "phone", width: 390, height: 844, leastText: 9};
+// These have a strip of crash points, a slider, and Kafka.
+const samples = ["ack-last", "idle-threshold", "kafka-commit"];
+
+const read = (...path) => readFileSync(join(...path), "utf8");
+const lessonFile = (name) => readdirSync(lessonsFolder).find((file) => file.slice(3) === `${name}.json`);
+const address = (site, name, part = "") => `${pathToFileURL(resolve(site, `${name}.html`)).href}${part}`;
+const dataOf = (site, name) => JSON.parse(read(site, `${name}.html`).match(/id="course-data">(.*?)<\/script>/s)[1]);
+const plain = (text) => text.replaceAll("`", "");
+
+/** Writes the course of a folder of lessons, or else the built-in one. */
+function writeCourse(name, lessons) {
+    const site = join(folder, name);
+    execFileSync(redeliver, ["course", "--out", site, ...(lessons ? ["--lessons", lessons] : [])]);
+    return site;
+}
+
+function newFolder(name) {
+    mkdirSync(join(folder, name), {recursive: true});
+    return join(folder, name);
+}
+
+/** Runs in the page. Returns what a reader could not see or read. */
+function flaws(leastText) {
+    const found = [];
+    const isInside = (inner, outer) =>
+        inner.left >= outer.left - 1 &&
+        inner.top >= outer.top - 1 &&
+        inner.right <= outer.right + 1 &&
+        inner.bottom <= outer.bottom + 1;
+    const view = new DOMRect(0, 0, innerWidth, innerHeight);
+    if (document.documentElement.scrollWidth > innerWidth) found.push("the page scrolls sideways");
+    const main = document.querySelector("main");
+    if (leastText >= 20 && main.scrollHeight > main.clientHeight + 1) found.push("the slide scrolls");
+
+    const stage = document.querySelector(".picture-stage");
+    const parts = document.querySelectorAll(".picture-stage, .picture-caption, .picture-counter");
+    if (stage && parts.length !== 5) found.push("the picture lacks its caption or a counter");
+    for (const part of parts) {
+        const box = part.getBoundingClientRect();
+        const onTop = document.elementFromPoint(box.left + box.width / 2, box.top + box.height / 2);
+        if (!isInside(box, view) || !part.contains(onTop)) found.push(`${part.className} is out of view`);
+        if (part.textContent.trim() === "") found.push(`${part.className} is empty`);
+    }
+    for (const box of document.querySelectorAll(".picture-box"))
+        if (!isInside(box.getBoundingClientRect(), stage.getBoundingClientRect()))
+            found.push(`the stage cuts off "${box.textContent.slice(0, 30)}"`);
+
+    const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    while (texts.nextNode()) {
+        const {data, parentElement} = texts.currentNode;
+        if (data.trim() === "" || !parentElement.checkVisibility({visibilityProperty: true})) continue;
+        const size = parseFloat(getComputedStyle(parentElement).fontSize);
+        if (size < leastText - 0.01) found.push(`"${data.slice(0, 30)}" has ${size} px`);
+    }
+    return found.slice(0, 3);
+}
+
+/** Runs in the page. Steps through the picture with the keys, and returns what each frame shows. */
+function walk(leastText) {
+    const press = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", {key, bubbles: true}));
+    const length = Number(document.querySelector(".picture-slider").max) + 1;
+    return Array.from({length}, (_, index) => {
+        press(index === 0 ? "Home" : "ArrowRight");
+        const counters = [...document.querySelectorAll(".picture-counter")];
+        return {
+            step: Number(document.querySelector(".picture-root").dataset.step),
+            counters: Object.fromEntries(
+                counters.map((each) => [each.dataset.counter, Number(each.textContent.match(/\d+/)[0])]),
+            ),
+            hasVerdict: Boolean(document.querySelector(".verdict")?.checkVisibility({visibilityProperty: true})),
+            flaws: flaws(leastText),
+        };
+    });
+}
+
+function countsUpTo(trace, last) {
+    const count = (test) => trace.steps.filter((step) => step.number <= last && test(step)).length;
+    return {
+        deliveries: count(({meaning}) => meaning === "delivered"),
+        executions: count(({kind}) => kind === "WorkStarted"),
+        effects: count(({meaning}) => meaning === "effect"),
+    };
+}
+
+const outcomeOf = ({outcome, broken}) => (outcome === "once" && broken.length > 0 ? "broken" : outcome);
+
+/** One reader in front of one screen. Flaws of the layout are collected, so that one run shows all of them. */
+class Reader {
+    static findings = new Set();
+    static frames = 0;
+
+    constructor(tab, site, screen) {
+        Object.assign(this, {tab, site, screen});
+    }
+
+    async open(name, part = "", {scheme = "light", motion = "reduce"} = {}) {
+        this.name = name;
+        this.data = dataOf(this.site, name);
+        await this.tab.resize(this.screen.width, this.screen.height);
+        await this.prefer(scheme, motion);
+        await this.tab.load(address(this.site, name, part));
+    }
+
+    prefer(scheme, motion = "reduce") {
+        const features = [
+            {name: "prefers-color-scheme", value: scheme},
+            {name: "prefers-reduced-motion", value: motion},
+        ];
+        return this.tab.send("Emulation.setEmulatedMedia", {features});
+    }
+
+    note(where, found) {
+        for (const each of found) Reader.findings.add(`${this.name}, ${this.screen.name}, ${where}: ${each}`);
+    }
+
+    async look(where) {
+        this.note(where, await this.tab.value(`flaws(${this.screen.leastText})`));
+    }
+
+    /** The value of an expression in `each`, for every element that matches. */
+    all(selector, expression) {
+        return this.tab.value(`[...document.querySelectorAll(${JSON.stringify(selector)})].map((each) => ${expression})`);
+    }
+
+    async expectText(...texts) {
+        const shown = (await this.tab.value("document.body.innerText")).replace(/\s+/g, " ");
+        for (const text of texts) assert.ok(shown.includes(plain(text)), `${this.name} does not show: ${text}`);
+    }
+
+    async expectPart(part) {
+        const current = await this.all("nav [aria-current]", "each.hash");
+        assert.deepEqual([await this.tab.value("location.hash"), ...current], [`#${part}`, `#${part}`], this.name);
+    }
+
+    /** Steps through the picture, and compares it with the trial that it must show. */
+    async watch(where, index) {
+        const {trace} = this.data.trials[index];
+        const label = `${this.name}, ${where}`;
+        assert.deepEqual(await this.all(".screen", "each.dataset.trial"), [String(index)], label);
+        const frames = await this.tab.value(`walk(${this.screen.leastText})`);
+        assert.ok(frames.length > 2, label);
+        for (const {step, counters, flaws} of frames) {
+            assert.deepEqual(counters, countsUpTo(trace, step), `${label}, step ${step}`);
+            this.note(where, flaws);
+        }
+        const last = frames.at(-1).counters;
+        assert.deepEqual(last, countsUpTo(trace, Infinity), `${label}, at the end`);
+        // Only a trace of the chat system has totals. Those that it has must agree.
+        const {delivered, executions, replies} = trace.runs?.length ? trace.totals : {};
+        if (delivered !== undefined)
+            assert.deepEqual(last, {deliveries: delivered, executions, effects: replies}, `${label}, totals`);
+        Reader.frames += frames.length;
+        return frames;
+    }
+
+    /** Clicks a control of Break it, which must replay this trial and show its outcome. */
+    async change(selector, index) {
+        await this.tab.click(selector);
+        assert.deepEqual(await this.all(".result .badge", "each.dataset.outcome"), [outcomeOf(this.data.trials[index])]);
+        await this.watch("break", index);
+    }
+
+    async predictAndWatch() {
+        const {tab} = this;
+        const {lesson, forms} = this.data;
+        const {setup, question, answers, correct, explanation} = lesson.predict;
+        const expectHidden = async () => {
+            assert.deepEqual(await this.all(".correct, .explanation", "1"), [], `${this.name} shows the answer`);
+            await this.look("predict");
+        };
+        await this.expectText(setup, question, ...answers);
+        assert.deepEqual(await this.all(".reveal", "1"), []);
+        await expectHidden();
+        await tab.click(`.answer:nth-child(${(correct % answers.length) + 1})`);
+        await expectHidden();
+
+        await tab.click(".actions .primary");
+        await this.expectPart("watch");
+        await this.expectText(lesson.watch.text);
+        const frames = await this.watch("watch", forms[0].trial);
+        assert.equal(frames.findIndex(({hasVerdict}) => hasVerdict), frames.length - 1, "the outcome comes last");
+
+        await tab.press("PageDown");
+        await this.expectPart("predict");
+        await this.expectText(explanation, this.data.course.words["predict.wrong"]);
+        const marked = await this.all(".answer", `each.matches(".correct")`);
+        assert.equal(marked.indexOf(true) + 1, correct);
+        await this.look("answer");
+        await tab.press("PageDown");
+    }
+
+    async breakIt() {
+        const {forms, slider, trials} = this.data;
+        await this.expectPart("break");
+        await this.expectText(this.data.lesson.break.text);
+        const crashes = forms[0].crashes ?? [];
+        const expectUncovered = async (count) =>
+            assert.deepEqual(
+                await this.all(".step", `each.querySelector(".badge")?.dataset.outcome ?? "?"`),
+                crashes.map(({trial}, index) => (index < count ? outcomeOf(trials[trial]) : "?")),
+                `${this.name}: the strip after ${count} clicks`,
+            );
+        const tried = isShort ? crashes.slice(0, 2) : crashes;
+        for (const [index, {trial}] of tried.entries()) {
+            await expectUncovered(index);
+            await this.tab.value(`document.querySelectorAll(".step")[${index}].scrollIntoView({block: "nearest"})`);
+            await this.change(`.step:nth-child(${index + 1})`, trial);
+        }
+        if (crashes.length > 0) await this.change(".baseline", forms[0].calm);
+
+        let current = forms[0];
+        for (const form of [...forms.slice(1), forms[0]])
+            for (const [index, choice] of form.options.entries()) {
+                if (current.options[index] === choice) continue;
+                const wanted = current.options.map((each, place) => (place === index ? choice : each)).join();
+                current = forms.find(({options}) => options.join() === wanted);
+                await this.change(`.switch:nth-child(${index + 1}) .option:nth-child(${choice + 1})`, current.trial);
+            }
+        await expectUncovered(tried.length);
+
+        for (const [position, {value, trial}] of (slider ?? []).entries()) {
+            await this.tab.choose(".dial input", String(position));
+            await this.watch("slider", trial);
+            const [shown, redone, wait] = await this.all(".reading strong", "each.textContent");
+            assert.deepEqual([shown, Number(redone)], [value, trials[trial].redone]);
+            const seconds = parseFloat(wait) / (wait.endsWith("ms") ? 1000 : 1);
+            assert.ok(Math.abs(seconds - trials[trial].longest_wait_us / 1e6) <= 0.05, `${this.name}: waits ${wait}`);
+        }
+        await this.tab.press("n");
+    }
+
+    async proveIt() {
+        const {lesson, proof} = this.data;
+        await this.expectPart("prove");
+        const promises = proof.holds.map(({sentence}) => sentence);
+        await this.expectText(lesson.prove.text, proof.faults.toLocaleString("en"), ...promises, lesson.takeaway);
+        assert.deepEqual(await this.all(".command code", "each.textContent"), [proof.command]);
+        await this.look("prove");
+        await this.tab.click(".replay");
+        await this.watch("prove", proof.trial);
+        await this.tab.click(".back");
+        await this.expectText(lesson.takeaway);
+    }
+
+    async take(name) {
+        await this.open(name);
+        await this.predictAndWatch();
+        await this.breakIt();
+        await this.proveIt();
+    }
+
+    async runAxe(where, scheme) {
+        await this.prefer(scheme);
+        await this.tab.value(`if (!window.axe) {${read(axe)}}; undefined`);
+        const {violations} = await this.tab.value(`axe.run(document, {resultTypes: ["violations"]})`);
+        for (const {id, nodes} of violations)
+            this.note(`${where}, ${scheme}`, nodes.map(({html, failureSummary}) => `axe ${id}: ${html}\n${failureSummary}`));
+    }
+
+    async checkAccessibility(name, scheme) {
+        await this.open(name);
+        await this.tab.press("1");
+        await this.runAxe("predict", scheme);
+        await this.tab.click(".reveal");
+        await this.runAxe("answer", scheme);
+        for (const key of ["n", "End"]) await this.tab.press(key);
+        await this.runAxe("watch", scheme);
+        await this.tab.press("n");
+        await this.tab.click(".step:last-child, .bars span");
+        await this.runAxe("break", scheme);
+        await this.tab.press("n");
+        await this.runAxe("prove", scheme);
+    }
+
+    /** Waits until a key or a link has led to another page. */
+    async expectPage(name, part = "") {
+        const expected = address(this.site, name, part);
+        const arrived = () => this.tab.value(`document.readyState === "complete" && location.href`).catch(() => false);
+        for (let tries = 0; tries < 200 && (await arrived()) !== expected; ++tries) await pause(25);
+        assert.equal(await arrived(), expected);
+    }
+}
+
+/** A teacher translates course.json alone, so it must have every word of the pages and of the picture. */
+async function checkWords(reader) {
+    const {words} = JSON.parse(read(lessonsFolder, "course.json"));
+    await reader.open("index");
+    const ofPicture = Object.fromEntries(Object.entries(words).filter(([key]) => key.startsWith("picture.")));
+    assert.deepEqual(ofPicture, await reader.tab.value("pictureWords"), "course.json must have a copy of pictureWords");
+    const script = read(reader.site, "course.js");
+    const calls = script.match(/\bsay\([^)]*/g).join();
+    const keys = [
+        ...[...calls.matchAll(/"([a-z_.]+)"/g)].map(([, key]) => key),
+        ...["predict", "watch", "break", "prove"].flatMap((part) => [part, `index.${part}`]),
+        ...["once", "lost", "twice", "broken", "previous", "next"],
+        ...["break.after", "break.during", "chart.redone", "chart.wait"],
+    ];
+    assert.deepEqual(keys.filter((key) => !(key in words)), [], "words that course.json lacks");
+}
+
+/** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */
+async function checkNavigation(reader) {
+    const {tab} = reader;
+    await reader.open("index");
+    const {lessons} = reader.data.course;
+    assert.deepEqual(await reader.all(".chapter a", `each.getAttribute("href")`), lessons.map(({file}) => file));
+    await reader.expectText(...lessons.flatMap(({title, chapter}) => [title, chapter]));
+
+    await reader.open(lessons[0].name, "#break");
+    await reader.expectPart("break");
+    await tab.press("PageUp");
+    await reader.expectPart("watch");
+    await tab.click(`nav a[href="#prove"]`);
+    await reader.expectPart("prove");
+    await tab.value("history.back()");
+    await reader.expectPage(lessons[0].name, "#watch");
+    await tab.settle();
+    await reader.expectPart("watch");
+    for (let clicks = 0; clicks < 2; ++clicks) await tab.click(".arrow.next");
+    // The page is gone before it can confirm these keys.
+    await tab.press("ArrowRight").catch(() => {});
+    await reader.expectPage(lessons[1].name);
+    await tab.press("ArrowLeft").catch(() => {});
+    await reader.expectPage(lessons[0].name, "#prove");
+}
+
+/** A crash replays by itself, but nothing moves for a reader who asks for less motion. */
+async function checkMotion(reader) {
+    for (const motion of ["no-preference", "reduce"]) {
+        await reader.open(samples[0], "#break", {motion});
+        await reader.tab.click(".step");
+        const {words} = reader.data.course;
+        const control = motion === "reduce" ? words["picture.play"] : words["picture.pause"];
+        assert.deepEqual(await reader.all(".picture-play", "each.ariaLabel"), [control]);
+        assert.equal((await reader.all(`.picture-box[data-status="dead"]`, "1")).length, 1, "the worker dies at once");
+    }
+    for (const key of ["ArrowRight", "n"]) {
+        await reader.tab.press(key);
+        assert.equal(await reader.tab.value("document.getAnimations().length"), 0);
+    }
+}
+
+/** Every text of a lesson and of course.json stays text. */
+async function checkHostileText(tab) {
+    const hostile = `</script><script>window.injected=1</script><img src=x onerror='window.injected=1'>"'&amp;<!-- data -->`;
+    const textKeys = /^(title|chapter|intro|setup|question|explanation|text|label|takeaway)$/;
+    const spoil = (key, value) => {
+        if (key === "answers") return value.map((answer) => answer + hostile);
+        if (key === "words") return Object.fromEntries(Object.entries(value).map(([name, word]) => [name, `${word}<u>`]));
+        return textKeys.test(key) && typeof value === "string" ? value + hostile : value;
+    };
+    const lessons = newFolder("hostile-lessons");
+    for (const file of ["course.json", lessonFile(samples[0])])
+        writeFileSync(join(lessons, file), JSON.stringify(JSON.parse(read(lessonsFolder, file), spoil)));
+    const reader = new Reader(tab, writeCourse("hostile", lessons), projector);
+    const expectOnlyText = async (...texts) => {
+        await reader.expectText(hostile, ...texts);
+        assert.deepEqual(await reader.all("script, img, u", "each.localName"), ["script", "script"]);
+        assert.equal(await tab.value("window.injected"), undefined);
+        assert.ok((await tab.value("document.title")).includes(hostile));
+    };
+    await reader.open("index");
+    await expectOnlyText(reader.data.course.intro);
+    await reader.open(samples[0]);
+    const {lesson} = reader.data;
+    await expectOnlyText(lesson.title, lesson.predict.setup, lesson.predict.question, ...lesson.predict.answers);
+    await tab.press("1");
+    await tab.click(".reveal");
+    await expectOnlyText(lesson.predict.explanation);
+    const labels = lesson.break.switches.flatMap(({label, options}) => [label, ...options.map((each) => each.label)]);
+    for (const texts of [[lesson.watch.text], [lesson.break.text, ...labels], [lesson.prove.text, lesson.takeaway]]) {
+        await tab.press("n");
+        await expectOnlyText(...texts);
+    }
+}
+
+function sampleLessons() {
+    const lessons = newFolder("sample-lessons");
+    for (const file of samples.map(lessonFile)) copyFileSync(join(lessonsFolder, file), join(lessons, file));
+    return lessons;
+}
+
+const site = writeCourse("site", isShort ? sampleLessons() : undefined);
+const names = dataOf(site, "index").course.lessons.map(({name}) => name);
+const browser = await Browser.start(program);
+try {
+    const tab = await browser.open("about:blank", {script: `${flaws}\n${walk}`});
+    for (const screen of [projector, zoomed, phone]) {
+        const reader = new Reader(tab, site, screen);
+        const few = isShort ? samples.slice(0, 1) : samples;
+        for (const name of screen === projector ? names : few) await reader.take(name);
+        await reader.open("index");
+        await reader.look("index");
+        if (screen === zoomed || (isShort && screen === phone)) continue;
+        for (const scheme of isShort ? ["light"] : ["light", "dark"]) {
+            await reader.open("index");
+            await reader.runAxe("index", scheme);
+            for (const name of few) await reader.checkAccessibility(name, scheme);
+        }
+    }
+    const reader = new Reader(tab, site, projector);
+    await checkWords(reader);
+    await checkNavigation(reader);
+    await checkMotion(reader);
+    await checkHostileText(tab);
+    assert.deepEqual(tab.complaints, []);
+    assert.deepEqual(tab.requests.filter((url) => !/^(file|data|about):/.test(url)), []);
+} finally {
+    await browser.stop();
+    for (const finding of Reader.findings) console.log(finding);
+}
+console.log(`course: ${names.length} lessons, ${Reader.frames} frames, ${Reader.findings.size} findings`);
+process.exitCode = Reader.findings.size === 0 ? 0 : 1;
