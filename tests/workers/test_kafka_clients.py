@@ -101,7 +101,10 @@ class Clients(WithClients):
 
     def test_kafka_go_with_a_writer_that_asks_for_no_acks(self):
         options = (*ONE, *ALONE, "--topic", "orders", "--topic", "copies", *only("short-outage"))
-        report = self.finds({"LOST"}, *options, *go("kafka-go", "copies_without_acks"))
+        # An outage at the commit may also copy the record again, if the client rejoins first.
+        (self.folder / "accept.txt").write_text("version 2\nTWICE  short outage  OffsetCommit orders\n")
+        command = go("kafka-go", "copies_without_acks")
+        report = self.finds({"LOST"}, *options, "--accept", "accept.txt", *command)
         self.assertEqual(faults_with("broken", report), {("short outage", "Produce copies")})
 
     def test_franz_go(self):
