@@ -1,9 +1,9 @@
 // Puts the page together, and moves through it.
 //
 // The files of this folder are joined in this order: words.js, model.js, view.js, diagram.js,
-// verdict.js, tables.js, lag.js, panels.js, main.js.
+// verdict.js, tables.js, lag.js, panels.js, the files of the picture, main.js.
 
-const page = {trial: null, diagram: null, lag: null, comparison: [], mark_raw: () => {}, is_open: false};
+const page = {trial: null, diagram: null, lag: null, picture: null, comparison: [], mark_raw: () => {}, is_open: false};
 
 /** The steps that are rows of the diagram, as the reader wants them. */
 function rows_of(trial, {detail, filter, only, focus}) {
@@ -157,6 +157,7 @@ const keys = [
         "draw the rows and the lag to scale, or not",
         () => view.change({scale: view.state.scale === "virtual" ? "" : "virtual"}),
     ],
+    ["w", "w", "watch the animated picture, or return to the diagram", () => toggle_picture()],
     ["d", "d", "light or dark", () => next_theme()],
     ["Esc", "Escape", "clear the selection", () => view.change({filter: "", lane: "", only: ""})],
     ["?", "?", "this help", () => toggle_help()],
@@ -182,6 +183,7 @@ function on_key(event) {
         target instanceof HTMLSelectElement ||
         (target instanceof HTMLInputElement && target.type !== "range");
     if (is_typing || keeps_scrolling(event)) return;
+    if (view.state.view === "picture" && !by_id("help").open && is_for_picture(event)) return;
     const name = (event.shiftKey && /^(Arrow| )/.test(event.key) ? "Shift+" : "") + event.key;
     const found = keys.find(([, key]) => key === name);
     if (!found || (by_id("help").open && found[1] !== "?")) return;
@@ -226,6 +228,42 @@ function show_help() {
     );
 }
 
+// ------------------------------------------------------------------ the picture
+
+function toggle_picture() {
+    const is_wanted = view.state.view !== "picture";
+    // The page opens at the violation, but a first viewing starts at the beginning.
+    const is_first = is_wanted && !page.picture && view.state.step === page.opening_step;
+    view.change({view: is_wanted ? "picture" : "", ...(is_first ? {step: page.trial.first} : {})});
+    if (is_wanted) page.picture.controls.play.focus({preventScroll: true});
+    by_id("workbench").scrollIntoView();
+}
+
+/** The picture is built when it is first chosen. */
+function show_picture({view: chosen, step}) {
+    const is_shown = chosen === "picture";
+    by_id("picture").hidden = !is_shown;
+    by_id("workbench").classList.toggle("animated", is_shown);
+    by_id("picture_button").setAttribute("aria-pressed", String(is_shown));
+    if (!is_shown) return page.picture?.pause();
+    const {about, steps, first} = page.trial;
+    const step_of = (index) => Math.max(page.picture.frames[index].step, first);
+    // A step that has no frame of its own stays selected.
+    const onStep = (index) => page.is_leading || go(step_of(index));
+    const picture = (page.picture ??= new Picture(by_id("picture"), {about, steps}, {onStep}));
+    if (step_of(picture.index) === step) return;
+    page.is_leading = true;
+    picture.pause();
+    picture.go(picture.indexOfStep(step));
+    page.is_leading = false;
+}
+
+/** Whether the picture has dealt with a key. At its first and last frame, the keys that step do nothing. */
+const is_for_picture = (event) =>
+    by_id("picture").getBoundingClientRect().top < innerHeight
+        ? page.picture.handleKey(event) || /^(Arrow|Page)/.test(event.key)
+        : /^(Arrow|Page| )/.test(event.key);
+
 // ------------------------------------------------------------------ beginning
 
 function on_change(state, changed) {
@@ -241,9 +279,12 @@ function on_change(state, changed) {
     }
     if (changed.has("filter")) mark_ledger(state.filter);
     if (changed.has("focus")) show_hops(trial, state.focus, state.step);
-    if (changed.has("step") || changed.has("detail") || changed.has("scale"))
+    if (changed.has("view") || changed.has("step")) show_picture(state);
+    if (["step", "detail", "scale", "view"].some((key) => changed.has(key))) {
         // The page opens at the verdict, not at the step.
-        diagram.set_at(state.step, page.is_open ? by_id("scrubber").offsetHeight : undefined);
+        const follows = page.is_open && state.view !== "picture";
+        diagram.set_at(state.step, follows ? by_id("scrubber").offsetHeight : undefined);
+    }
     if (changed.has("step") || changed.has("scale")) page.lag.set_at(state.step);
     if (changed.has("step")) {
         move_scrubber(trial, state.step);
@@ -277,6 +318,13 @@ function begin() {
     show_why(trial);
     show_prevented(trial);
     show_scrubber(trial);
+    by_id("scrubber").append(
+        el(
+            "button",
+            {type: "button", id: "picture_button", title: "Watch the trial (w)", onclick: toggle_picture},
+            "▸ picture",
+        ),
+    );
     page.lag = new LagPlot(by_id("lag"), trial, go);
     page.lag.draw(view.state.scale);
     show_plan(trial);
@@ -308,8 +356,9 @@ function begin() {
     show_theme();
     show_hops(trial, "", 0);
     show_tried(trial, "");
+    page.opening_step = promise?.step || trial.last;
     view.follow_address(location.hash, {
-        step: promise?.step || trial.last,
+        step: page.opening_step,
         focus: trial.is_message(promise?.subject) ? promise.subject : "",
         try: nearest?.title ?? "",
     });

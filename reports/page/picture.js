@@ -62,7 +62,10 @@ class Picture {
      * @param {number} number
      */
     indexOfStep(number) {
-        return Math.max(0, this.frames.findLastIndex(({step, since_us}) => step <= number && since_us === undefined));
+        return Math.max(
+            0,
+            this.frames.findLastIndex(({step, since_us}) => step <= number && since_us === undefined),
+        );
     }
 
     play() {
@@ -143,6 +146,8 @@ class Picture {
         const text = Math.min(wanted, isNarrow ? 15 : isSmall ? 16 : wanted);
         root.style.fontSize = `${text}px`;
         root.classList.toggle("picture-narrow", isNarrow);
+        // The stage gets the height that the filled caption and counters leave.
+        this.controls.show(this.frames[this.index]);
         const {clientWidth, clientHeight} = this.stage.element;
         if (clientWidth > 0 && clientHeight > 0) {
             this.layout ??= new PictureLayout(this.cast, this.frames, this.words, getComputedStyle(root).fontFamily);

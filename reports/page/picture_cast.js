@@ -46,6 +46,8 @@ class PictureCast {
         this.boxOf = new Map();
         /** @type {PictureBox[]} */
         this.boxes = [];
+        /** The idle time after which others may claim a message, in words. */
+        this.threshold = trace.about.idle_us ? pictureDuration(words, trace.about.idle_us) : "";
         const hidden = options.hide ?? [];
         this.isHidden = (name = "") => hidden.some((each) => name === each || name.startsWith(each + "-"));
 
@@ -115,6 +117,9 @@ class PictureCast {
     weighColumns(table) {
         const namesMessages = (/** @type {PictureColumn} */ {type, values}) =>
             type === "message" || (values.size > 0 && [...values].every((value) => this.numbers.has(value)));
+        // A client may add to its name, as in worker-1-79d8.
+        const namesNode = (/** @type {string} */ value) =>
+            this.zones.has(value) || this.zones.has(value.replace(/-\w+$/, ""));
         // A column that moves from one message to the next is a cursor. It does not say what a row is.
         const subject = table.columns.find((column) => namesMessages(column) && column.changes === 0);
         for (const column of table.columns) {
@@ -125,7 +130,7 @@ class PictureCast {
             else if (column.type === "age") column.weight = 90;
             else if (column.index === 0 && !subject) column.weight = 100;
             else if (isNoise || repeatsSubject || table.ignored.includes(column.name)) column.weight = 0;
-            else if (values.every((value) => this.zones.has(value))) column.weight = subject ? 80 : 65;
+            else if (values.every(namesNode)) column.weight = subject ? 80 : 65;
             else if (column.index === 0) column.weight = values.length > 1 || /\d/.test(values[0]) ? 85 : 0;
             else if (column.changes > 0) column.weight = 60;
             else column.weight = values.length > 1 && !/(_id|_key)$/.test(column.name) ? 30 : 0;
@@ -148,7 +153,7 @@ class PictureCast {
         for (const step of steps) {
             if (!step.is_shown) continue;
             if (step.about || step.mark) involved.add(step.actor);
-            if (step.about && step.meaning !== "settled") involved.add(step.node);
+            if (step.meaning ? step.meaning !== "settled" : pictureIsEffect(step)) involved.add(step.node);
             if (pictureIsEffect(step)) withEffects.add(step.node || step.actor);
         }
         for (const zone of /** @type {const} */ (["producer", "broker", "worker", "store"])) {
@@ -229,7 +234,8 @@ function pictureZones({about, steps}) {
     const family = (name = "") => name.replace(/-?\d+$/, "");
     const consumers = new Set();
     for (const step of steps)
-        if (step.meaning === "delivered" || step.kind === "WorkStarted") consumers.add(family(step.actor));
+        if (step.meaning === "delivered" || ["WorkStarted", "PartitionsAssigned"].includes(step.kind))
+            consumers.add(family(step.actor));
     /** @type {Map<string, PictureBox["zone"]>} */
     const zones = new Map();
     /** @type {{name: string, role: string}[]} */

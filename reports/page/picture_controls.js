@@ -19,7 +19,11 @@ class PictureControls {
         const {words} = picture;
         this.caption = pictureElement("caption");
         this.counters = pictureCounters.map((name) => {
-            const counter = pictureElement("counter", pictureElement("count"), pictureElement("label", words[`picture.${name}`]));
+            const counter = pictureElement(
+                "counter",
+                pictureElement("count"),
+                pictureElement("label", words[`picture.${name}`]),
+            );
             counter.dataset.counter = name;
             return counter;
         });

@@ -3,6 +3,7 @@
 /**
  * @typedef {object} PictureNodeState
  * @property {"" | "working" | "paused" | "dead" | "restarted"} status
+ * @property {boolean} [isFaulty] Whether a fault lasts at this node, such as a partition.
  * @property {string[]} held The messages that a client holds, or that took effect at a service.
  * @typedef {object} PictureMoment
  * @property {number} step The number of the last step that the frame includes.
@@ -39,7 +40,6 @@ class PictureFilm {
         this.working = new Map();
         this.counters = {deliveries: 0, executions: 0, effects: 0};
         this.number = 0;
-        this.isDisturbed = false;
 
         this.tables.apply(about.tables);
         const releases = pictureReleases(steps, cast);
@@ -69,33 +69,39 @@ class PictureFilm {
             if (telling && !isSilent && (!best || telling.rank > best.rank)) best = telling;
             this.number = step.number;
         }
-        if (best && this.frames.length > 0 && !this.joinCopy(best)) this.push(best, first.at_us ?? 0);
+        if (best && this.frames.length > 0 && !this.join(best, first.at_us)) this.push(best, first.at_us ?? 0);
         for (const step of group)
             for (const message of releases.get(step.number) ?? [])
                 this.change(step.actor, {held: this.stateOf(step.actor).held.filter((each) => each !== message)});
     }
 
     /**
-     * The end of all faults is worth a frame only if one of them still lasts.
+     * The end of all faults is worth a frame only if one of them still lasts. A rollback is not, if the frame before
+     * says that the work came to nothing.
      * @param {PictureStep} step
      */
     isSilent(step) {
-        return step.kind === "Healed" && !this.isDisturbed;
+        if (step.kind === "Healed") return ![...this.nodes.values()].some(({isFaulty}) => isFaulty);
+        const {key, values} = this.frames.at(-1) ?? {};
+        return step.kind === "RolledBack" && values?.actor === step.actor && ["work_failed", "absorbed"].includes(key);
     }
 
     /**
-     * Copies of one message to several replicas share a frame.
+     * Adds a step to the last frame if it is the same copy, or the same fault, at another node.
      * @param {PictureTelling} telling
+     * @param {number} at_us
      */
-    joinCopy(telling) {
+    join(telling, at_us = 0) {
         const last = this.frames.at(-1);
-        if (telling.key !== "copied" || last.key !== "copied" || last.values.message !== telling.values.message)
-            return false;
+        const isSame =
+            last.key === telling.key && ["message", "how"].every((name) => last.values[name] === telling.values[name]);
+        const isNear = at_us - last.at_us < pictureLongWait_us && String(last.values.node).length < 40;
+        if (!isSame || !isNear || !["copied", "fault", "fault_over"].includes(last.key)) return false;
         for (const [table, rows] of this.tables.snapshot())
             if (rows.rows.some(({change}) => change)) last.tables.set(table, rows);
         last.values.node += `, ${telling.values.node}`;
         last.moves.push(...telling.moves);
-        last.step = this.number;
+        Object.assign(last, {step: this.number, nodes: this.nodes});
         return true;
     }
 
@@ -135,7 +141,14 @@ class PictureFilm {
         const {actor = "", about: message = "", kind, meaning, mark} = step;
         const node = step.node || actor;
         if (!this.contexts.has(message))
-            this.contexts.set(message, {deliveries: 0, executions: 0, effects: 0, broker: "", worker: ""});
+            this.contexts.set(message, {
+                deliveries: 0,
+                executions: 0,
+                effects: 0,
+                isPublished: false,
+                broker: "",
+                worker: "",
+            });
         const context = this.contexts.get(message);
         const count = (/** @type {"deliveries" | "executions" | "effects"} */ name) => {
             context[name] += 1;
@@ -144,9 +157,13 @@ class PictureFilm {
         if (meaning === "delivered") count("deliveries");
         if (kind === "WorkStarted") count("executions");
         if (pictureIsEffect(step)) count("effects");
-        if (meaning === "published") context.broker = node;
+        if (meaning === "published" || meaning === "dead_lettered")
+            Object.assign(context, {isPublished: true, broker: node});
+        if (kind === "Appended") Object.assign(context, {isPublished: false, broker: node});
         if (message && this.cast.zones.get(actor) === "worker") context.worker = actor;
-        if (mark === "partition" || mark === "heal" || kind === "Disturbed") this.isDisturbed = mark === "partition";
+        if (["Disturbed", "Partitioned", "PartitionHealed"].includes(kind))
+            this.change(actor, {isFaulty: mark === "partition"});
+        if (kind === "Healed") for (const name of this.nodes.keys()) this.change(name, {isFaulty: false});
 
         if (!this.working.has(actor) || kind === "Crashed") this.working.set(actor, new Set());
         const working = this.working.get(actor);

@@ -18,7 +18,7 @@
  */
 
 /** picture.css has the same lengths. */
-const pictureSizes = {line: 1.4, pad: 0.5, padY: 0.25, cellGap: 0.7, tokenPad: 0.9, gauge: 5, sign: 1.2};
+const pictureSizes = {line: 1.4, pad: 0.5, padY: 0.25, cellGap: 0.7, tokenPad: 0.9, gauge: 5.4, sign: 1.2};
 const pictureGaps = {along: 1.7, across: 0.45, edge: 0.5, widest: 7};
 
 /** From the most detail to the least: the lightest column that is drawn, and the most lines of a table. */
@@ -48,7 +48,8 @@ class PictureLayout {
             for (const [name, {held}] of nodes) this.peaks.set(name, Math.max(this.peak(name), new Set(held).size));
         }
         const names = [...cast.numbers.keys()];
-        this.tokenWidth = this.widest([...names.slice(0, 20), ...names.slice(-20)].map(pictureName), true) + pictureSizes.tokenPad;
+        this.tokenWidth =
+            this.widest([...names.slice(0, 20), ...names.slice(-20)].map(pictureName), true) + pictureSizes.tokenPad;
     }
 
     /** @param {PictureTable | string} key */
@@ -79,6 +80,14 @@ class PictureLayout {
      */
     fit(width, height, leastScale) {
         const isUpright = width < height * 1.15;
+        // A small system is drawn larger.
+        for (const scale of [1.2, 1.1]) {
+            const size = {width: width / scale, height: height / scale};
+            const roomy = {width: size.width * 0.93, height: size.height * 0.93};
+            if (!this.arrange(pictureDetails[0], roomy, isUpright, false)) continue;
+            const boxes = this.arrange(pictureDetails[0], size, isUpright, false);
+            if (boxes) return {boxes, scale, isUpright, ...size};
+        }
         for (let least = leastScale; ; least *= 0.9)
             for (const detail of pictureDetails) {
                 // Below the wanted size, legible text no longer justifies tables that say nothing.
@@ -102,7 +111,9 @@ class PictureLayout {
         for (const home of isUpright ? ["broker"] : ["broker", "shelf", "worker", "store", "producer"]) {
             const plans = this.cast.boxes.map((box) => this.planBox(box, detail, isUpright));
             const zones = ["producer", "broker", "worker", "store"].map((zone) =>
-                plans.filter(({box}) => box.zone === zone).concat(plans.filter(({box}) => box.zone === "loose" && home === zone)),
+                plans
+                    .filter(({box}) => box.zone === zone)
+                    .concat(plans.filter(({box}) => box.zone === "loose" && home === zone)),
             );
             const shelf = home === "shelf" ? plans.filter(({box}) => box.zone === "loose") : [];
             if (picturePlace(zones, shelf, size, isUpright) || isForced) return plans;
@@ -120,7 +131,11 @@ class PictureLayout {
         const {line, pad, padY, sign, cellGap} = pictureSizes;
         const tables = box.tables.map((table) => this.planTable(table, detail));
         const states = ["waiting", "busy", "working", "paused", "dead", "restarted"];
-        const stateWidth = this.widest(states.map((state) => this.words[`picture.state.${state}`]), true) + sign;
+        const stateWidth =
+            this.widest(
+                states.map((state) => this.words[`picture.state.${state}`]),
+                true,
+            ) + sign;
         const more = (/** @type {PictureTablePlan} */ {table}) =>
             this.peak(table) > detail.rows ? this.widest([` +${this.peak(table)}`]) + 0.4 : 0;
         let width = this.widest([pictureName(box.name)], true) + (box.holds ? 0 : sign);
@@ -165,7 +180,10 @@ class PictureLayout {
         const hasHeadings = chosen.some(isNumber);
         const columns = chosen.map((column, place) => {
             const isKey = column.type === "message" || (place === 0 && !isNumber(column));
-            const heading = hasHeadings && !isKey ? pictureShort(column.name, 16) : "";
+            const {threshold} = this.cast;
+            const name = hasHeadings && !isKey ? pictureShort(column.name, 16) : "";
+            const heading =
+                column.type === "age" && threshold ? pictureText(this.words["picture.gauge"], {name, threshold}) : name;
             const values = [...column.values].map((value) => pictureCell(this.cast, value));
             const content =
                 column.type === "age"
@@ -178,7 +196,16 @@ class PictureLayout {
         const isQueue = columns.length === 1 && chosen[0].type === "message";
         const width = columns.reduce((sum, each) => sum + each.width + pictureSizes.cellGap, -pictureSizes.cellGap);
         const least = this.widest([this.words["picture.empty"]]);
-        return {table, columns, hasHeadings, hasTitle: true, across: Number(isQueue), lines: 1, top: 0, width: Math.max(width, least)};
+        return {
+            table,
+            columns,
+            hasHeadings,
+            hasTitle: true,
+            across: Number(isQueue),
+            lines: 1,
+            top: 0,
+            width: Math.max(width, least),
+        };
     }
 }
 

@@ -27,15 +27,35 @@ function pictureRoute(plan, from, to, start, end) {
     if (from.lane === to.lane) {
         const [right1, right2] = [a.x + a.width, b.x + b.width];
         const x = Math.max(right1, right2) + Math.abs(out) * 1.3;
-        points = pictureRounded([[right1, y1], [x, y1], [x, y2], [right2, y2]]);
+        points = pictureRounded([
+            [right1, y1],
+            [x, y1],
+            [x, y2],
+            [right2, y2],
+        ]);
     } else if (Math.abs(from.lane - to.lane) === 1) {
         const middle = (x1 + x2) / 2;
-        points = pictureCurve([[x1, y1], [middle, y1], [middle, y2], [x2, y2]], 20);
+        points = pictureCurve(
+            [
+                [x1, y1],
+                [middle, y1],
+                [middle, y2],
+                [x2, y2],
+            ],
+            20,
+        );
     } else {
         const [low, high] = [Math.min(from.lane, to.lane), Math.max(from.lane, to.lane)];
         const between = plan.boxes.filter(({lane}) => lane > low && lane < high).map((box) => turn(box).y);
         const y = Math.max(0.12, Math.min(...between, y1 + 0.6, y2 + 0.6) - 0.6);
-        points = pictureRounded([[x1, y1], [x1 + out, y1], [x1 + out, y], [x2 - out, y], [x2 - out, y2], [x2, y2]]);
+        points = pictureRounded([
+            [x1, y1],
+            [x1 + out, y1],
+            [x1 + out, y],
+            [x2 - out, y],
+            [x2 - out, y2],
+            [x2, y2],
+        ]);
     }
     return plan.isUpright ? points.map(([x, y]) => [y, x]) : points;
 }
@@ -48,9 +68,19 @@ function pictureRoute(plan, from, to, start, end) {
 function pictureRouteToShelf(plan, from, to) {
     const [right, y] = [from.x + from.width, from.y + from.height / 2];
     const x = Math.min(right + 0.9, plan.width - 0.1);
-    if (x > to.x + 0.5) return pictureRounded([[right, y], [x, y], [x, to.y]]);
+    if (x > to.x + 0.5)
+        return pictureRounded([
+            [right, y],
+            [x, y],
+            [x, to.y],
+        ]);
     const level = to.y + to.height / 2;
-    return pictureRounded([[right, y], [Math.min(x, to.x - 0.4), y], [Math.min(x, to.x - 0.4), level], [to.x, level]]);
+    return pictureRounded([
+        [right, y],
+        [Math.min(x, to.x - 0.4), y],
+        [Math.min(x, to.x - 0.4), level],
+        [to.x, level],
+    ]);
 }
 
 /**

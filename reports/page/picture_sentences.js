@@ -11,11 +11,12 @@
  * @property {number} deliveries
  * @property {number} executions
  * @property {number} effects
+ * @property {boolean} isPublished
  * @property {string} broker The node that last made it readable.
  * @property {string} worker The node that last received it or worked on it.
  */
 
-/** Steps that only report what a step of this kind has in common with every system. */
+/** Kinds that have a sentence of their own. Any other kind is told by its meaning, its mark, or its own words. */
 const pictureSentenceOfKind = new Map([
     ["Submitted", "submitted"],
     ["MessageArrived", "arrived"],
@@ -23,7 +24,10 @@ const pictureSentenceOfKind = new Map([
     ["Accepted", "accepted"],
     ["Appended", "sent"],
     ["SendSucceeded", "confirmed"],
-    ["PartitionsAssigned", "assigned"],
+    ["Arrived", "reply"],
+    ["Lost", "request_failed"],
+    ["Refused", "request_failed"],
+    ["Dropped", "network_loss"],
     ["RolledBack", "rolled_back"],
     ["Restarted", "restarted"],
     ["Paused", "paused"],
@@ -42,7 +46,7 @@ const pictureSentenceOfKind = new Map([
 function pictureTell(step, events, context, cast) {
     const {actor = "", about: message = "", what = "", meaning, mark, kind} = step;
     const node = step.node || actor;
-    const how = pictureShort(String(step.how ?? "").replace(/,? fault[ =]\d+$/, "").replaceAll("->", "→"), 70);
+    const how = pictureDetail(step);
     const isAtServer = ["broker", "store"].includes(cast.zones.get(actor));
     const client = isAtServer && cast.zones.get(actor) === "store" ? context.worker : actor;
     const request = message && client && client !== node ? [{from: client, to: node}] : [];
@@ -57,14 +61,17 @@ function pictureTell(step, events, context, cast) {
     });
 
     if (pictureIsEffect(step)) {
-        const key = (cast.zones.get(node) === "store" ? "effect" : "effect_here") + (context.effects > 1 ? "_again" : "");
+        const key =
+            (cast.zones.get(node) === "store" ? "effect" : "effect_here") + (context.effects > 1 ? "_again" : "");
         return told(key, 2, {tone: context.effects > 1 ? "bad" : "good"});
     }
     if (meaning === "published") return told(node === actor ? "readable" : "published", 2);
     if (meaning === "delivered") {
         const from = step.delivery?.from;
         const key = from && from !== actor ? "claimed" : context.deliveries > 1 ? "delivered_again" : "delivered";
-        return told(key, 2, {values: {from}, moves: [{from: step.node || context.broker, to: actor}]});
+        // Without the details of a delivery, `how` says where in the broker the message was.
+        const values = {from, how: step.delivery || how.length > 40 ? "" : how};
+        return told(key, 2, {values, moves: [{from: step.node || context.broker, to: actor}]});
     }
     if (meaning === "settled") return told("settled", 2, {moves: [{from: actor, to: node, sign: "✓"}]});
     if (meaning === "dead_lettered") return told("dead_lettered", 2);
@@ -85,23 +92,48 @@ function pictureTell(step, events, context, cast) {
     }
     const key = pictureSentenceOfKind.get(kind);
     if (key === "rolled_back") return cast.boxOf.has(node) ? told(key, 1, {moves: []}) : null;
-    if (key) return told(key, message ? 1 : 2, {tone: key === "paused" ? "bad" : ""});
-    if (mark === "absorbed" && message) return told("absorbed", 2, {tone: "good"});
+    if (key === "sent" && how.startsWith("→ ")) return told(key, 1, {values: {node: how.slice(2)}});
+    // A confirmation is news only if it comes before the message is safe.
+    if (key === "confirmed" && context.isPublished) return null;
+    if (key === "accepted" && !events.length) return null;
+    if (key) return told(key, message ? 1 : 2, {tone: mark === "pause" || mark === "lost" ? "bad" : ""});
+    if (mark === "absorbed" && message && step.node) return told("absorbed", 2, {tone: "good"});
     if (mark === "forgot" && message) return told("forgot", 2, {tone: "bad"});
-    if (kind === "Disturbed")
-        return mark === "resume" ? told("fault_over", 1) : told("fault", 1, {tone: "bad"});
+    if (mark === "partition") return told("fault", 1, {tone: "bad", values: what === "told" ? {what: ""} : {}});
+    if (mark === "resume" || mark === "heal") return told("fault_over", 1);
     if (mark === "stored" && message) {
         const tables = events.filter(({change}) => change === "added").map(({table}) => table.label);
         if (tables.length) return told("stored", 1, {values: {table: [...new Set(tables)].join(", ")}});
     }
     // A write to a table that is not drawn, and an actor's notes for the checker, would change nothing on the stage.
-    const isUnseen = ["RowChanged", "StatusChanged"].includes(kind) || (kind === "Stored" && !isAtServer);
-    if (isUnseen && !events.length) return null;
-    return told("other", 0, {tone: ["lost", "partition", "forgot", "crash"].includes(mark) ? "bad" : ""});
+    const isUnseen = ["RowChanged", "StatusChanged"].includes(kind) || (kind === "Stored" && !isAtServer && how);
+    if ((isUnseen && !events.length) || kind === "Stalled") return null;
+    const tone = mark === "absorbed" ? "good" : ["lost", "forgot", "crash"].includes(mark) ? "bad" : "";
+    return told(pictureFallback(what, message), 0, {tone});
 }
 
 /**
- * A request or a reply is told only if a message enters or leaves a table with it.
+ * The sentence for a step that is told in its own words. `what` is either a verb, such as "gives up", or a name.
+ * @param {string} what
+ * @param {string} message
+ */
+function pictureFallback(what, message) {
+    if (!/^(will|[a-z]*[^s\W]s)( |$)/.test(what)) return "other";
+    if (!message) return "does";
+    return what.includes(" ") ? "does_about" : "does_to";
+}
+
+/**
+ * The `how` of a step, short enough for a caption.
+ * @param {PictureStep} step
+ */
+function pictureDetail({how = ""}) {
+    const letters = [...how.replace(/,? fault[ =]\d+$/, "").replaceAll("->", "→")];
+    return letters.length > 90 ? letters.slice(0, 89).join("") + "…" : letters.join("");
+}
+
+/**
+ * A request or a reply is told only if a message enters or leaves a table with it, or a row is added for a message.
  * @param {PictureStep} step
  * @param {PictureRowEvent[]} events
  * @param {PictureCast} cast
@@ -109,7 +141,12 @@ function pictureTell(step, events, context, cast) {
  */
 function pictureTellRows(step, events, cast) {
     const event = events.find(({message, change}) => cast.numbers.has(message) && change !== "changed");
-    if (!event) return null;
+    if (!event) {
+        const added = step.about && step.peer && events.find(({change}) => change === "added");
+        if (!added || added.table.node !== step.actor) return null;
+        const values = {actor: step.peer, node: step.actor, message: step.about, row: pictureShort(added.key, 40)};
+        return {key: "row_written", values, rank: 0, tone: "", moves: [{from: step.peer, to: step.actor}]};
+    }
     const {table, message, change} = event;
     const isCopy = change === "added" && cast.zones.get(step.peer) === "broker" && step.actor === table.node;
     return {

@@ -1,6 +1,6 @@
 // Draws one frame on the stage: the boxes with their rows, the arrows, and the tokens in flight.
 
-const pictureStateSigns = {waiting: "○", busy: "●", working: "", paused: "‖", dead: "✕", restarted: "↻"};
+const pictureStateSigns = {waiting: "○", busy: "●", working: "", paused: "‖", dead: "✕", restarted: "↻", faulty: "!"};
 const pictureColours = 6;
 
 /**
@@ -98,13 +98,16 @@ class PictureStage {
         for (const set of this.gauges) set(at_us);
     }
 
-    /** Every worker gets the wires that any worker needs, so that they do not tell which one will be chosen. */
+    /** All workers get the same wires, and one to each store, so that wires do not tell what will happen. */
     drawWires() {
         const {boxes} = this.plan;
         const peers = (/** @type {PictureBox} */ box) =>
             box.zone === "worker" ? this.cast.boxes.filter(({zone}) => zone === "worker") : [box];
         const isLinked = (/** @type {PictureBox} */ a, /** @type {PictureBox} */ b) =>
-            peers(a).some((one) => peers(b).some((two) => this.links.get(one).has(two) || this.links.get(two).has(one)));
+            (a.zone === "worker" && b.zone === "store") ||
+            peers(a).some((one) =>
+                peers(b).some((two) => this.links.get(one).has(two) || this.links.get(two).has(one)),
+            );
         return boxes.flatMap((from) =>
             boxes
                 .filter((to) => from.lane >= 0 && to.lane === from.lane + 1 && isLinked(from.box, to.box))
@@ -118,20 +121,25 @@ class PictureStage {
      */
     drawBox(plan, frame) {
         const {box, x, y, width, height} = plan;
-        const {status = "", held = []} = frame.nodes.get(box.name) ?? {};
+        const {status = "", held = [], isFaulty = false} = frame.nodes.get(box.name) ?? {};
         const name = pictureElement("name", box.zone === "loose" ? box.tables[0].label : pictureName(box.name));
         const head = pictureElement("head", name);
         const element = pictureAt(pictureElement("box", head), {left: x, top: y, width, height});
         Object.assign(element.dataset, {node: box.name, zone: box.zone, status});
         element.classList.toggle("picture-active", this.cast.boxOf.get(String(frame.values.actor)) === box);
+        element.classList.toggle("picture-faulty", isFaulty);
 
-        const state = status || (held.length ? "busy" : "waiting");
-        const sign = pictureElement("sign", pictureStateSigns[state]);
-        const word = this.words[`picture.state.${state}`];
-        if (box.zone === "worker" && box.holds) element.append(pictureElement("state", sign, word));
-        else if (status === "dead" || status === "paused") {
+        const hasState = box.zone === "worker" && box.holds;
+        if (hasState) {
+            const state = status || (held.length ? "busy" : "waiting");
+            const word = this.words[`picture.state.${state}`];
+            element.append(pictureElement("state", pictureElement("sign", pictureStateSigns[state]), word));
+        }
+        const trouble = !hasState && (status === "dead" || status === "paused") ? status : isFaulty && "faulty";
+        if (trouble) {
+            const sign = pictureElement("sign", pictureStateSigns[trouble]);
+            sign.title = this.words[`picture.state.${trouble}`];
             sign.setAttribute("role", "img");
-            sign.setAttribute("aria-label", word);
             // The name of a client fills its line, so its sign stands on the corner.
             (box.holds ? element : name).append(sign);
         }
@@ -173,12 +181,15 @@ class PictureStage {
         const {table, columns, top} = plan;
         const across = plan.across || 1;
         const {rows: known, count} = frame.tables.get(table);
-        const isSubject = (/** @type {PictureRow} */ row) => pictureMessageOf(this.cast, table, row) === frame.values.message;
+        const isSubject = (/** @type {PictureRow} */ row) =>
+            pictureMessageOf(this.cast, table, row) === frame.values.message;
         const rows = pictureLatestRows(known, plan.lines * across, (row) => row.change || isSubject(row));
 
         const title = pictureElement("title", owner.box.zone === "loose" ? "" : table.label);
         if (count > rows.length)
-            title.append(pictureElement("more", pictureText(this.words["picture.more_rows"], {count: count - rows.length})));
+            title.append(
+                pictureElement("more", pictureText(this.words["picture.more_rows"], {count: count - rows.length})),
+            );
         const parts = [pictureAt(pictureElement("well"), {top: top - 0.03, height: plan.lines * line + 0.06})];
         if (plan.hasTitle) parts.push(pictureAt(title, {top: top - line * (plan.hasHeadings ? 2 : 1)}));
         else head.append(title);
@@ -189,15 +200,26 @@ class PictureStage {
         if (count === 0) parts.push(pictureAt(pictureElement("empty", this.words["picture.empty"]), {top}));
 
         rows.forEach((row, index) => {
-            const place = {left: pad + (index % across) * (columns[0].width + 0.3), top: top + Math.floor(index / across) * line};
-            const cells = columns.map(({column, width}) => pictureAt(this.drawCell(table, column, row, frame), {width}));
+            const place = {
+                left: pad + (index % across) * (columns[0].width + 0.3),
+                top: top + Math.floor(index / across) * line,
+            };
+            const cells = columns.map(({column, width}) =>
+                pictureAt(this.drawCell(table, column, row, frame), {width}),
+            );
             const element = pictureAt(pictureElement("row", ...cells), place);
             if (row.change) element.dataset.change = row.change;
             parts.push(element);
             // A token leaves from a row that was there before, and flies to a row that changes.
             const isTarget = frame.moves.some(({to}) => to === table.node);
             if (!isSubject(row) || (this.spots.has(owner.box) && isTarget !== Boolean(row.change))) return;
-            const before = columns.slice(0, Math.max(0, columns.findIndex(({column}) => column.type === "message")));
+            const before = columns.slice(
+                0,
+                Math.max(
+                    0,
+                    columns.findIndex(({column}) => column.type === "message"),
+                ),
+            );
             const left = before.reduce((sum, {width}) => sum + width + pictureSizes.cellGap, place.left);
             this.spots.set(owner.box, [owner.x + left, owner.y + place.top + line / 2]);
         });
@@ -241,7 +263,8 @@ class PictureStage {
      * @returns {boolean} whether both ends are on the stage
      */
     drawMove(move, frame, wires, flight) {
-        const planOf = (/** @type {string} */ name) => this.plan.boxes.find(({box}) => box === this.cast.boxOf.get(name));
+        const planOf = (/** @type {string} */ name) =>
+            this.plan.boxes.find(({box}) => box === this.cast.boxOf.get(name));
         const hasChanged = (/** @type {PictureBoxPlan} */ plan) =>
             plan?.box.tables.some((table) => frame.tables.get(table).rows.some(({change}) => change));
         const from = planOf(move.from);
@@ -279,7 +302,10 @@ class PictureStage {
  * @param {PicturePoint[]} points
  */
 const pictureLine = (name, points) =>
-    pictureShape("polyline", {class: name, points: points.map(([x, y]) => `${x.toFixed(2)},${y.toFixed(2)}`).join(" ")});
+    pictureShape("polyline", {
+        class: name,
+        points: points.map(([x, y]) => `${x.toFixed(2)},${y.toFixed(2)}`).join(" "),
+    });
 
 /** @param {PicturePoint[]} route */
 function pictureArrowHead(route) {

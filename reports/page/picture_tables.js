@@ -6,7 +6,7 @@
  * @property {"added" | "changed" | "removed"} [change] What happened to it since the frame before.
  * @property {string[]} [was] The cells of a changed row in the frame before.
  * @typedef {{rows: PictureRow[], count: number}} PictureRows The rows worth showing, and how many there are.
- * @typedef {{table: PictureTable, message: string, change: string}} PictureRowEvent
+ * @typedef {{table: PictureTable, key: string, message: string, change: string}} PictureRowEvent
  */
 
 const pictureMostRows = 8;
@@ -37,7 +37,7 @@ class PictureTables {
             state.isDirty = true;
             const {table, rows} = state;
             const note = (/** @type {PictureRow} */ row, /** @type {string} */ change) =>
-                events.push({table, message: pictureMessageOf(this.cast, table, row), change});
+                events.push({table, key: row.cells[0], message: pictureMessageOf(this.cast, table, row), change});
             const remove = (/** @type {PictureRow} */ row) => {
                 row.change = "removed";
                 state.removed += 1;
@@ -126,7 +126,8 @@ function pictureAge(about, table, cell, {clockStep, at_us}) {
     if (!/^-?\d+$/.test(cell)) return 0;
     /** @type {Record<string, any>[]} */
     const clocks = about.broker_clock ?? [];
-    const {ahead_us = 0, gains_ppm = 0} = clocks.findLast(({node, from}) => node === table.node && from <= clockStep) ?? {};
+    const {ahead_us = 0, gains_ppm = 0} =
+        clocks.findLast(({node, from}) => node === table.node && from <= clockStep) ?? {};
     const now = Math.floor((at_us + ahead_us + (at_us * gains_ppm) / 1e6) / 1000);
     return Math.max(0, now - Number(cell)) * 1000;
 }

@@ -70,7 +70,7 @@ const run_link = (run, label = run) => el("a", {class: "run", href: `#focus=${en
  */
 const view = {
     trial: null,
-    state: {step: 0, focus: "", lane: "", filter: "", only: "", detail: "", scale: "", theme: "", try: ""},
+    state: {step: 0, focus: "", lane: "", filter: "", only: "", detail: "", scale: "", theme: "", try: "", view: ""},
     listeners: [],
 
     /** Calls back with the state and the names of what changed. */
