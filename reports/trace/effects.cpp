@@ -28,9 +28,13 @@ std::string counted_event(const Trace& trace) {
 void derive_effects(Trace& trace) {
     const std::string event = counted_event(trace);
     for (TraceStep& step : trace.steps) {
-        const bool is_counted = !event.empty() && letters_of(step.what) == event;
+        // `Charged`, `row in payments`, or `row in payments (Charged)`.
+        std::string_view what = step.what;
+        if (constexpr std::string_view row = "row in "; what.starts_with(row))
+            what.remove_prefix(what.ends_with(')') ? what.rfind('(') + 1 : row.size());
+        const bool is_counted = !event.empty() && letters_of(what) == event;
         if (step.kind == "ReplyStored" || step.kind == "TookEffect" ||
-            (step.kind == "Stored" && is_counted))
+            ((step.kind == "Stored" || step.kind == "RowChanged") && is_counted))
             step.meaning = "effect";
     }
 }

@@ -247,7 +247,12 @@ void Backstage::count_rows(std::string_view table, const EventKind& kind, const 
     std::vector<RowEvent>& events = table_named(table, "counts_as() names").counts_as;
     const PromiseBook::Channel channel = meet(kind).channel;
     if (std::ranges::count(events, channel, &RowEvent::channel) == 0)
-        events.push_back({channel, value});
+        events.push_back({channel, value, kind.name});
+}
+
+std::string_view Backstage::event_of_rows(std::size_t table) const {
+    const std::vector<RowEvent>& events = tables_[table].counts_as;
+    return events.empty() ? std::string_view() : events.front().name;
 }
 
 void Backstage::add_promise(const PromiseTerms& terms) {

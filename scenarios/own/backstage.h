@@ -90,6 +90,8 @@ public:
     void add_table(const std::string& name);
     /// `value` stands for the event in promises that look at it.
     void count_rows(std::string_view table, const EventKind& kind, const void* value);
+    /// The event that a new row of this table counts as. Empty if there is none.
+    std::string_view event_of_rows(std::size_t table) const;
     /// Of the failovers that this trial may have.
     Duration longest_lag(std::string_view server) const;
     void declare(DeclaredSetting setting) { declared_.settings.push_back(std::move(setting)); }
@@ -151,6 +153,7 @@ private:
     struct RowEvent {
         PromiseBook::Channel channel = 0;
         const void* value = nullptr;
+        std::string_view name = {};
     };
     struct Table {
         std::string name;

@@ -117,11 +117,14 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
 
 sim::Name DatabaseServer::title(RowChange change, std::size_t table) {
     sim::Name& name = names_[table].titles[static_cast<std::size_t>(change)];
-    if (name == sim::Name::none)
-        name =
-            world().intern(fmt::format("{}row in {}", row_changes[static_cast<std::size_t>(change)],
-                                       tables().schema.tables[table].name));
-    return name;
+    if (name != sim::Name::none) return name;
+    const std::string_view adjective = row_changes[static_cast<std::size_t>(change)];
+    std::string text = fmt::format("{}row in {}", adjective, tables().schema.tables[table].name);
+    // Nothing else in a trace shows that this row is the event which the promises count.
+    if (const std::string_view event = backstage_.event_of_rows(table);
+        adjective.empty() && !event.empty())
+        text += fmt::format(" ({})", event);
+    return name = world().intern(text);
 }
 
 std::optional<RowChanged> DatabaseServer::packed(RowChange change, std::size_t table,

@@ -77,6 +77,12 @@ TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
     for (const Json& each : lessons) {
         const Json data = data_of("site/" + each["file"].get<std::string>());
         EXPECT_LE(data["trials"][0]["messages"], 2) << each["name"];
+        for (const Json& trial : data["trials"]) {
+            const Json& steps = trial["trace"]["steps"];
+            const auto effects = std::ranges::count_if(
+                steps, [](const Json& step) { return step.value("meaning", "") == "effect"; });
+            EXPECT_GE(effects, 2 * trial["twice"].get<int>()) << each["name"];
+        }
         std::vector<std::string> arguments = arguments_of(data["proof"]["command"]);
         arguments.emplace_back("--json");
         const Finished proof = run(arguments);

@@ -71,7 +71,8 @@ Ran run(const Scripted::Script& script, DatabaseOptions options = {}) {
             .rows = {}};
     for (const sim::Step& step : result.recording->steps) {
         const model::Line line = model::StepContext{*result.recording, step}.line();
-        if (line.what.ends_with("row in marks")) ran.rows.push_back(line.what + ": " + line.detail);
+        const std::string what = line.what.substr(0, line.what.find(" (Marked)"));
+        if (what.ends_with("row in marks")) ran.rows.push_back(what + ": " + line.detail);
     }
     return ran;
 }
