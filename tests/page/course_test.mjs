@@ -3,7 +3,7 @@
 //     node tests/page/course_test.mjs CHROMIUM REDELIVER AXE.js FOLDER [--short]
 //
 // The pages go into FOLDER. --short takes three lessons, only the first of them on the small screens, and tries
-// only two crash points in each.
+// only one crash point and one switch in each.
 
 import assert from "node:assert/strict";
 import {execFileSync} from "node:child_process";
@@ -222,16 +222,16 @@ class Reader {
                 crashes.map(({trial}, index) => (index < count ? outcomeOf(trials[trial]) : "?")),
                 `${this.name}: the strip after ${count} clicks`,
             );
-        const tried = isShort ? crashes.slice(0, 2) : crashes;
+        const tried = isShort ? crashes.slice(0, 1) : crashes;
         for (const [index, {trial}] of tried.entries()) {
             await expectUncovered(index);
             await this.tab.value(`document.querySelectorAll(".step")[${index}].scrollIntoView({block: "nearest"})`);
             await this.change(`.step:nth-child(${index + 1})`, trial);
         }
-        if (crashes.length > 0) await this.change(".baseline", forms[0].calm);
+        if (crashes.length > 0 && !isShort) await this.change(".baseline", forms[0].calm);
 
         let current = forms[0];
-        for (const form of [...forms.slice(1), forms[0]])
+        for (const form of [...forms.slice(1, isShort ? 2 : undefined), forms[0]])
             for (const [index, choice] of form.options.entries()) {
                 if (current.options[index] === choice) continue;
                 const wanted = current.options.map((each, place) => (place === index ? choice : each)).join();
@@ -240,7 +240,7 @@ class Reader {
             }
         await expectUncovered(tried.length);
 
-        for (const [position, {value, trial}] of (slider ?? []).entries()) {
+        for (const [position, {value, trial}] of (slider ?? []).slice(0, isShort ? 2 : undefined).entries()) {
             await this.tab.choose(".dial input", String(position));
             await this.watch("slider", trial);
             const [shown, redone, wait] = await this.all(".reading strong", "each.textContent");
@@ -274,7 +274,8 @@ class Reader {
     async runAxe(where, scheme) {
         await this.prefer(scheme);
         await this.tab.value(`if (!window.axe) {${read(axe)}}; undefined`);
-        const {violations} = await this.tab.value(`axe.run(document, {resultTypes: ["violations"]})`);
+        // axe cannot preload a style sheet from file://.
+        const {violations} = await this.tab.value(`axe.run(document, {resultTypes: ["violations"], preload: false})`);
         for (const {id, nodes} of violations)
             this.note(`${where}, ${scheme}`, nodes.map(({html, failureSummary}) => `axe ${id}: ${html}\n${failureSummary}`));
     }
