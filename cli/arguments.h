@@ -7,6 +7,7 @@
 #include "cli/bench.h"
 #include "cli/explain.h"
 #include "cli/explore.h"
+#include "cli/grade.h"
 #include "cli/init.h"
 #include "cli/lesson.h"
 #include "cli/list.h"
@@ -35,7 +36,7 @@ struct NothingWanted {
 using Command = std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
                              ExplainOptions, ExploreOptions, ReportOptions, BenchOptions,
                              ServeOptions, SweepOptions, TestOptions, LessonOptions, CourseOptions,
-                             VersionOptions, HelpWanted, NothingWanted>;
+                             GradeOptions, VersionOptions, HelpWanted, NothingWanted>;
 
 /// What the arguments ask for. Throws UsageError.
 Command parse_arguments(int argc, const char* const* argv);

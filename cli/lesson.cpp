@@ -11,7 +11,9 @@
 #include <fmt/format.h>
 
 #include "cli/errors.h"
+#include "cli/exercises/exercise.h"
 #include "cli/files.h"
+#include "cli/grade.h"
 #include "cli/inputs.h"
 #include "cli/lesson_files.h"
 #include "cli/traced_case.h"
@@ -57,16 +59,20 @@ std::string command_of_proof(const explore::Lesson& lesson) {
 }
 
 void list_lessons(const reports::Course& course, Streams& streams) {
-    reports::Columns table({{}, {}});
+    reports::Columns table({{}, {}, {}});
     std::string chapter;
     for (const explore::Lesson& each : course.lessons) {
         if (std::exchange(chapter, each.chapter) != each.chapter)
             table.add_line(chapter, reports::Tone::strong);
-        table.add({{"  " + each.name}, {each.title}});
+        const bool has_exercise = exercises::find_exercise(each.name) != nullptr;
+        table.add({{"  " + each.name}, {has_exercise ? "*" : ""}, {each.title}});
     }
+    table.add_line("Lab", reports::Tone::strong);
+    table.add({{"  lab"}, {"*"}, {exercises::find_exercise("lab")->title}});
     streams.out.print(table.render(streams.look) +
                       "\n'redeliver lesson NAME' runs one here, and 'redeliver course --out DIR' "
-                      "writes all as a site.\n");
+                      "writes all as a site.\n"
+                      "* has an exercise: redeliver lesson NAME --exercise DIR\n");
 }
 
 const explore::Lesson& lesson_named(const reports::Course& course, const std::string& name) {
@@ -75,6 +81,9 @@ const explore::Lesson& lesson_named(const reports::Course& course, const std::st
         if (each.name == name) return each;
         names.emplace_back(each.name);
     }
+    if (exercises::find_exercise(name) != nullptr)
+        throw UsageError(
+            fmt::format("{0} is only an exercise; run: redeliver lesson {0} --exercise DIR", name));
     throw UsageError(
         fmt::format("there is no lesson '{}'{}", name, scenarios::json::advice(name, names)));
 }
@@ -93,6 +102,8 @@ void await_enter(const explore::CourseWords& words, Streams& streams) {
 }  // namespace
 
 ExitCode lesson(const LessonOptions& options, Streams& streams) {
+    if (options.exercise)
+        return write_exercise(*options.lesson, *options.exercise, options.language, streams);
     const bool has_file = options.lesson && is_file(*options.lesson);
     const reports::Course all =
         has_file ? read_single_lesson(*options.lesson) : read_course(options.lessons);

@@ -13,6 +13,9 @@ struct LessonOptions {
     std::optional<std::string> lesson;
     /// A folder of lesson files, in place of the built-in ones.
     std::optional<std::string> lessons;
+    /// Where to write the lesson's exercise, in place of running the lesson.
+    std::optional<std::string> exercise;
+    std::optional<std::string> language;
 };
 
 struct CourseOptions {

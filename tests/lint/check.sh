@@ -107,7 +107,8 @@ installed "$here/requirements.txt" install_python_tools
 judge clang-tidy "$bin/python" "$here/tidy.py" "$bin/clang-tidy" "$tools/passed" -- "${cpp[@]}"
 judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}"
 judge "ruff format" "$bin/ruff" format --quiet --diff --config "$here/ruff.toml" -- "${python[@]}"
-judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
+# The starters of exercises import the client that lies beside them.
+MYPYPATH=scenarios/exercises judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
 judge eslint "$node/eslint" --config "$tools/eslint.config.mjs" -- "${javascript[@]}"
 judge tsc check_types_of_javascript -- "${typed_javascript[@]}"
 judge shellcheck "$bin/shellcheck" --external-sources -- "${shell[@]}"

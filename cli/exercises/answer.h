@@ -1,0 +1,33 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "cli/exercises/exercise.h"
+
+namespace redeliver::cli::exercises {
+
+/// The one file that a student hands in for an exercise.
+struct Answer {
+    std::string file;  ///< Its name, without the folder.
+    std::string text = {};
+    const Language* language = nullptr;  ///< Null for a story.
+};
+
+/// What every check of a class runs under.
+struct Conditions {
+    /// Chooses the seeds for stories.
+    std::uint64_t seed = 1;
+    /// For one check, in real time.
+    std::chrono::seconds time_limit{60};
+    /// Called while a check runs. It may throw to end the check.
+    std::function<void()> attend = [] {};
+};
+
+/// Why a check failed. Nothing if it passed.
+using Failure = std::optional<std::string>;
+
+}  // namespace redeliver::cli::exercises

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cli/exercises/marks.h"
+#include "reports/text/look.h"
+
+/// The results of a class. It has at least one student, and all have marks for the same exercises.
+namespace redeliver::cli::exercises {
+
+struct Student {
+    std::string folder;
+    std::vector<Marks> marks = {};
+};
+
+/// Why the student lost points, one line for each reason.
+std::string reason_lines(const Student& student, const reports::Look& look);
+
+/// A column for each exercise, or for each part if there is only one exercise.
+std::string class_table(std::span<const Student> students, const reports::Look& look);
+
+/// A row for each student: the points for every part, the total, the maximum and the reasons.
+std::string class_csv(std::span<const Student> students);
+
+}  // namespace redeliver::cli::exercises

@@ -1,0 +1,73 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/json/value.h"
+#include "scenarios/story/embedded.h"
+
+namespace redeliver::scenarios {
+
+/// The files of scenarios/exercises/: exercises by their names, and code by its whole file name.
+std::span<const EmbeddedFile> embedded_exercises();
+
+}  // namespace redeliver::scenarios
+
+/// Exercises and their grading. docs/exercises.md describes the files.
+namespace redeliver::cli::exercises {
+
+/// A requirement on an answer. It is met if all of its checks pass.
+struct Part {
+    std::string name = {};
+    std::uint64_t points = 0;
+    std::string text = {};
+    /// Students do not see them. story_check.cpp and worker_check.cpp read them.
+    std::vector<scenarios::json::Value> checks = {};
+};
+
+struct Exercise {
+    std::string name = {};
+    std::string title = {};
+    std::vector<std::string> task = {};  ///< Paragraphs of Markdown.
+    /// The broken story that the student gets. Without one, the student gets a worker.
+    std::optional<scenarios::json::Value> story = {};
+    /// The settings that are taken from the student's story.
+    std::vector<std::string> may_change = {};
+    /// The values that all checks share. A check's own values override them.
+    scenarios::json::Value grading = {};
+    /// What the starter already gets right. An answer that breaks it earns no points.
+    std::optional<Part> keeps = {};
+    std::vector<Part> parts = {};
+
+    std::uint64_t points() const;
+};
+
+struct Language {
+    std::string_view name;
+    std::string_view ending;
+    std::string_view interpreter;
+};
+
+/// The first is the default.
+std::span<const Language> languages();
+
+/// In the order of the lessons.
+const std::vector<Exercise>& all_exercises();
+/// Null if there is no such exercise.
+const Exercise* find_exercise(std::string_view name);
+
+/// A starter or a client: `lab.py`, `client.mjs`.
+std::string_view code_file(std::string_view name);
+
+/// Copies the members of `changes` into `object`. Objects are merged, and other values replaced.
+void merge(scenarios::json::Value& object, const scenarios::json::Value& changes);
+
+/// The value of a setting such as `worker.claim` in a story. Null if the story does not have it.
+const scenarios::json::Value* setting_in(const scenarios::json::Value& story,
+                                         std::string_view path);
+
+}  // namespace redeliver::cli::exercises

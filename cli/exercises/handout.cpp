@@ -1,0 +1,83 @@
+#include "cli/exercises/handout.h"
+
+#include <fmt/format.h>
+
+#include "reports/text/words.h"
+#include "scenarios/catalog/settings.h"
+#include "scenarios/format/codec.h"
+#include "sim/ensure.h"
+
+namespace redeliver::cli::exercises {
+
+namespace {
+
+std::string story_instructions(const Exercise& exercise, const Answer& starter) {
+    std::string text = fmt::format(
+        "Edit `{0}`. To see what happens, run:\n\n"
+        "    redeliver run {0} --no-hints\n"
+        "    redeliver replay {0} --seed 1\n\n"
+        "The grader takes only these settings from your file, and needs all of them. It uses its "
+        "own messages, faults and promises, so a story that passes here may still lose points. "
+        "Add faults to test your design.\n\n"
+        "| setting | allowed |\n| --- | --- |\n",
+        starter.file);
+    const scenarios::Scenario story = scenarios::read_scenario(starter.text, starter.file);
+    for (const std::string& path : exercise.may_change) {
+        const scenarios::Setting* const setting = scenarios::find_setting(story, path);
+        sim::ensure(setting != nullptr, "an exercise lets students change settings that exist");
+        text += fmt::format("| `{}` | {} |\n", path, setting->allowed);
+    }
+    const auto* const kind = setting_in(*exercise.story, "kind");
+    return text + fmt::format("\n`redeliver list {} --settings` explains them.\n",
+                              kind == nullptr ? "chat" : kind->text);
+}
+
+std::string worker_instructions(const Exercise& exercise, const Answer& starter) {
+    const auto option = [&](std::string_view key) {
+        return reports::shell_word(exercise.grading.find(key)->text);
+    };
+    return fmt::format(
+        "Edit `{0}`. The grader takes only this file, and uses its own `{1}`. You need no Redis "
+        "and no packages. To test your worker, run:\n\n"
+        "    redeliver test --first --restart --message {2} --effects-in {3} -- {4} {0} "
+        "'{{name}}'\n\n"
+        "If its connection to Redis breaks, your worker may exit. It is then restarted.\n",
+        starter.file, client_file(*starter.language), option("message"), option("effects_in"),
+        starter.language->interpreter);
+}
+
+}  // namespace
+
+std::vector<Answer> starters_of(const Exercise& exercise) {
+    if (exercise.story)
+        return {{.file = exercise.name + ".json", .text = scenarios::json::print(*exercise.story)}};
+    std::vector<Answer> starters;
+    for (const Language& language : languages()) {
+        const std::string file = exercise.name + std::string(language.ending);
+        starters.push_back(
+            {.file = file, .text = std::string(code_file(file)), .language = &language});
+    }
+    return starters;
+}
+
+std::string sheet_file(const Exercise& exercise) { return exercise.name + ".md"; }
+
+std::string task_sheet(const Exercise& exercise, const Answer& starter) {
+    std::string text = fmt::format("# {}\n\n", exercise.title);
+    for (const std::string& paragraph : exercise.task) text += paragraph + "\n\n";
+    text += "## Points\n\n| part | points | what must be true |\n| --- | --- | --- |\n";
+    for (const Part& part : exercise.parts)
+        text += fmt::format("| {} | {} | {} |\n", part.name, part.points, part.text);
+    if (exercise.keeps)
+        text += fmt::format("\nThis is true now. If you break it, you get no points: *{}*\n",
+                            exercise.keeps->text);
+    return text + "\n## What to do\n\n" +
+           (exercise.story ? story_instructions(exercise, starter)
+                           : worker_instructions(exercise, starter));
+}
+
+std::string client_file(const Language& language) {
+    return "client" + std::string(language.ending);
+}
+
+}  // namespace redeliver::cli::exercises

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/exercises/answer.h"
+
+namespace redeliver::cli::exercises {
+
+/// The broken files that a student can start from: one story, or a worker in each language.
+std::vector<Answer> starters_of(const Exercise& exercise);
+
+/// `lab.md`
+std::string sheet_file(const Exercise& exercise);
+/// The task sheet in Markdown, for the student who gets this starter.
+std::string task_sheet(const Exercise& exercise, const Answer& starter);
+
+/// `client.py`
+std::string client_file(const Language& language);
+
+}  // namespace redeliver::cli::exercises

@@ -1,0 +1,53 @@
+#include "cli/exercises/marks.h"
+
+#include <fmt/format.h>
+
+#include <numeric>
+
+#include "cli/exercises/story_check.h"
+#include "cli/exercises/worker_check.h"
+#include "scenarios/json/bad_input.h"
+
+namespace redeliver::cli::exercises {
+
+namespace {
+
+Failure check_part(const Exercise& exercise, const Part& part, const Answer& answer,
+                   const Conditions& conditions) {
+    const auto run = exercise.story ? check_story : check_worker;
+    for (const scenarios::json::Value& check : part.checks)
+        if (Failure failure = run(exercise, check, answer, conditions)) return failure;
+    return {};
+}
+
+}  // namespace
+
+std::uint64_t Marks::total() const {
+    return std::accumulate(points.begin(), points.end(), std::uint64_t{0});
+}
+
+Marks no_points(const Exercise& exercise, const std::string& reason) {
+    return {.exercise = &exercise,
+            .points = std::vector<std::uint64_t>(exercise.parts.size()),
+            .reasons = {reason}};
+}
+
+Marks grade_answer(const Exercise& exercise, const Answer& answer, const Conditions& conditions) {
+    try {
+        if (exercise.keeps)
+            if (const Failure failure = check_part(exercise, *exercise.keeps, answer, conditions))
+                return no_points(exercise, fmt::format("{}. Required for any points: {}", *failure,
+                                                       exercise.keeps->text));
+        Marks marks{.exercise = &exercise};
+        for (const Part& part : exercise.parts) {
+            const Failure failure = check_part(exercise, part, answer, conditions);
+            marks.points.push_back(failure ? 0 : part.points);
+            if (failure) marks.reasons.push_back(fmt::format("part {}: {}", part.name, *failure));
+        }
+        return marks;
+    } catch (const scenarios::BadInput& error) {
+        return no_points(exercise, error.what());
+    }
+}
+
+}  // namespace redeliver::cli::exercises

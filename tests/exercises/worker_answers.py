@@ -1,0 +1,78 @@
+"""Known answers to the exercises with code: edits to a starter, and the parts that they earn."""
+
+REPLY = '        post("/replies", {"run": run, "reply": reply})\n'
+KEY = (REPLY, REPLY.replace("})", "}, idempotency_key=run)"))
+CLAIM = (
+    "    streams = ",
+    """    if claimed := redis("XAUTOCLAIM", STREAM, GROUP, NAME, 30000, 0, "COUNT", 1)[1]:
+        return claimed
+    streams = """,
+)
+MARK_FIRST = (
+    REPLY,
+    f'        if redis("SET", "seen:" + run, 1, "NX"):\n    {REPLY}',
+)
+ACK_FIRST = (
+    '    run = fields["run"]\n',
+    '    run = fields["run"]\n    redis("XACK", STREAM, GROUP, entry_id)\n',
+)
+
+
+def dead_letter(deliveries):
+    return (
+        "        print(error)\n",
+        f"""        if redis("XPENDING", STREAM, GROUP, entry_id, entry_id, 1)[0][3] >= {deliveries}:
+            redis("MULTI")
+            redis("SET", "status:" + run, "failed")
+            redis("XADD", "runs:dead", "*", "run", run)
+            redis("XACK", STREAM, GROUP, entry_id)
+            redis("EXEC")
+""",
+    )
+
+
+NODE_LAB = [
+    ("{run, reply})", "{run, reply}, run)"),
+    (
+        "    const streams = ",
+        """    const [, claimed] = await redis("XAUTOCLAIM", STREAM, GROUP, NAME, 30000, 0, "COUNT", 1);
+    if (claimed.length > 0) return claimed;
+    const streams = """,
+    ),
+    (
+        "        console.log(error.message);\n",
+        """        const [row] = await redis("XPENDING", STREAM, GROUP, entryId, entryId, 1);
+        if (row[3] >= 3) {
+            await redis("MULTI");
+            await redis("SET", `status:${run}`, "failed");
+            await redis("XADD", "runs:dead", "*", "run", run);
+            await redis("XACK", STREAM, GROUP, entryId);
+            await redis("EXEC");
+        }
+""",
+    ),
+]
+
+WORKER_ANSWERS = {
+    "lab.py": {
+        "starter": ([], ["ack", "share"]),
+        "repair": ([KEY, CLAIM, dead_letter(3)], "all"),
+        "gives-up-at-once": ([KEY, CLAIM, dead_letter(1)], []),
+        "marks-first": ([MARK_FIRST, CLAIM], []),
+        "acknowledges-first": ([KEY, ACK_FIRST], []),
+    },
+    "lab.mjs": {
+        "starter": ([], ["ack", "share"]),
+        "repair": (NODE_LAB, "all"),
+    },
+    "fresh-key.py": {
+        "starter": ([], []),
+        "repair": ([("os.urandom(16).hex()", 'fields["order"]')], "all"),
+        "entry-id": ([("os.urandom(16).hex()", "entry_id")], ["retry"]),
+        "customer": ([("os.urandom(16).hex()", 'fields["customer"]')], []),
+    },
+    "fresh-key.mjs": {
+        "starter": ([], []),
+        "repair": ([("randomUUID())", "fields.order)")], "all"),
+    },
+}
