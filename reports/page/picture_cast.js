@@ -108,7 +108,8 @@ class PictureCast {
             if (column.values.size < pictureMostValues && value !== "" && value !== "null") column.values.add(value);
             if (old && old[0] === cells[0] && old[column.index] !== value) column.changes += 1;
             // An entry that is never delivered gets its name from the step that published it.
-            if (column.type === "message" && !old && step.meaning === "published" && step.about)
+            const isEntry = step.meaning === "published" || step.meaning === "dead_lettered";
+            if (column.type === "message" && !old && isEntry && step.about)
                 if (!this.messages.has(value)) this.messages.set(value, step.about);
         }
     }

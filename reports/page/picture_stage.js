@@ -183,7 +183,9 @@ class PictureStage {
         const {rows: known, count} = frame.tables.get(table);
         const isSubject = (/** @type {PictureRow} */ row) =>
             pictureMessageOf(this.cast, table, row) === frame.values.message;
-        const rows = pictureLatestRows(known, plan.lines * across, (row) => row.change || isSubject(row));
+        const rows = pictureLatestRows(known, plan.lines * across, (row) => row.change || isSubject(row)).slice();
+        // A database sorts its rows by key, but a queue of messages reads as the order in which they came.
+        if (plan.across) rows.sort((a, b) => a.arrival - b.arrival);
 
         const title = pictureElement("title", owner.box.zone === "loose" ? "" : table.label);
         if (count > rows.length)
@@ -274,7 +276,7 @@ class PictureStage {
             to = this.plan.boxes.find((plan) => plan.box.zone === "loose" && hasChanged(plan)) ?? to;
         if (!from || !to || from === to) return false;
 
-        const [start, end] = [this.spots.get(from.box), this.spots.get(to.box)];
+        const [start, end] = [this.spots.get(from.box), move.sign && !hasChanged(to) ? null : this.spots.get(to.box)];
         const route = pictureRoute(this.plan, from, to, start, end);
         wires.append(pictureLine("picture-arrow", route), pictureArrowHead(route));
         if (!flight) return true;

@@ -4,6 +4,7 @@
  * @typedef {object} PictureRow
  * @property {string[]} cells
  * @property {"added" | "changed" | "removed"} [change] What happened to it since the frame before.
+ * @property {number} [arrival] Rows are numbered in the order in which they were added.
  * @property {string[]} [was] The cells of a changed row in the frame before.
  * @typedef {{rows: PictureRow[], count: number}} PictureRows The rows worth showing, and how many there are.
  * @typedef {{table: PictureTable, key: string, message: string, change: string}} PictureRowEvent
@@ -15,6 +16,7 @@ class PictureTables {
     /** @param {PictureCast} cast */
     constructor(cast) {
         this.cast = cast;
+        this.arrivals = 0;
         /** Removed rows stay in `rows` until the next snapshot, so that it can show them leave. */
         this.states = new Map(
             cast.tables.map((table) => [
@@ -48,13 +50,13 @@ class PictureTables {
                 const at = state.removed ? pictureLivingIndex(rows, place) : place;
                 const old = rows[at];
                 if (kind === "replace" && old?.cells[0] === cells[0]) {
-                    rows[at] = {cells, change: old.change ?? "changed", was: old.was ?? old.cells};
+                    rows[at] = {...old, cells, change: old.change ?? "changed", was: old.was ?? old.cells};
                     note(rows[at], "changed");
                     continue;
                 }
                 if (kind && old) remove(old);
                 if (!cells) continue;
-                rows.splice(at, 0, {cells, change: "added"});
+                rows.splice(at, 0, {cells, change: "added", arrival: ++this.arrivals});
                 note({cells}, "added");
             }
         }
