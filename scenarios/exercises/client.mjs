@@ -13,7 +13,7 @@ export class WorkError extends Error {}
 
 /**
  * Parses one reply.
- * @param {Buffer} data
+ * @param {any} data The bytes that have arrived, as a Buffer.
  * @param {number} start
  * @returns {{value: any, end: number} | null} Null if the reply is not complete yet.
  */
