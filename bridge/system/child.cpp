@@ -34,10 +34,12 @@ std::vector<char*> addresses(std::vector<std::string>& texts) {
     return all;
 }
 
-std::vector<std::string> environment_with(const std::map<std::string, std::string>& changes) {
+std::vector<std::string> environment_with(const std::map<std::string, std::string>& changes,
+                                          const std::string& removed_prefix) {
     std::vector<std::string> variables;
     for (const char* const* each = environ; *each != nullptr; ++each) {
         const std::string variable = *each;
+        if (!removed_prefix.empty() && variable.starts_with(removed_prefix)) continue;
         if (!changes.contains(variable.substr(0, variable.find('='))))
             variables.push_back(variable);
     }
@@ -89,7 +91,8 @@ Child::Child(const Command& command)
     : output_(command.output == Output::terminal ? open_terminal() : open_pipe()),
       errors_(command.output == Output::two_pipes ? open_pipe() : Channel()) {
     std::vector<std::string> words = command.words;
-    std::vector<std::string> variables = environment_with(command.environment);
+    std::vector<std::string> variables =
+        environment_with(command.environment, command.without_variables);
     const std::vector<char*> word_list = addresses(words);
     const std::vector<char*> variable_list = addresses(variables);
     const Channel& errors = errors_.writer.is_open() ? errors_ : output_;
@@ -100,7 +103,7 @@ Child::Child(const Command& command)
     keeper_ = has_socket ? ::fork() : -1;
     if (keeper_ == 0)
         become_keeper(word_list.data(), variable_list.data(), output_.writer.get(),
-                      errors.writer.get(), ends[1]);
+                      errors.writer.get(), ends[1], command.fence);
     KeeperReport report = {.status = keeper_ < 0 ? errno : EIO};
     ::close(ends[1]);
     while (keeper_ > 0 && ::recv(control_.get(), &report, sizeof report, 0) < 0 && errno == EINTR) {

@@ -13,6 +13,8 @@
 
 namespace redeliver::bridge {
 
+class NetworkFence;
+
 /// A program with every process that it starts. None of them outlives this object or redeliver,
 /// however redeliver ends.
 class Child {
@@ -29,6 +31,10 @@ public:
         /// Added to redeliver's own environment.
         std::map<std::string, std::string> environment = {};
         Output output = Output::one_pipe;
+        /// The program runs inside it, or does not start. Null for the machine's network.
+        const NetworkFence* fence = nullptr;
+        /// A prefix such as `AWS_`. Inherited variables that start with it are removed.
+        std::string without_variables = {};
     };
 
     /// The exit code or the signal.
@@ -62,6 +68,8 @@ public:
 
     /// Signals all of its processes.
     void signal(int number) const;
+    /// The process group of the program, which its children usually share.
+    pid_t group() const { return program_; }
     /// Nothing while the program runs.
     std::optional<End> end();
     /// Kills all of its processes. Returns false if any survives, like one behind sudo.

@@ -15,6 +15,8 @@
 #include <cerrno>
 #include <csignal>
 
+#include "bridge/system/network_fence.h"
+
 namespace redeliver::bridge {
 namespace {
 
@@ -70,8 +72,8 @@ bool reap(int program, bool& has_ended) {
 
 }  // namespace
 
-void become_keeper(char* const* words, char* const* variables, int output, int errors,
-                   int control) {
+void become_keeper(char* const* words, char* const* variables, int output, int errors, int control,
+                   const NetworkFence* fence) {
     // Signals for redeliver's process group or name must not end the keeper before its work.
     ::sigset_t signals;
     ::sigfillset(&signals);
@@ -80,6 +82,11 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::setsid();
     ::prctl(PR_SET_NAME, "worker-keeper");
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+    if (fence && !fence->enter()) {
+        const KeeperReport failure = {.status = errno};
+        ::send(control, &failure, sizeof failure, MSG_NOSIGNAL);
+        ::_exit(1);
+    }
     ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
     ::dup2(output, STDOUT_FILENO);
     ::dup2(errors, STDERR_FILENO);

@@ -117,10 +117,21 @@ Doing activity_of(const std::string& thread) {
     return Doing::waiting;
 }
 
+/// The folder with the socket tables of the processes' network namespace.
+std::string network_of(const std::vector<pid_t>& processes) {
+    for (const pid_t pid : processes) {
+        std::string folder = fmt::format("/proc/{}/net", pid);
+        // A process that has ended has no tables.
+        if (::access((folder + "/tcp").c_str(), R_OK) == 0) return folder;
+    }
+    return "/proc/net";
+}
+
 /// `socket:[1234]`, or empty if no process has the socket open.
-std::string socket_name(std::uint16_t client_port, std::uint16_t server_port) {
-    for (const char* const table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
-        std::ifstream file(table);
+std::string socket_name(const std::string& network, std::uint16_t client_port,
+                        std::uint16_t server_port) {
+    for (const char* const table : {"/tcp", "/tcp6"}) {
+        std::ifstream file(network + table);
         for (std::string line; std::getline(file, line);) {
             std::istringstream row(line);
             std::vector<std::string> cells(10);
@@ -210,7 +221,8 @@ std::optional<Mapping> mapping_of(pid_t process, std::string_view name) {
 
 std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,
                                    std::uint16_t server_port) {
-    const std::string socket = socket_name(client_port, server_port);
+    const std::string network = network_of(processes);
+    const std::string socket = socket_name(network, client_port, server_port);
     if (socket.empty()) return {};
     bool has_seen_all = true;
     for (const pid_t pid : processes) {
@@ -222,7 +234,7 @@ std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uin
             has_seen_all = has_seen_all && !error;
         }
     }
-    if (!has_seen_all || socket_name(client_port, server_port) != socket) return {};
+    if (!has_seen_all || socket_name(network, client_port, server_port) != socket) return {};
     return false;
 }
 

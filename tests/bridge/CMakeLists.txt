@@ -3,6 +3,7 @@ add_layer_tests(bridge
         child_test.cpp
         database_address_test.cpp
         http_stub_test.cpp
+        network_fence_test.cpp
         page_recorder_test.cpp
         postgres_reader_test.cpp
         process_runner_test.cpp
