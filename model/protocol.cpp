@@ -30,6 +30,7 @@ Table empty_table_for(const Place& place) {
     case Place::Kind::map: return titled("hash", {{"field"}, {"value"}});
     case Place::Kind::value:
     case Place::Kind::topic:
+    case Place::Kind::queue:
     case Place::Kind::stream: break;
     }
     return titled(

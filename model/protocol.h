@@ -33,7 +33,18 @@ public:
 };
 
 /// Faults that need the server's help. The loop injects the others itself.
-enum class ServerFault : std::uint8_t { forgotten, memory_full, failed, slow };
+enum class ServerFault : std::uint8_t {
+    forgotten,
+    memory_full,
+    failed,
+    slow,
+    timed_out,
+    cancelled,
+    restarts,
+    failed_in_part,
+    ignored,
+    delivered_twice
+};
 
 /// The next request of a connection, as the server would treat it now.
 struct Request {
@@ -65,7 +76,7 @@ struct Request {
     std::optional<std::chrono::milliseconds> idle_threshold = {};
     /// It asks for messages in the place where `Broker::publish` puts them, and will not fail.
     bool reads_published = false;
-    /// It makes the worker a member of a consumer group.
+    /// It makes the worker a consumer, or a member of a consumer group.
     bool joins_group = false;
     /// It appends records to a topic.
     bool produces = false;
@@ -73,6 +84,11 @@ struct Request {
     bool continues_transaction = false;
     /// It may touch data that it does not name.
     bool is_script = false;
+    /// The client does not wait for a reply, so holding the request does not hold the client.
+    bool is_unanswered = false;
+    /// It changes when another request takes the place of one that was not executed. A broker's
+    /// push is a request that gives way to what the client sends.
+    std::uint64_t identity = 0;
     std::set<ServerFault> faults = {};
     /// The request with its arguments, for people. Reports show `texts` if this is empty.
     std::string line = {};
@@ -113,7 +129,17 @@ struct Item {
 /// Something in a server that can hold a message or show its effect: a key, a queue, the calls of
 /// one HTTP endpoint.
 struct Place {
-    enum class Kind : std::uint8_t { calls, stream, list, value, map, set, sorted_set, topic };
+    enum class Kind : std::uint8_t {
+        calls,
+        stream,
+        list,
+        value,
+        map,
+        set,
+        sorted_set,
+        topic,
+        queue
+    };
 
     Kind kind = Kind::stream;
     std::string name = {};
@@ -216,6 +242,17 @@ public:
     /// Returns the item that holds the message.
     virtual Item publish(const Fields& fields) = 0;
 
+    /// Whether it knows the state of each message, even of one that a library has published.
+    virtual bool tracks_deliveries() const { return false; }
+    /// Whether it sends messages unasked, and gives no reply to their acknowledgements.
+    virtual bool pushes() const { return false; }
+    /// The process with this port has been paused for longer than the broker waits for it.
+    virtual void client_paused(std::uint16_t /*port*/) {}
+
+    /// When it will next do something about a message by itself.
+    virtual std::optional<sim::WallTime> next_deadline() { return {}; }
+    /// A longer step of the clock would make a client miss the broker's heartbeats.
+    virtual std::optional<std::chrono::milliseconds> longest_time_step() const { return {}; }
     /// False if the server ignores `set_time` and follows the machine's clock.
     virtual bool has_own_clock() = 0;
     /// The broker's clock moves only by this call.

@@ -1,5 +1,6 @@
 #include "bridge/processes/gate.h"
 
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -96,6 +97,14 @@ bool Gate::has_input() const {
     for (const auto& [id, client] : clients_)
         for (const Listener& listener : client.listeners)
             if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    return ::poll(events.data(), events.size(), 0) > 0;
+}
+
+bool Gate::has_input(ClientId client, const model::Protocol& protocol) const {
+    std::vector<::pollfd> events;
+    for (const auto& [id, socket] : sockets_)
+        if (socket.client == client && socket.protocol == &protocol && !socket.has_left)
+            events.push_back({socket.descriptor.get(), POLLIN, 0});
     return ::poll(events.data(), events.size(), 0) > 0;
 }
 
@@ -224,11 +233,13 @@ const model::Request* Gate::request(ConnectionId id) try {
     Socket& socket = sockets_.at(id);
     if (socket.state != State::reading || socket.is_closing) return nullptr;
     const model::Request* const request = socket.protocol->request(id);
-    if (request && socket.number == 0) {
+    if (request && (socket.number == 0 || socket.identity != request->identity)) {
+        socket.identity = request->identity;
         socket.number = ++last_request_;
         socket.asked_at = std::chrono::steady_clock::now();
         socket.skipped = {};
     }
+    if (!request) socket.number = 0;
     if (!request && socket.has_left) {
         socket.is_closing = true;
         send(id, {});
@@ -272,6 +283,17 @@ void Gate::send(ConnectionId id, const model::Response& reply) {
                fmt::format("left more than {} MiB of replies unread, which is the limit",
                            (2 * max_input_bytes) >> 20U));
     if (socket.is_closing && socket.output.empty()) close(id);
+}
+
+void Gate::signal_on_input(ConnectionId id, pid_t group, int signal) {
+    Socket& socket = sockets_.at(id);
+    const int before = std::exchange(socket.signal, signal);
+    if (before == signal) return;
+    const int descriptor = socket.descriptor.get();
+    ::fcntl(descriptor, F_SETSIG, signal);
+    if (before != 0) return;
+    ::fcntl(descriptor, F_SETOWN, -group);
+    ::fcntl(descriptor, F_SETFL, ::fcntl(descriptor, F_GETFL) | O_ASYNC);
 }
 
 void Gate::cut(ConnectionId id) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -67,6 +69,7 @@ public:
     void poll(std::chrono::microseconds timeout, const std::vector<int>& others);
     /// Whether a client has sent something that `poll` has yet to read.
     bool has_input() const;
+    bool has_input(ClientId client, const model::Protocol& protocol) const;
     void add_skipped_time(Moment::duration time);
 
     /// Those whose requests came first come first.
@@ -79,6 +82,9 @@ public:
     void execute(ConnectionId id);
     /// Sends the reply.
     void answer(ConnectionId id);
+    /// The kernel sends this signal to a process group as soon as the client writes. On loopback,
+    /// that is before its system call returns.
+    void signal_on_input(ConnectionId id, pid_t group, int signal);
     /// Resets the connection. A reply that has not been sent is lost.
     void cut(ConnectionId id);
 
@@ -90,6 +96,8 @@ private:
         Descriptor descriptor = Descriptor();
         std::string output = {};
         bool is_closing = false;
+        std::uint64_t identity = 0;
+        int signal = 0;
     };
     struct Listener {
         Descriptor descriptor;

@@ -49,7 +49,7 @@ processes::Record Trial::run() {
         worker.last_turn = 0;
         worker.in_hand.clear();
         worker.is_retrying = worker.must_read_again = worker.has_taken_probe = false;
-        worker.has_seen_outage = false;
+        worker.has_seen_outage = worker.is_armed = false;
         worker.overshoot = 0ms;
         if (worker.child) record_.logs.push_back(worker.log);
         // A read may date from before time was skipped, when its worker still held a lock.
@@ -76,6 +76,7 @@ processes::Record Trial::run() {
     gate.end_outage();
     if (groups) pool.stop(pool.spare());
     record_.has_worker_clock = has_clock();
+    record_.broker_redelivers = broker.tracks_deliveries();
     record_.is_of_producer = setup.is_producer;
     for (const model::Protocol* const protocol : protocols)
         if (protocol->is_cached_by_clients() &&
@@ -138,6 +139,7 @@ void Trial::poll() {
     });
     for (Worker& worker : pool.workers()) std::erase_if(worker.waiting, is_gone);
     if (resumed_) continue_resumed();
+    if (broker.pushes()) catch_writes();
 }
 
 bool Trial::take_turn() {
@@ -154,8 +156,9 @@ bool Trial::take_turn() {
     });
     // All messages but one come at once, so that a worker that takes batches gets one. The last
     // message comes while the workers are busy, except in a log, whose readers fetch ahead anyway.
-    if (!to_publish_.empty() && (groups || to_publish_.size() > 1 || next == turns_.end() ||
-                                 producers_turn_ <= next->worker->last_turn)) {
+    if (!to_publish_.empty() &&
+        (groups || broker.pushes() || to_publish_.size() > 1 || next == turns_.end() ||
+         producers_turn_ <= next->worker->last_turn)) {
         publish_next();
         return true;
     }

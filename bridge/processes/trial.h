@@ -145,7 +145,10 @@ private:
     std::chrono::microseconds trial_time() const;
     bool is_baseline() const { return !plan_.fault && plan_.clock == processes::Clock::stands; }
     /// Whether the broker knows the state of each message.
-    bool is_tracked() const { return groups != nullptr || !setup.publish; }
+    bool is_tracked() const {
+        return groups != nullptr || !setup.publish ||
+               (broker.tracks_deliveries() && !setup.is_producer);
+    }
     bool has_messages() const { return !published_.empty(); }
     static Moment now() { return std::chrono::steady_clock::now(); }
     Moment::duration quiet() const { return now() - moved_; }
@@ -155,6 +158,7 @@ private:
     std::uint32_t add_message(std::uint64_t number, bool is_poison, bool is_expected);
     /// Queues the messages for `publish_next`, or starts the --publish command.
     void publish(const Messages& messages);
+    void publish_first_round();
     bool publishes_late_duplicate();
     bool take_fault(processes::Fault fault, std::string_view step, std::uint32_t number);
     void publish_next();
@@ -175,7 +179,12 @@ private:
                        Worker& worker);
     std::string name_of(const Exchange& exchange, const model::Request& request) const;
 
+    // trial_pushes.cpp: brokers that push messages, and do not answer acknowledgements.
+    void note_push_step(Worker& worker, const processes::Step& step, const model::Request& request);
+    void catch_writes();
+
     // trial_steps.cpp: what a step does to its messages.
+    static processes::Fault fault_of(model::ServerFault fault);
     std::optional<processes::Fault> begin_step(ConnectionId id, Worker& worker,
                                                const model::Request& request, bool is_late);
     void finish_step(ConnectionId id, Worker& worker, const processes::Locations& before,
@@ -317,6 +326,8 @@ private:
     Messages to_publish_;
     /// They are published when an outage is over.
     Messages postponed_;
+    /// They are published when the first message is finished.
+    Messages second_round_;
     Messages published_;
     Messages expected_;
     std::optional<Publisher> publisher_;

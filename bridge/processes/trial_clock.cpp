@@ -98,6 +98,10 @@ void Trial::end_stretch(RecoveryHistory::Result result) {
 Trial::Milliseconds Trial::latest_expiry() {
     const Messages left = unfinished();
     Milliseconds latest = 0ms;
+    // A retry queue or a visibility timeout may outlast the horizon.
+    if (const auto due = broker.next_deadline())
+        latest = std::clamp<Milliseconds>(std::chrono::ceil<Milliseconds>(*due - broker_time_), 0ms,
+                                          31 * 24h);
     for (const model::Place& place : broker.places()) {
         if (place.expires_in <= 10min || place.expires_in > 31 * 24h) continue;
         const auto is_of_finished_message = [&](const auto& each) {
@@ -122,8 +126,9 @@ bool Trial::nudges_blocked_workers(Milliseconds elapsed, Milliseconds end) {
     const auto looks_by_itself = [&](const Worker& worker) {
         return worker.is_served() && !blocks_for_ever(worker);
     };
-    if (!is_tracked() || stretch_->awaited != Awaited::recovery || stretch_->nudges >= 2 ||
-        elapsed < due || std::ranges::any_of(pool.workers(), looks_by_itself))
+    if (!is_tracked() || broker.tracks_deliveries() || stretch_->awaited != Awaited::recovery ||
+        stretch_->nudges >= 2 || elapsed < due ||
+        std::ranges::any_of(pool.workers(), looks_by_itself))
         return false;
     ++stretch_->nudges;
     nudge_ = add_message(numbers.reserve(1), false, false);
@@ -142,6 +147,7 @@ void Trial::advance(Milliseconds least, Milliseconds most) {
     };
     if (groups && std::ranges::any_of(pool.workers(), is_go))
         most = std::min<Milliseconds>(most, 5s);
+    most = std::min(most, broker.longest_time_step().value_or(most));
     const Milliseconds deadline = next_deadline();
     const Milliseconds step = std::min(std::max(deadline, least), most);
     if (!is_skipping()) {
@@ -224,6 +230,8 @@ bool Trial::are_all_asleep() {
 
 Trial::Milliseconds Trial::next_deadline() {
     Moment::duration next = 366 * 24h;
+    if (const auto due = broker.next_deadline())
+        next = std::min<Moment::duration>(next, *due - broker_time_);
     for (const Worker& worker : pool.workers()) {
         if (!worker.is_served()) continue;
         next =

@@ -67,6 +67,11 @@ struct Observations {
     /// A producer has sent a message more than once.
     bool has_resent = false;
 
+    /// With a broker that pushes: the first request that a worker sends it after a delivery, if
+    /// that has no reply. Such a worker can be killed within that write.
+    std::optional<std::string> first_write;
+    bool is_arming_unsafe = false;
+
     /// Whether idle workers wait in a blocking read.
     bool blocks = false;
     /// Whether a worker that does not ask for messages has taken a probe.
@@ -85,8 +90,12 @@ struct Observations {
     std::set<std::string> fatal_outages;
 };
 
-/// A worker joins a consumer group on a server that was not taken for the broker.
-struct OtherBrokerFound : std::exception {};
+/// A worker waits for messages on a server that was not taken for the broker.
+struct OtherBrokerFound : std::exception {
+    explicit OtherBrokerFound(std::string_view server) : name(server) {}
+    /// As `Protocol::name` gives it.
+    std::string name;
+};
 
 /// Everything that outlives a trial.
 struct TrialContext {

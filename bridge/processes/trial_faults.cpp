@@ -36,6 +36,15 @@ void Trial::inject(Fault fault, ConnectionId id, Worker& worker) {
         paused_.emplace(&worker, std::exchange(worker.state, Worker::State::paused));
         skips_in_pause_ = 0;
         if (groups) groups->end_sessions(port_of(worker));
+        if (!broker.pushes()) return;
+        // The delivery is on its way already, so the worker has it when it wakes up.
+        if (!is_executed && gate.request(id)->meaning == model::Request::Meaning::reads) {
+            gate.execute(id);
+            finish_request(id, worker);
+            gate.answer(id);
+        }
+        broker.client_paused(port_of(worker));
+        disturb(worker);
         return;
     case Fault::terminated:
         worker.child->signal(SIGTERM);
@@ -50,6 +59,17 @@ void Trial::inject(Fault fault, ConnectionId id, Worker& worker) {
         server.inject(ServerFault::memory_full, id);
         memory_full_.emplace(now(), record_.steps.size());
         disturb(worker);
+        break;
+    case Fault::timed_out:
+    case Fault::cancelled:
+    case Fault::broker_restarts:
+    case Fault::failed_in_part:
+    case Fault::ignored:
+    case Fault::delivered_twice:
+        for (const ServerFault each : std::set(gate.request(id)->faults))
+            if (fault_of(each) == fault) server.inject(each, id);
+        for (Worker& each : pool.workers())
+            if (each.child && (&each == &worker || fault == Fault::broker_restarts)) disturb(each);
         break;
     case Fault::killed_late:
     case Fault::joined: return hold_request(fault, id, worker);
@@ -187,6 +207,10 @@ void Trial::check_for_exits() {
         if (worker.is_served() &&
             std::ranges::any_of(gate.connections_of(worker.client), has_request))
             continue;
+        if (worker.is_armed && end->signal == SIGKILL) {
+            seen.is_arming_unsafe = true;
+            return repeat("a worker wrote something else before the step of a planned kill");
+        }
         log_event(Event::Kind::ended, worker.name, 0, "exits with " + text(*end));
         moved_ = now();
         const bool was_leaving = worker.state == Worker::State::leaving;
@@ -314,7 +338,8 @@ bool Trial::has_started(Worker& worker) {
                               "{}, and if it needs longer, raise --start-timeout",
                               worker.name, broker.name(), timeout.count(),
                               broker.address_variable()) +
-                      (setup.broker ? "" : "; for a Kafka worker, add --broker kafka") +
+                      (setup.broker ? ""
+                                    : "; for another broker, add --broker kafka, rabbitmq or sqs") +
                       (setup.publish ? "; if it only produces, add --producer" : ""));
     return false;
 }

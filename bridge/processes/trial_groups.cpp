@@ -148,6 +148,7 @@ processes::Messages Trial::missing_effects() const {
     Messages missing;
     for (const std::uint32_t number : expected_) {
         const auto lacks = [&](const auto& place) { return !place.second.contains(number); };
+        if (std::ranges::count(second_round_, number) > 0) continue;
         if (!record_.effects.contains(number) ||
             std::ranges::any_of(record_.effects_by_place, lacks))
             missing.push_back(number);

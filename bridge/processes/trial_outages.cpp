@@ -88,7 +88,7 @@ void Trial::end_outage() {
     for (Worker* const worker : outage.absent) restart(*worker);
     moved_ = now();
     rounds_ = 0;
-    if (!has_lost_data_ && !postponed_.empty()) publish(std::exchange(postponed_, {}));
+    if (!has_lost_data_ && !postponed_.empty()) publish_first_round();
 }
 
 std::size_t Trial::connections_to(const Worker& worker, const model::Protocol& server) const {

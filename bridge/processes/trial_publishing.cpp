@@ -33,7 +33,19 @@ void Trial::name_messages() {
         if (take_fault(Fault::published_twice, processes::publish_step, number))
             postponed_.insert(std::ranges::find(postponed_, number), number);
     begin_idle_outage();
-    if (!outage_ || outage_->server->is_cached_by_clients()) publish(std::exchange(postponed_, {}));
+    if (!outage_ || outage_->server->is_cached_by_clients()) publish_first_round();
+}
+
+/// A push is tested in both ways. The first message comes alone, so that the worker cannot run
+/// ahead. The others come together, as far as the worker's prefetch allows.
+void Trial::publish_first_round() {
+    Messages messages = std::exchange(postponed_, {});
+    if (broker.pushes() && !message.is_ordered() && !poison && !setup.is_producer) {
+        const auto rest = std::ranges::upper_bound(messages, messages.front());
+        second_round_.assign(rest, messages.end());
+        messages.erase(rest, messages.end());
+    }
+    publish(messages);
 }
 
 void Trial::publish(const Messages& messages) {
@@ -84,13 +96,13 @@ void Trial::publish_next() {
     const auto [number, is_poison] = numbers_[index - 1];
     const processes::MessageTemplate& pattern = is_poison ? *poison : message;
     model::Broker::Fields fields = pattern.fields(number);
-    if (!groups && fields.front().first == "@value" && pattern.text().starts_with('{'))
+    if (setup.is_redis() && fields.front().first == "@value" && pattern.text().starts_with('{'))
         throw NotTestable(
             fmt::format("--message: found '{}', expected fields such as 'order=o-{{n}} cents=999', "
                         "because the broker is {}",
                         pattern.text(), broker.name()));
     // It comes first, so that a key of the user's replaces it.
-    if (groups) fields.insert(fields.begin(), {"@key", pattern.partition_key(number)});
+    if (!setup.is_redis()) fields.insert(fields.begin(), {"@key", pattern.partition_key(number)});
     try {
         tracker_.add_item(index, broker.publish(fields));
     } catch (const model::ProtocolViolation& violation) {
@@ -201,7 +213,7 @@ void Trial::learn_publication() {
 
     const auto is_line = [](Kind kind) {
         return kind == Kind::list || kind == Kind::sorted_set || kind == Kind::stream ||
-               kind == Kind::topic;
+               kind == Kind::topic || kind == Kind::queue;
     };
     const auto queued_items = [&](const std::vector<model::Place>& places) {
         std::size_t items = 0;

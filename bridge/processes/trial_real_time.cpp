@@ -132,7 +132,7 @@ void Trial::skip_past_threshold() {
     if (!is_tracked()) return;
     moved_ = now();
     // A worker that blocks for ever looks at old messages only when a new one arrives.
-    if (!will_look && std::ranges::any_of(pool.workers(), &Worker::is_served))
+    if (!will_look && !broker.pushes() && std::ranges::any_of(pool.workers(), &Worker::is_served))
         publish({add_message(numbers.reserve(1), false, false)});
 }
 

@@ -65,10 +65,12 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
         if (connection.protocol == &broker) pool.check_reach(worker, connection);
         if (id > worker.last_connection) pool.add_to_clock(worker, connection);
         worker.last_connection = std::max(worker.last_connection, id);
-        const bool shows_other_broker = setup.is_producer ? request.produces : request.joins_group;
+        const bool shows_other_broker =
+            connection.protocol != &broker &&
+            (setup.is_producer ? request.produces : request.joins_group);
         if (shows_other_broker && !setup.broker && !seen.has_baseline &&
             !(is_tracked() && broker.can_publish()))
-            throw OtherBrokerFound();
+            throw OtherBrokerFound(connection.protocol->name());
         observe_request(worker, request);
         note_read(worker, request, true);
         if (message_count_ == 0 && connection.protocol == &broker && request.role != Role::setup &&

@@ -18,7 +18,7 @@ void Trial::settle() {
     if (!is_skipping() && awaits_readers()) return;
     if (!postponed_.empty()) {
         // A group that is created after its messages may rightly skip them.
-        if (!awaits_listeners()) publish(std::exchange(postponed_, {}));
+        if (!awaits_listeners()) publish_first_round();
         return;
     }
     if (awaits_probe() || is_over_) return;
@@ -34,6 +34,7 @@ void Trial::settle() {
     if (waited_until_ != moved_ && (left.empty() ? awaits_effects() : offers_recovery(left)))
         return;
     if (is_over_ || publishes_late_duplicate()) return;
+    if (!second_round_.empty()) return publish(std::exchange(second_round_, {}));
     waited_until_ = moved_;
     if (checks_for_deafness(left)) return;
     finish(left);

@@ -31,17 +31,23 @@ const Location* delivery_in(const std::vector<Location>& locations) {
     return found == locations.end() ? nullptr : &*found;
 }
 
-Fault fault_of(model::ServerFault fault) {
+}  // namespace
+
+Fault Trial::fault_of(model::ServerFault fault) {
     switch (fault) {
     case model::ServerFault::forgotten: return Fault::forgotten;
     case model::ServerFault::memory_full: return Fault::memory_full;
     case model::ServerFault::failed: return Fault::failed;
+    case model::ServerFault::timed_out: return Fault::timed_out;
+    case model::ServerFault::cancelled: return Fault::cancelled;
+    case model::ServerFault::restarts: return Fault::broker_restarts;
+    case model::ServerFault::failed_in_part: return Fault::failed_in_part;
+    case model::ServerFault::ignored: return Fault::ignored;
+    case model::ServerFault::delivered_twice: return Fault::delivered_twice;
     case model::ServerFault::slow: break;
     }
     return Fault::slow;
 }
-
-}  // namespace
 
 /// Records the step, and returns the fault that is planned for it.
 std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
@@ -90,6 +96,7 @@ std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
         seen.requests.add_inferred(name);
 
     if (first > 0) {
+        note_push_step(worker, step, request);
         exchange.step = step;
         if (is_baseline() && !exchange.is_inferred)
             seen.gap = std::max(seen.gap, std::chrono::ceil<Milliseconds>(now() - last_step_));
@@ -106,11 +113,12 @@ std::optional<Fault> Trial::begin_step(ConnectionId id, Worker& worker,
     const bool needs_undo = fault == Fault::killed_before || fault == Fault::request_lost ||
                             fault == Fault::renamed || fault == Fault::forgotten;
     const bool needs_notice = fault == Fault::memory_full || fault == Fault::failed ||
-                              fault == Fault::slow || is_for_groups(fault);
+                              fault == Fault::slow || is_for_groups(fault) || is_for_queues(fault);
     // The step was early in the baseline. The fault is too late now, and counts as not fired.
     if (is_late && ((needs_undo && !exchange.has_checkpoint) || needs_notice)) return {};
     // A case that was edited by hand may name a fault that this step cannot have.
-    if (is_for_groups(fault) && !traits.server_faults.contains(fault)) return {};
+    if ((is_for_groups(fault) || is_for_queues(fault)) && !traits.server_faults.contains(fault))
+        return {};
     exchange.step = step;
     ahead_.erase(due);
     record_.was_struck = ahead_.empty();

@@ -63,11 +63,12 @@ Value fault_value(const PlannedFault& planned) {
 /// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
 /// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
 /// that are published twice, empty restarts, DEAF and the options for time. Version 5 adds Kafka.
-/// Version 6 adds producers and values from files.
+/// Version 6 adds producers, values from files, brokers with queues, and the fence.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
-    if (setup.is_producer ||
+    if ((!setup.is_redis() && !setup.is_kafka()) || setup.is_isolated ||
+        !setup.allowed_ports.empty() || setup.is_producer ||
         (setup.message + setup.poison.value_or("")).find("@hex=") != std::string::npos)
         return 6;
     if (setup.broker || !setup.topics.empty() ||

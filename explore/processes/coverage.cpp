@@ -133,6 +133,8 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
         "no worker called the HTTP stub");
     add(setup.is_supervised && !usage.was_restarted, "--restart", "no worker exited by itself");
     add(setup.is_kafka() && setup.stream, "--stream", "the broker is Kafka, so use --topic");
+    add(!setup.is_redis() && !setup.is_kafka() && setup.stream, "--stream",
+        "the broker has queues, so use --queue");
     add(setup.publish && setup.stream, "--stream", "--publish decides where messages go");
     add(setup.publish && MessageTemplate(setup.message).fields(1).size() > 1,
         "all of --message but the key", "--publish decides what a message holds");

@@ -34,6 +34,7 @@ EffectPlace::Kind effect_kind(model::Place::Kind kind) {
     case model::Place::Kind::calls: return EffectPlace::Kind::call;
     case model::Place::Kind::stream: return EffectPlace::Kind::stream;
     case model::Place::Kind::topic: return EffectPlace::Kind::topic;
+    case model::Place::Kind::queue: return EffectPlace::Kind::queue;
     case model::Place::Kind::list: return EffectPlace::Kind::list;
     case model::Place::Kind::value:
     case model::Place::Kind::map: return EffectPlace::Kind::counter;
@@ -67,6 +68,7 @@ std::string text(const EffectPlace& place) {
     case EffectPlace::Kind::call: return fmt::format("the calls '{}'", place.name);
     case EffectPlace::Kind::stream: return fmt::format("the stream '{}'", place.name);
     case EffectPlace::Kind::topic: return fmt::format("the topic '{}'", place.name);
+    case EffectPlace::Kind::queue: return fmt::format("the queue '{}'", place.name);
     case EffectPlace::Kind::list: return fmt::format("the list '{}'", place.name);
     case EffectPlace::Kind::counter: return fmt::format("the keys '{}'", place.name);
     case EffectPlace::Kind::member: return fmt::format("the set '{}'", place.name);

@@ -26,7 +26,7 @@ Tally tally_lines(const std::vector<std::string>& lines, const std::vector<std::
 
 /// A place where workers leave a trace of each message.
 struct EffectPlace {
-    enum class Kind : std::uint8_t { call, stream, topic, list, counter, member };
+    enum class Kind : std::uint8_t { call, stream, topic, queue, list, counter, member };
     Kind kind = Kind::stream;
     /// `POST /charges`, `done`, `paid:{}`
     std::string name;

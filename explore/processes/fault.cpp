@@ -26,6 +26,13 @@ constexpr std::array faults = {
               "{} does not get through for a while, and then its worker is killed"},
     FaultInfo{Fault::expelled, "expelled", "its worker is removed from the consumer group at {}"},
     FaultInfo{Fault::joined, "joined", "another worker joins the consumer group during {}"},
+    FaultInfo{Fault::timed_out, "timed out", "the broker closes its worker's channel at {}"},
+    FaultInfo{Fault::cancelled, "cancelled", "the broker cancels its worker's consumer at {}"},
+    FaultInfo{Fault::broker_restarts, "broker restarts", "the broker restarts at {}"},
+    FaultInfo{Fault::failed_in_part, "failed in part", "{} succeeds, but one of its entries fails"},
+    FaultInfo{Fault::ignored, "ignored", "{} succeeds, but deletes nothing"},
+    FaultInfo{Fault::delivered_twice, "delivered twice",
+              "the broker delivers it once more after {}, without any cause"},
     FaultInfo{Fault::short_outage, "short outage", "the server is down for 3 s {}"},
     FaultInfo{Fault::long_outage, "long outage", "the server is down for a minute {}"},
     FaultInfo{Fault::published_twice, "published twice", "it is published a second time {}"},
@@ -62,6 +69,10 @@ std::vector<std::string_view> fault_names() {
 }
 
 bool is_for_groups(Fault fault) { return fault >= Fault::killed_late && fault <= Fault::joined; }
+
+bool is_for_queues(Fault fault) {
+    return fault >= Fault::timed_out && fault <= Fault::delivered_twice;
+}
 
 bool is_new_kind(Fault fault) { return fault >= Fault::short_outage; }
 

@@ -29,6 +29,12 @@ enum class Fault : std::uint8_t {
     killed_late,
     expelled,
     joined,
+    timed_out,
+    cancelled,
+    broker_restarts,
+    failed_in_part,
+    ignored,
+    delivered_twice,
     short_outage,
     long_outage,
     published_twice,
@@ -57,6 +63,8 @@ std::vector<Fault> faults_named(std::string_view name);
 std::vector<std::string_view> fault_names();
 /// Whether only members of a consumer group can have it.
 bool is_for_groups(Fault fault);
+/// Whether only a broker with queues can have it. That broker injects it by itself.
+bool is_for_queues(Fault fault);
 /// Whether it came after the release of commit 41af4f6, whose files must not get it unasked.
 bool is_new_kind(Fault fault);
 

@@ -26,6 +26,12 @@ std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Reco
     case Fault::killed_late:
     case Fault::expelled:
     case Fault::joined:
+    case Fault::timed_out:
+    case Fault::cancelled:
+    case Fault::broker_restarts:
+    case Fault::failed_in_part:
+    case Fault::ignored:
+    case Fault::delivered_twice:
     case Fault::slow: applies = !traits.is_late && traits.server_faults.contains(fault); break;
     case Fault::published_twice:
     case Fault::empty_restart: applies = false; break;

@@ -165,6 +165,8 @@ struct Record {
     bool is_poison_dropped = false;
     /// How long it has held up the messages behind it, if that was too long.
     std::chrono::milliseconds held_up{0};
+    /// Whether the broker itself redelivers what is not acknowledged.
+    bool broker_redelivers = false;
     /// Whether the workers only produce.
     bool is_of_producer = false;
     /// The servers that the workers have used, and whose answers they cache.

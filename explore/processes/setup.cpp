@@ -38,6 +38,12 @@ Setup read_setup(scenarios::json::Reader& in) {
     setup.poison = in.text("poison");
     setup.broker = in.text("broker");
     setup.topics = in.text_list("topics");
+    setup.queues = in.text_list("queues");
+    setup.definitions = in.text("definitions");
+    bool is_isolated = false;
+    in.boolean("isolate", is_isolated);
+    if (is_isolated) setup.is_isolated = true;
+    setup.allowed_ports = in.text_list("allow_ports");
     setup.stream = in.text("stream");
     setup.redis = in.text("redis");
     setup.publish = in.text("publish");
@@ -64,11 +70,18 @@ void write_setup(const Setup& setup, Value& object) {
     put(object, "message", text_value(setup.message));
     put_text("poison", setup.poison);
     put_text("broker", setup.broker);
-    if (!setup.topics.empty()) {
-        Value topics = scenarios::json::list_value();
-        for (const std::string& topic : setup.topics) topics.children.push_back(text_value(topic));
-        put(object, "topics", std::move(topics));
-    }
+    const auto put_texts = [&](const char* key, const std::vector<std::string>& texts) {
+        Value list = scenarios::json::list_value();
+        for (const std::string& text : texts) list.children.push_back(text_value(text));
+        if (!texts.empty()) put(object, key, std::move(list));
+    };
+    put_texts("topics", setup.topics);
+    put_texts("queues", setup.queues);
+    put_text("definitions", setup.definitions);
+    // No file can take the fence down. Only the command line can.
+    if (setup.is_isolated == true)
+        put(object, "isolate", Value{.kind = Value::Kind::boolean, .text = "true"});
+    put_texts("allow_ports", setup.allowed_ports);
     put_text("stream", setup.stream);
     put_text("redis", setup.redis);
     put_text("publish", setup.publish);

@@ -27,10 +27,18 @@ struct Setup {
     std::string message = "order=o-{n}";
     /// What one more message looks like that comes first, and whose work always fails.
     std::optional<std::string> poison = {};
-    /// `redis` or `kafka`. Without it, the workers show which one they use.
+    /// The name of a broker in lower case. Without it, the workers show which one they use.
     std::optional<std::string> broker = {};
     /// `orders` or `orders:3`: topics that exist from the start. Messages go to the first.
     std::vector<std::string> topics = {};
+    /// Queues that exist from the start, with their attributes. Messages go to the first.
+    std::vector<std::string> queues = {};
+    /// A file with the broker's exchanges, queues and policies.
+    std::optional<std::string> definitions = {};
+    /// Whether workers get a network of their own. The default depends on the broker.
+    std::optional<bool> is_isolated = {};
+    /// The ports of this machine that they can reach from there.
+    std::vector<std::string> allowed_ports = {};
     /// Where the messages go; otherwise to the stream that the workers read.
     std::optional<std::string> stream = {};
     /// `real` for a redis-server instead of the modelled broker.
@@ -63,6 +71,7 @@ struct Setup {
     std::optional<std::chrono::seconds> horizon = {};
 
     bool is_kafka() const { return broker == "kafka"; }
+    bool is_redis() const { return !broker || broker == "redis"; }
     bool has_groups() const { return is_kafka() && !is_producer; }
     friend bool operator==(const Setup&, const Setup&) = default;
 };

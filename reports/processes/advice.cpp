@@ -15,6 +15,7 @@ struct Window {
     bool is_about_poison = false;
     bool is_on_kafka = false;
     bool is_of_producer = false;
+    bool broker_redelivers = false;
     bool is_about_registry = false;
 
     bool has(std::initializer_list<Fault> kinds) const {
@@ -91,6 +92,9 @@ std::string_view advice_on_stuck_message(const Window& window) {
     if (window.is_on_kafka)
         return "Retry a record that has failed, or forward it to a retry topic and commit it. A "
                "running consumer never gets it again by itself.";
+    if (window.broker_redelivers)
+        return "Acknowledge or delete every message that is done, including duplicates that you "
+               "skip. After an error, reject the message, so that it comes again.";
     if (window.has({Fault::renamed}))
         return "A worker with a new name does not get the messages of its old name. Have every "
                "worker claim messages that have been idle for too long, or keep names stable "
@@ -107,6 +111,9 @@ std::string_view advice_on_deafness(const Window& window) {
     if (window.faults.empty())
         return "Catch errors for each message inside the consumer loop. Move a message that "
                "always fails to a dead-letter queue.";
+    if (window.has({Fault::timed_out, Fault::cancelled}))
+        return "The connection stays open when the broker closes a channel or cancels a consumer. "
+               "Watch for both, and consume again or exit.";
     return "Catch connection errors inside the consumer loop, reconnect, and subscribe "
            "again. If the loop ends, exit the process so that a supervisor restarts it. If a"
            " library runs the loop, try its latest version.";
@@ -121,7 +128,8 @@ std::string_view advice_for(const processes::Finding& finding) {
                      .step = {},
                      .is_about_poison = finding.breach.message == record.poison,
                      .is_on_kafka = record.broker == "Kafka",
-                     .is_of_producer = record.is_of_producer};
+                     .is_of_producer = record.is_of_producer,
+                     .broker_redelivers = record.broker_redelivers};
     for (const std::string& server : record.cached_servers)
         for (const processes::PlannedFault& each : window.faults)
             window.is_about_registry |= each.at.command == processes::idle_step_of(server);

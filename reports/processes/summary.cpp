@@ -157,6 +157,9 @@ std::string_view pattern_of(const processes::PlannedFault& planned,
     if (planned.fault == Fault::failed && traits != record.traits.end() &&
         traits->second.server == "Kafka")
         return "Kafka refuses {} with a retriable error";
+    if (planned.fault == Fault::failed && traits != record.traits.end() &&
+        traits->second.is_for_broker)
+        return "the broker refuses {} with an error";
     if (planned.fault == Fault::slow && record.broker == "Kafka")
         return "{} takes longer than the poll interval";
     if (planned.fault == Fault::killed_late && finding.breach.promise == Promise::none_lost)

@@ -1,0 +1,134 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "sim/time.h"
+
+/// What brokers with one acknowledgement for each message have in common. It has no clock, and no
+/// opinion on what a broker counts as an attempt, or on when it looks at the limit.
+namespace redeliver::model::queue {
+
+/// Grows with each message that is added, so it is also the order in the queue.
+using MessageNumber = std::uint64_t;
+
+struct Lease {
+    /// The broker's own number for whoever has the message: a channel, or a receipt.
+    std::uint64_t holder = 0;
+    /// Nothing if only its holder ends it.
+    std::optional<sim::WallTime> ends = {};
+};
+
+template <class Payload>
+class LeasedQueue {
+public:
+    struct Entry {
+        MessageNumber number = 0;
+        Payload payload;
+        sim::WallTime added_at{};
+        /// It is delayed until then.
+        sim::WallTime due{};
+        /// How often it has been leased.
+        std::uint32_t deliveries = 0;
+        std::optional<Lease> lease = {};
+    };
+
+    const std::map<MessageNumber, Entry>& entries() const { return entries_; }
+    /// Those that can be leased, as of the last `advance`. A message that returns keeps its place.
+    const std::set<MessageNumber>& ready() const { return ready_; }
+    std::size_t leased() const { return leased_; }
+
+    Entry* find(MessageNumber number) {
+        const auto found = entries_.find(number);
+        return found == entries_.end() ? nullptr : &found->second;
+    }
+
+    Entry& add(Payload payload, sim::WallTime now, sim::Duration delay = {}) {
+        const MessageNumber number = ++last_number_;
+        Entry& entry = entries_.emplace(number, Entry{number, std::move(payload), now, now + delay})
+                           .first->second;
+        if (delay > sim::Duration{})
+            timers_.emplace(entry.due, number);
+        else
+            ready_.insert(number);
+        return entry;
+    }
+
+    /// Counts a delivery. It replaces any lease that the message has.
+    Entry& lease(MessageNumber number, Lease lease) {
+        Entry& entry = detach(number);
+        ++entry.deliveries;
+        attach(entry, lease);
+        return entry;
+    }
+
+    /// Moves the end of the lease, which the message must have.
+    void extend(MessageNumber number, sim::WallTime ends) {
+        const std::uint64_t holder = entries_.at(number).lease.value().holder;
+        attach(detach(number), {holder, ends});
+    }
+
+    /// Ends the lease. The message is ready at once, or after the delay.
+    void release(MessageNumber number, sim::WallTime now, sim::Duration delay = {}) {
+        Entry& entry = detach(number);
+        entry.due = now + delay;
+        if (delay > sim::Duration{})
+            timers_.emplace(entry.due, number);
+        else
+            ready_.insert(number);
+    }
+
+    /// For an acknowledgement, or to move the message to a dead-letter queue.
+    Entry remove(MessageNumber number) {
+        detach(number);
+        return std::move(entries_.extract(number).mapped());
+    }
+
+    /// Makes ready what is due, and returns the messages whose lease has ended.
+    std::vector<MessageNumber> advance(sim::WallTime now) {
+        std::vector<MessageNumber> expired;
+        while (!timers_.empty() && timers_.begin()->first <= now) {
+            const MessageNumber number = timers_.begin()->second;
+            if (entries_.at(number).lease) expired.push_back(number);
+            detach(number);
+            ready_.insert(number);
+        }
+        return expired;
+    }
+
+    /// When the next delay or lease ends.
+    std::optional<sim::WallTime> next_deadline() const {
+        if (timers_.empty()) return {};
+        return timers_.begin()->first;
+    }
+
+private:
+    /// Takes the message out of whichever state it is in.
+    Entry& detach(MessageNumber number) {
+        Entry& entry = entries_.at(number);
+        ready_.erase(number);
+        timers_.erase({entry.due, number});
+        if (entry.lease && entry.lease->ends) timers_.erase({*entry.lease->ends, number});
+        if (entry.lease) --leased_;
+        entry.lease.reset();
+        return entry;
+    }
+
+    void attach(Entry& entry, Lease lease) {
+        entry.lease = lease;
+        ++leased_;
+        if (lease.ends) timers_.emplace(*lease.ends, entry.number);
+    }
+
+    std::map<MessageNumber, Entry> entries_;
+    std::set<MessageNumber> ready_;
+    std::set<std::pair<sim::WallTime, MessageNumber>> timers_;
+    std::size_t leased_ = 0;
+    MessageNumber last_number_ = 0;
+};
+
+}  // namespace redeliver::model::queue
