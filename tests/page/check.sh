@@ -60,6 +60,7 @@ node "$here/brokers_test.mjs" "$chromium" "$redeliver" brokers
 node "$here/lag_test.mjs" "$chromium" "$redeliver" lag
 node "$here/worker_test.mjs" "$chromium" "$redeliver" worker
 node "$here/course_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" course "${@:2}"
+[[ ${2-} == --short ]] || node "$here/picture_view_test.mjs" "$chromium" "$redeliver" picture
 # The page of all stories, green and red, and that of an exploration.
 "$redeliver" run crash-before-xack lab-check --out green >/dev/null
 "$redeliver" explore crash-before-xack --out explored >/dev/null
