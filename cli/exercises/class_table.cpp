@@ -28,6 +28,7 @@ Score total_of(const Student& student) {
 
 std::vector<Score> part_scores(const Marks& marks) {
     std::vector<Score> scores;
+    scores.reserve(marks.exercise->parts.size());
     for (const Part& part : marks.exercise->parts)
         scores.push_back({part.name, marks.points[scores.size()], part.points});
     return scores;

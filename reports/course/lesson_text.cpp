@@ -61,7 +61,7 @@ public:
                 add_row(table, form.options[i] == 0 ? each.label : "",
                         each.options[form.options[i]].label, form.trial);
             }
-        std::string text = heading(3, "break") + table.render(look_);
+        const std::string text = heading(3, "break") + table.render(look_);
         if (const auto& slider = lesson_.slider) {
             Columns values({{}, {.align = Align::right}, {.align = Align::right}});
             values.add({{slider->label, Tone::faint},
