@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "bridge/http/request_reader.h"
-#include "bridge/http/response.h"
 #include "explore/processes/decoding.h"
+#include "model/http/request_reader.h"
+#include "model/http/response.h"
 
 namespace redeliver::bridge {
 namespace {
@@ -65,7 +65,7 @@ public:
     };
 
     /// Nothing for a request that the stub does not know.
-    std::optional<Answer> answer(const HttpRequest& request) {
+    std::optional<Answer> answer(const model::http::Request& request) {
         const Path path = segments_of(request.target);
         const bool posts = request.method == "POST";
         if (path.empty()) return Answer{json::object()};
@@ -211,7 +211,7 @@ public:
 
     void execute(ConnectionId connection) override {
         Client& client = clients_.at(connection);
-        const HttpRequest http = *std::exchange(client.http, std::nullopt);
+        const model::http::Request http = *std::exchange(client.http, std::nullopt);
         auto answer = http.error.empty() ? schemas_.answer(http) : std::nullopt;
         if (!answer) {
             answer = {{{"error_code", 404}, {"message", "HTTP 404 Not Found"}}, "404 Not Found"};
@@ -220,9 +220,9 @@ public:
                 http.error.empty() ? model::line_of_words({http.method, http.target})
                                    : "a malformed request");
         }
-        client.reply =
-            http_response(http, answer->status,
-                          answer->body.dump(-1, ' ', false, json::error_handler_t::replace));
+        client.reply = model::http::response(
+            http, answer->status,
+            answer->body.dump(-1, ' ', false, json::error_handler_t::replace));
     }
 
     std::optional<model::Response> reply(ConnectionId connection) override {
@@ -241,8 +241,10 @@ public:
 
 private:
     struct Client {
-        HttpRequestReader reader;
-        std::optional<HttpRequest> http;
+        model::http::RequestReader reader{{.server = "the schema registry",
+                                           .address_variable = "SCHEMA_REGISTRY_URL",
+                                           .inflate = processes::inflated}};
+        std::optional<model::http::Request> http;
         std::optional<model::Response> reply;
     };
 

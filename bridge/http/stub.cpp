@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "bridge/http/request_reader.h"
-#include "bridge/http/response.h"
 #include "explore/processes/decoding.h"
+#include "model/http/request_reader.h"
+#include "model/http/response.h"
 
 namespace redeliver::bridge {
 namespace {
@@ -18,13 +18,13 @@ using model::ConnectionId;
 using model::Response;
 using model::ServerFault;
 
-std::string field_of(const HttpRequest& request, const std::string& name) {
+std::string field_of(const model::http::Request& request, const std::string& name) {
     const auto found = request.fields.find(name);
     return found == request.fields.end() ? "" : found->second;
 }
 
 /// The parts in which a worker may name a message. A number in Content-Length is not a key.
-std::vector<std::string> texts_of(const HttpRequest& request) {
+std::vector<std::string> texts_of(const model::http::Request& request) {
     static const std::set<std::string> framing = {"accept",
                                                   "accept-encoding",
                                                   "connection",
@@ -42,7 +42,7 @@ std::vector<std::string> texts_of(const HttpRequest& request) {
 }
 
 /// Other headers stay out of reports, because they may hold credentials.
-std::string line_of_request(const HttpRequest& request) {
+std::string line_of_request(const model::http::Request& request) {
     std::vector<std::string> words = {request.method, request.target};
     for (const auto& [name, value] : request.fields)
         if (name.ends_with("idempotency-key")) words.push_back(fmt::format("{}: {}", name, value));
@@ -51,7 +51,7 @@ std::string line_of_request(const HttpRequest& request) {
 }
 
 /// Equal for two requests that ask for the same thing, in whatever order they list it.
-std::string fingerprint_of(const HttpRequest& request) {
+std::string fingerprint_of(const model::http::Request& request) {
     const std::string type = field_of(request, "content-type");
     std::string body = request.body;
     // The JSON library prints recursively, so very deep nesting would overflow the stack.
@@ -103,7 +103,7 @@ public:
         if (client.http) return &client.request;
         client.http = client.reader.next();
         if (!client.http) return nullptr;
-        const HttpRequest& http = *client.http;
+        const model::http::Request& http = *client.http;
         const std::string path = http.target.substr(0, http.target.find('?'));
         const std::string name = http.method + " " + processes::percent_decoded(path);
         using Role = model::Request::Role;
@@ -153,31 +153,34 @@ public:
 
 private:
     struct Client {
-        HttpRequestReader reader;
-        std::optional<HttpRequest> http;
+        model::http::RequestReader reader{{.server = "the HTTP stub",
+                                           .address_variable = "REDELIVER_SERVICE_URL",
+                                           .inflate = processes::inflated}};
+        std::optional<model::http::Request> http;
         model::Request request;
         std::optional<ServerFault> fault;
         std::optional<Response> reply;
     };
 
     Response answer(const Client& client) {
-        const HttpRequest& http = *client.http;
+        const model::http::Request& http = *client.http;
         if (!http.error.empty()) {
             refusals_.insert("the HTTP stub answered 400 to a malformed request: " + http.error);
-            return http_response(http, "400 Bad Request", R"({"status": "malformed"})");
+            return model::http::response(http, "400 Bad Request", R"({"status": "malformed"})");
         }
         if (client.fault == ServerFault::failed)
-            return http_response(http, "503 Service Unavailable", R"({"status": "unavailable"})");
+            return model::http::response(http, "503 Service Unavailable",
+                                         R"({"status": "unavailable"})");
         const std::string text = fmt::format("{}", fmt::join(client.request.texts, "\n"));
         if (http.method == "GET" || http.method == "HEAD" || http.method == "OPTIONS")
             return is_unknown(text)
-                       ? http_response(http, "404 Not Found", R"({"status": "unknown"})")
-                       : http_response(http, "200 OK", answer_);
+                       ? model::http::response(http, "404 Not Found", R"({"status": "unknown"})")
+                       : model::http::response(http, "200 OK", answer_);
 
         std::string key = field_of(http, "idempotency-key");
         if (key.empty()) key = field_of(http, "x-idempotency-key");
         std::erase(key, '"');
-        Response reply = http_response(http, "200 OK", answer_);
+        Response reply = model::http::response(http, "200 OK", answer_);
         if (!key.empty()) {
             const auto [first, is_new] = fingerprints_.emplace(key, fingerprint_of(http));
             if (first->second != fingerprint_of(http)) {
@@ -185,11 +188,11 @@ private:
                     "the HTTP stub answered 422 to a {}: its Idempotency-Key had been used with "
                     "another payload or endpoint",
                     http.method));
-                return http_response(http, "422 Unprocessable Content",
-                                     R"({"status": "key reused"})");
+                return model::http::response(http, "422 Unprocessable Content",
+                                             R"({"status": "key reused"})");
             }
             if (running_keys_.contains(key))
-                return http_response(http, "409 Conflict", R"({"status": "in progress"})");
+                return model::http::response(http, "409 Conflict", R"({"status": "in progress"})");
             if (!is_new) return reply;
             if (client.fault == ServerFault::slow) running_keys_.insert(key);
         }

@@ -7,34 +7,45 @@
 #include <string>
 #include <string_view>
 
-namespace redeliver::bridge {
+#include "model/protocol.h"
 
-struct HttpRequest {
+namespace redeliver::model::http {
+
+struct Request {
     std::string method = {};
     /// The path and the query, also if the client sent a whole URL.
     std::string target = {};
     /// By their names in lower case.
     std::map<std::string, std::string> fields = {};
-    /// Without gzip or deflate.
+    /// Decoded by `ReaderOptions::inflate`, if it has a Content-Encoding.
     std::string body = {};
     bool keeps_alive = false;
     /// Why it is malformed, if it is. Nothing follows such a request.
     std::string error = {};
 };
 
+struct ReaderOptions {
+    /// For messages: the server's name, and the variable that holds its address.
+    std::string_view server;
+    std::string_view address_variable;
+    std::size_t max_body_bytes = max_input_bytes;
+    /// Returns an empty text for data that it cannot decode.
+    std::string (*inflate)(std::string_view) = nullptr;
+};
+
 /// Cuts what an HTTP/1.1 client sends into requests.
-class HttpRequestReader {
+class RequestReader {
 public:
-    HttpRequestReader();
-    HttpRequestReader(HttpRequestReader&&) noexcept;
-    ~HttpRequestReader();
+    explicit RequestReader(const ReaderOptions& options);
+    RequestReader(RequestReader&&) noexcept;
+    ~RequestReader();
 
     void feed(std::string_view bytes) { buffer_ += bytes; }
     std::size_t buffered() const { return buffer_.size(); }
 
-    /// Nothing while bytes are missing. Throws model::ProtocolViolation for TLS, and for a request
+    /// Nothing while bytes are missing. Throws ProtocolViolation for TLS, and for a request
     /// that is too large.
-    std::optional<HttpRequest> next();
+    std::optional<Request> next();
     /// True once for a client that waits for `100 Continue` before it sends its body.
     bool take_expectation();
 
@@ -42,9 +53,10 @@ private:
     /// Keeps Boost.Beast out of this header.
     struct Parser;
 
+    ReaderOptions options_;
     std::string buffer_;
     std::unique_ptr<Parser> parser_;
     bool is_broken_ = false;
 };
 
-}  // namespace redeliver::bridge
+}  // namespace redeliver::model::http

@@ -1,0 +1,6 @@
+# No part of the layer `model`: only bridge/ and the wire of SQS link it.
+add_folder_library(http
+    COLD
+        request_reader.cpp
+        response.cpp
+    USES parts Boost::headers fmt::fmt)

@@ -1,0 +1,105 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/protocol.h"
+#include "model/sqs/core/service.h"
+#include "model/sqs/wire/arguments.h"
+#include "model/sqs/wire/protocol.h"
+
+namespace redeliver::model::sqs::wire {
+
+using QueueAttributes = std::map<std::string, std::string>;
+
+std::string queue_url(const std::string& host, const std::string& queue);
+std::string queue_arn(const std::string& queue);
+
+struct Call {
+    /// `SendMessage`
+    std::string action = {};
+    /// The host and port for queue URLs.
+    std::string host = {};
+    std::uint16_t port = 0;
+    std::optional<ServerFault> fault = {};
+};
+
+/// The actions of SQS, from the JSON of a request to the JSON of its response. Members that take a
+/// request may throw ApiError.
+class Api {
+public:
+    /// Throws std::invalid_argument.
+    explicit Api(Options options);
+
+    Json execute(const Call& call, const Json& request);
+
+    /// The queue that `QueueUrl` names. In a test, this creates it if it is unknown.
+    std::string queue_in(const Json& request);
+    /// Nothing unless `ReceiptHandle` is a handle of this queue.
+    static std::optional<Receipt> receipt_in(const Json& entry, const std::string& queue);
+
+    struct Poll {
+        Receive command;
+        std::chrono::seconds wait;
+    };
+    Poll poll_in(const Json& request, const std::string& queue) const;
+
+    /// The MessageId that clients see, a UUID.
+    std::string public_id(MessageId id) const;
+
+    /// The first queue of the options, or the default queue.
+    const std::string& first_queue() const { return first_queue_; }
+    const std::set<std::string>& created_on_first_use() const { return created_on_first_use_; }
+    /// Leaves only the queues of the options, without messages.
+    void reset();
+
+    /// The clock that clients see can be moved back, and the service's own clock cannot.
+    void set_time(sim::WallTime now);
+    void rewind(sim::WallTime now) { clock_offset_ = now - service.now(); }
+    sim::WallTime shown(sim::WallTime time) const { return time + clock_offset_; }
+
+    Service service;
+
+private:
+    struct QueueDetails {
+        QueueAttributes attributes = {};
+        sim::WallTime created_at = {};
+        sim::WallTime modified_at = {};
+    };
+
+    // api_queues.cpp
+    void add_queue_option(const std::string& option);
+    std::string existing(const std::string& queue);
+    /// Creates the queue if it is new, and changes the given attributes.
+    void configure(const std::string& queue, const QueueAttributes& changes);
+    void create_queue(const std::string& queue, QueueAttributes attributes);
+    Json queue_attributes(const std::string& queue, const std::vector<std::string>& names) const;
+    Json list_queues(const Call& call, const Json& request) const;
+    std::int64_t number_attribute(const std::string& queue, const char* name) const;
+
+    // api_messages.cpp
+    Json execute_batch(const Call& call, const std::string& queue, const Json& request);
+    Json execute_entry(const Call& call, const std::string& queue, const Json& entry);
+    Json send_message(const std::string& queue, const Json& entry);
+    Json receive_messages(const Call& call, const std::string& queue, const Json& request);
+    std::map<std::string, std::string> system_attributes(const std::string& queue,
+                                                         const StoredMessage& stored) const;
+    void change_visibility(const std::string& queue, Receipt receipt, const Json& entry);
+
+    Options options_;
+    std::string first_queue_;
+    std::map<std::string, QueueDetails> details_;
+    /// The attributes that the options give. In a test they win over a worker's CreateQueue.
+    std::map<std::string, QueueAttributes> chosen_;
+    std::set<std::string> created_on_first_use_;
+    /// Messages that the fault `delivered_twice` will deliver again, even after a delete.
+    std::set<MessageId> owed_duplicates_;
+    sim::Duration clock_offset_ = {};
+    /// Makes message ids differ between runs, because a worker may have stored earlier ones.
+    std::optional<sim::WallTime> started_at_;
+};
+
+}  // namespace redeliver::model::sqs::wire

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "model/sqs/core/service.h"
+
+namespace redeliver::model::sqs::wire {
+
+/// Digests are in lower-case hexadecimal.
+std::string md5(std::string_view bytes);
+std::string sha256(std::string_view bytes);
+/// MD5OfMessageAttributes, which SDKs compute too and compare.
+std::string md5_of_attributes(const MessageAttributes& attributes);
+
+std::string to_base64(std::string_view bytes);
+std::optional<std::string> from_base64(std::string_view text);
+
+/// A client's text in quotes, cut and cleaned so that it fits into one line of a message.
+std::string quote(std::string_view text);
+
+}  // namespace redeliver::model::sqs::wire

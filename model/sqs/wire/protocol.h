@@ -1,0 +1,24 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "model/protocol.h"
+
+namespace redeliver::model::sqs::wire {
+
+struct Options {
+    /// Queues that exist from the start, each as `NAME` or `NAME:Attribute=value,…`. Besides the
+    /// attributes of SQS there are `maxReceiveCount` and `deadLetterQueue`, which is created too.
+    /// A name that ends in `.fifo` makes a FIFO queue. Messages go to the first queue.
+    std::vector<std::string> queues = {};
+    /// In a test, an unknown queue is created on first use, and `orders` is the default queue.
+    bool is_test = true;
+};
+
+/// Amazon SQS over its JSON 1.0 protocol. It checks no signatures. Throws std::invalid_argument
+/// for a queue that SQS would not create.
+std::unique_ptr<Broker> sqs_protocol(const Options& options);
+
+}  // namespace redeliver::model::sqs::wire
