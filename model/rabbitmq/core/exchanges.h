@@ -1,0 +1,48 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "model/rabbitmq/core/types.h"
+
+namespace redeliver::model::rabbitmq {
+
+/// In a pattern, `*` stands for one word and `#` for any number of words.
+bool matches_topic(std::string_view pattern, std::string_view routing_key);
+
+/// The exchanges and their bindings. It starts with amq.direct, amq.fanout and amq.topic.
+class Exchanges {
+public:
+    Exchanges();
+
+    bool contains(const std::string& name) const { return name.empty() || all_.contains(name); }
+    /// Throws a Refusal if there is none.
+    const ExchangeSettings& at(const std::string& name) const;
+    void declare(const std::string& name, const ExchangeSettings& settings);
+    /// For a test harness that had to guess the settings.
+    void change(const std::string& name, const ExchangeSettings& to) {
+        all_.at(name).settings = to;
+    }
+    void remove(const std::string& name, bool if_unused);
+
+    void bind(const std::string& exchange, const std::string& queue, const std::string& key);
+    void unbind(const std::string& exchange, const std::string& queue, const std::string& key);
+    void unbind_queue(const std::string& queue);
+    void drop_transient();
+
+    /// The names of the queues. For the default exchange, the queue may not exist.
+    std::set<std::string> route(std::string exchange, const std::string& routing_key) const;
+
+private:
+    struct Exchange {
+        ExchangeSettings settings;
+        /// Each is a queue and a binding key.
+        std::set<std::pair<std::string, std::string>> bindings = {};
+    };
+    std::map<std::string, Exchange> all_;
+};
+
+}  // namespace redeliver::model::rabbitmq

@@ -1,0 +1,151 @@
+// How messages enter queues, expire, and are dead-lettered.
+
+#include <algorithm>
+
+#include "model/rabbitmq/core/node.h"
+
+namespace redeliver::model::rabbitmq {
+namespace {
+
+void add_death(Message& message, const std::string& queue, DeathReason reason, sim::WallTime now) {
+    std::vector<Death>& deaths = message.deaths;
+    auto same = std::ranges::find_if(
+        deaths, [&](const Death& death) { return death.queue == queue && death.reason == reason; });
+    if (same == deaths.end())
+        same = deaths.insert(same, {queue, reason, 0, now, message.exchange, message.routing_key,
+                                    message.expiration, deaths.empty()});
+    ++same->count;
+    std::rotate(deaths.begin(), same, same + 1);
+    // Otherwise it would expire again in the dead-letter queue.
+    message.expiration.reset();
+}
+
+/// Whether it has died in this queue before, and no client has rejected it since.
+bool is_cycle(const Message& message, const std::string& queue) {
+    for (const Death& death : message.deaths) {
+        if (death.reason == DeathReason::rejected) return false;
+        if (death.queue == queue) return true;
+    }
+    return false;
+}
+
+bool refuses_when_full(const Queue& queue) {
+    return queue.rules.overflow.value_or("").starts_with("reject-publish");
+}
+
+bool has_more_than_max_length(const Queue& queue, std::size_t added) {
+    return queue.rules.max_length &&
+           std::cmp_greater(queue.messages.ready().size() + added, *queue.rules.max_length);
+}
+
+}  // namespace
+
+void Node::record(Event::Kind kind, const Queue& queue, const Queue::Entry& entry) {
+    events_.push_back({kind, queue.name, entry.payload.id, entry.payload.message.body,
+                       entry.deliveries, entry.lease ? entry.lease->holder : 0});
+}
+
+Queue::Entry Node::remove(Queue& queue, queue::MessageNumber number, Event::Kind why) {
+    record(why, queue, *queue.messages.find(number));
+    std::erase(queue.returns, number);
+    return queue.messages.remove(number);
+}
+
+Routed Node::publish(const Message& message) {
+    if (!message.exchange.empty() && exchanges_.at(message.exchange).is_internal)
+        throw Refusal(Code::access_refused, "cannot publish to internal exchange '" +
+                                                message.exchange + "' in vhost '/'");
+    Routed routed;
+    for (const std::string& name : exchanges_.route(message.exchange, message.routing_key)) {
+        const auto found = queues_.find(name);
+        if (found == queues_.end()) continue;
+        ++routed.queues;
+        Queue& queue = found->second;
+        if (enqueue(queue, message)) continue;
+        routed.is_refused = true;
+        if (queue.rules.overflow == "reject-publish-dlx")
+            dead_letter(queue, queue.messages.add({++last_message_, message}, now_).number,
+                        DeathReason::maxlen);
+    }
+    if (routed.queues == 0)
+        events_.push_back({.kind = Event::Kind::unroutable, .body = message.body});
+    trim_heads();
+    return routed;
+}
+
+bool Node::enqueue(Queue& queue, const Message& message) {
+    // A quorum queue refuses only when it is already over its limit.
+    const std::size_t added = queue.settings.type == QueueType::quorum ? 0 : 1;
+    if (refuses_when_full(queue) && has_more_than_max_length(queue, added)) return false;
+    std::optional<sim::Duration> ttl = queue.rules.message_ttl;
+    if (message.expiration && (!ttl || *message.expiration < *ttl)) ttl = message.expiration;
+    Queue::Entry& entry = queue.messages.add({++last_message_, message}, now_);
+    // A TTL of 0 spares a message that a consumer can take at once.
+    const bool is_taken = ttl == sim::Duration{} && next_consumer(queue.name);
+    if (ttl) entry.payload.expires = now_ + (is_taken ? std::chrono::milliseconds{1} : *ttl);
+    record(Event::Kind::enqueued, queue, entry);
+    return true;
+}
+
+void Node::dead_letter(Queue& queue, queue::MessageNumber number, DeathReason reason) {
+    Message message = remove(queue, number, Event::Kind::dropped).payload.message;
+    const std::size_t event = events_.size() - 1;
+    events_[event].reason = reason;
+    if (!queue.rules.dead_letter_exchange) return;
+    add_death(message, queue.name, reason, now_);
+    message.exchange = *queue.rules.dead_letter_exchange;
+    message.routing_key = queue.rules.dead_letter_routing_key.value_or(message.routing_key);
+    for (const std::string& name : exchanges_.route(message.exchange, message.routing_key))
+        if (queues_.contains(name) && !is_cycle(message, name) &&
+            enqueue(queues_.at(name), message))
+            events_[event].kind = Event::Kind::dead_lettered;
+}
+
+void Node::trim_heads() {
+    // A dead letter can push another one out of a queue that has had its turn.
+    for (bool has_moved = true; std::exchange(has_moved, false);) {
+        for (auto& [name, queue] : queues_) {
+            while (!queue.messages.ready().empty()) {
+                const Queue::Entry& head = *queue.head(1).front();
+                if (head.payload.expires && *head.payload.expires <= now_)
+                    dead_letter(queue, head.number, DeathReason::expired);
+                else if (!refuses_when_full(queue) && has_more_than_max_length(queue, 0) &&
+                         !next_consumer(name))
+                    dead_letter(queue, head.number, DeathReason::maxlen);
+                else
+                    break;
+                has_moved = true;
+            }
+        }
+    }
+}
+
+std::optional<sim::WallTime> Node::next_deadline() const {
+    std::optional<sim::WallTime> next;
+    const auto consider = [&](sim::WallTime time) { next = std::min(next.value_or(time), time); };
+    for (const auto& [name, queue] : queues_)
+        for (const Queue::Entry* const head : queue.head(1))
+            if (head->payload.expires) consider(*head->payload.expires);
+    for (const auto& [id, channel] : channels_)
+        if (const Unacknowledged* const oldest = channel.oldest())
+            consider(oldest->delivered_at + *oldest->timeout);
+    return next;
+}
+
+void Node::advance(sim::WallTime now) {
+    // One deadline at a time, because the TTL in the next queue starts when a message gets there.
+    for (auto due = next_deadline(); due && *due <= now; due = next_deadline()) {
+        now_ = std::max(now_, *due);
+        trim_heads();
+        for (auto next = channels_.begin(); next != channels_.end();) {
+            const auto& [id, channel] = *next++;
+            const Unacknowledged* const oldest = channel.oldest();
+            if (!oldest || oldest->delivered_at + *oldest->timeout > now_) continue;
+            notices_.push_back({.channel = id, .timeout = *oldest->timeout});
+            close_channel(id);
+        }
+    }
+    now_ = std::max(now_, now);
+}
+
+}  // namespace redeliver::model::rabbitmq

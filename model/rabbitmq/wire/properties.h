@@ -1,0 +1,53 @@
+#pragma once
+
+#include <array>
+
+#include "model/protocol.h"
+#include "model/rabbitmq/core/types.h"
+#include "model/rabbitmq/wire/codec.h"
+
+namespace redeliver::model::rabbitmq::wire {
+
+/// The properties of a message. Each value is as on the wire, without its length.
+struct Properties {
+    enum Index : std::uint8_t {
+        content_type,
+        content_encoding,
+        headers,
+        delivery_mode,
+        priority,
+        correlation_id,
+        reply_to,
+        expiration,
+        message_id,
+        timestamp,
+        type,
+        user_id,
+        app_id,
+        cluster_id,
+        count
+    };
+
+    /// Throws a Refusal if they are malformed.
+    static Properties read(std::string_view bytes);
+    std::string write() const;
+    FieldTable header_table() const;
+
+    std::array<std::optional<std::string>, count> values = {};
+};
+
+/// Throws a Refusal for an invalid expiration.
+Message published_message(const std::string& exchange, const std::string& routing_key,
+                          const std::string& properties, const std::string& body);
+
+/// The message that the fields of `--message` describe.
+Message message_of_fields(const Broker::Fields& fields, const std::string& queue);
+
+/// With the headers that RabbitMQ adds. `clock_ahead` is subtracted from the times of deaths.
+std::string delivered_properties(const Delivery& delivery, QueueType queue_type,
+                                 sim::Duration clock_ahead);
+
+/// The body, the ids and the headers: all that may contain the key of a message.
+std::string text_of(const std::string& body, const std::string& properties);
+
+}  // namespace redeliver::model::rabbitmq::wire

@@ -1,0 +1,187 @@
+// Requests, faults and time.
+
+#include "model/rabbitmq/wire/protocol.h"
+
+#include <algorithm>
+
+#include "model/rabbitmq/wire/rabbitmq_protocol.h"
+
+namespace redeliver::model::rabbitmq::wire {
+namespace {
+
+std::string url_of(std::uint16_t port) {
+    return "amqp://guest:guest@127.0.0.1:" + std::to_string(port);
+}
+
+void take_output(Connection& connection, Response& response) {
+    response.bytes = std::exchange(connection.output, {});
+    response.closes = connection.state == Connection::State::closed;
+}
+
+}  // namespace
+
+std::unique_ptr<Broker> rabbitmq_protocol(const Options& options) {
+    return std::make_unique<RabbitmqProtocol>(options);
+}
+
+std::map<std::string, std::string> RabbitmqProtocol::environment(std::uint16_t port) const {
+    std::map<std::string, std::string> variables = {{"AMQP_URL", url_of(port)},
+                                                    {"RABBITMQ_URL", url_of(port)},
+                                                    {"SPRING_RABBITMQ_HOST", "127.0.0.1"},
+                                                    {"SPRING_RABBITMQ_PORT", std::to_string(port)}};
+    // It overrides Celery's own setting, which may name Redis.
+    if (options_.is_chosen) variables["CELERY_BROKER_URL"] = url_of(port);
+    return variables;
+}
+
+std::map<std::string, std::string> RabbitmqProtocol::placeholders(std::uint16_t port) const {
+    return {{"{amqp}", url_of(port)}, {"{host}", "127.0.0.1"}, {"{port}", std::to_string(port)}};
+}
+
+void RabbitmqProtocol::open_on(ConnectionId connection, std::uint16_t port) {
+    clients_[connection].connection = &server_.open(port);
+}
+
+void RabbitmqProtocol::close(ConnectionId connection) {
+    const auto client = clients_.extract(connection);
+    if (!client) return;
+    server_.close(*client.mapped().connection);
+    finish_change();
+}
+
+void RabbitmqProtocol::client_paused(std::uint16_t port) {
+    for (const auto& [id, connection] : server_.connections())
+        if (connection.port == port) server_.drop(id);
+    finish_change();
+}
+
+void RabbitmqProtocol::feed(ConnectionId connection, std::string_view bytes) {
+    Client& client = clients_.at(connection);
+    client.reader.feed(bytes);
+    client.connection->last_input = server_.node().now();
+}
+
+std::size_t RabbitmqProtocol::buffered(ConnectionId connection) const {
+    const Client& client = clients_.at(connection);
+    return client.reader.buffered() + (client.command ? 1 + client.command->body.size() : 0);
+}
+
+const Request* RabbitmqProtocol::request(ConnectionId connection) {
+    Client& client = clients_.at(connection);
+    if (!client.command) {
+        client.command = client.reader.next();
+        if (client.command) {
+            client.request.reset();
+            client.described_for.reset();
+        }
+    }
+    if (client.described_for != version_) {
+        client.described_for = version_;
+        const ConsumerId offered = client.offered;
+        std::optional<Request> next =
+            client.command ? describe(*client.connection, *client.command) : describe_push(client);
+        const bool is_same = client.request && client.offered == offered;
+        if (next) next->identity = is_same ? client.request->identity : ++last_identity_;
+        client.request = std::move(next);
+    }
+    return client.request ? &*client.request : nullptr;
+}
+
+void RabbitmqProtocol::inject(ServerFault fault, ConnectionId connection) {
+    const Request* const next = request(connection);
+    if (next && next->faults.contains(fault)) clients_.at(connection).fault = fault;
+}
+
+void RabbitmqProtocol::strike(ServerFault fault, const Client& client) {
+    const Node& node = server_.node();
+    const ChannelId channel = client.command
+                                  ? client.connection->channel_id(client.command->channel)
+                                  : node.consumers().at(client.offered).channel;
+    switch (fault) {
+    case ServerFault::failed: return Server::fail_publish(*client.connection, *client.command);
+    case ServerFault::restarts: return server_.restart();
+    case ServerFault::timed_out: return server_.time_out(channel, std::chrono::minutes{30});
+    default: break;
+    }
+    for (auto next = node.consumers().begin(); next != node.consumers().end();)
+        if (const auto& [id, consumer] = *next++;
+            consumer.channel == channel && consumer.queue == client.request->target)
+            server_.cancel(id);
+    // A cancel alone leaves the delivery on its channel, where it would wait for the lost ack.
+    if (client.command) server_.execute(*client.connection, *client.command);
+}
+
+void RabbitmqProtocol::execute(ConnectionId connection) {
+    Client& client = clients_.at(connection);
+    // Input that has arrived since `request` must not take the place of what the loop has chosen.
+    if (!client.request) request(connection);
+    client.response = {};
+    if (!client.request || client.request->role == Request::Role::waiting) return;
+    const Request& step = *client.request;
+    const auto fault = std::exchange(client.fault, {});
+
+    if (!client.command) {
+        for (std::size_t i = 0; i < step.item_ids.size(); ++i) server_.deliver(client.offered);
+        if (fault && server_.node().consumers().contains(client.offered)) strike(*fault, client);
+    } else if (fault) {
+        strike(*fault, client);
+    } else {
+        server_.execute(*client.connection, *client.command);
+    }
+    if (step.reads_published || step.joins_group) library_ = client.connection->product;
+
+    Response& response = client.response;
+    response.changed_data = finish_change();
+    if (step.meaning == Request::Meaning::reads)
+        response.line = line_of_words(step.item_ids);
+    else if (step.role == Request::Role::ordinary)
+        response.line = fault == ServerFault::failed ? "basic.nack"
+                        : response.changed_data      ? "OK"
+                                                     : "changes nothing";
+    response.content = response.line;
+    if (!step.is_unanswered) take_output(*client.connection, response);
+    client.command.reset();
+    client.request.reset();
+}
+
+std::optional<Response> RabbitmqProtocol::reply(ConnectionId connection) {
+    return std::exchange(clients_.at(connection).response, {});
+}
+
+Response RabbitmqProtocol::unasked(ConnectionId connection) {
+    Response response;
+    take_output(*clients_.at(connection).connection, response);
+    return response;
+}
+
+bool RabbitmqProtocol::finish_change() {
+    ++version_;
+    const auto& queues = server_.node().queues();
+    return std::ranges::any_of(server_.flush(), [&](const Event& event) {
+        return queues.contains(event.queue) && !is_temporary(queues.at(event.queue));
+    });
+}
+
+void RabbitmqProtocol::set_time(sim::WallTime now) {
+    if (now + server_.clock_ahead < server_.node().now()) rewind(now);
+    server_.advance(now + server_.clock_ahead);
+    finish_change();
+}
+
+std::optional<sim::WallTime> RabbitmqProtocol::next_deadline() {
+    std::optional<sim::WallTime> next = server_.node().next_deadline();
+    if (const auto heartbeat = server_.next_heartbeat(); heartbeat && !options_.is_test)
+        next = std::min(next.value_or(*heartbeat), *heartbeat);
+    if (next) *next -= server_.clock_ahead;
+    return next;
+}
+
+std::optional<std::chrono::milliseconds> RabbitmqProtocol::longest_time_step() const {
+    std::optional<std::chrono::milliseconds> shortest;
+    for (const auto& [id, connection] : server_.connections())
+        if (connection.heartbeat.count() > 0 && (!shortest || connection.heartbeat < *shortest))
+            shortest = connection.heartbeat;
+    return shortest;
+}
+
+}  // namespace redeliver::model::rabbitmq::wire

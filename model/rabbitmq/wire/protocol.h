@@ -1,0 +1,26 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "model/protocol.h"
+
+namespace redeliver::model::rabbitmq::wire {
+
+struct Options {
+    /// These exist from the start, and the messages of a test go to the first.
+    std::vector<std::string> queues = {};
+    /// The text of RabbitMQ's definitions file, or empty.
+    std::string definitions = {};
+    /// The user has chosen RabbitMQ, so CELERY_BROKER_URL is set too.
+    bool is_chosen = false;
+    /// In a test, deliveries are requests that the trial loop executes, and an unknown queue is
+    /// created on first use. Otherwise, consumers take turns and an unknown queue is an error.
+    bool is_test = true;
+};
+
+/// One RabbitMQ node that speaks AMQP 0-9-1. Throws std::invalid_argument for bad options.
+std::unique_ptr<Broker> rabbitmq_protocol(const Options& options);
+
+}  // namespace redeliver::model::rabbitmq::wire

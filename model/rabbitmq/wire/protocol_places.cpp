@@ -1,0 +1,108 @@
+// Where the messages of a test go, and where they are.
+
+#include <algorithm>
+#include <cctype>
+
+#include "model/rabbitmq/wire/properties.h"
+#include "model/rabbitmq/wire/rabbitmq_protocol.h"
+
+namespace redeliver::model::rabbitmq::wire {
+namespace {
+
+bool is_for_retries_or_failures(std::string queue) {
+    for (char& c : queue) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    for (const char* const word : {"retry", "dlq", "dlt", "dead"})
+        if (queue.find(word) != std::string::npos) return true;
+    return false;
+}
+
+Item item_of(MessageId id, const Message& message) {
+    return {.text = text_of(message.body, message.properties),
+            .id = item_id(id),
+            .short_id = item_id(id),
+            .state = Item::State::unread};
+}
+
+}  // namespace
+
+bool RabbitmqProtocol::suits_as_source(const std::string& queue) const {
+    return options_.queues.empty() ? !is_for_retries_or_failures(queue)
+                                   : queue == options_.queues.front();
+}
+
+std::optional<std::string> RabbitmqProtocol::source() const {
+    for (const std::string& queue : server_.read_queues())
+        if (suits_as_source(queue)) return queue;
+    return {};
+}
+
+/// The first read of a queue makes it the source.
+bool RabbitmqProtocol::is_source(const std::string& queue) const {
+    const auto known = source();
+    return known ? *known == queue : suits_as_source(queue);
+}
+
+std::string RabbitmqProtocol::description() const {
+    const auto queue = source();
+    if (!queue) return "RabbitMQ";
+    return "RabbitMQ: workers read " + quote(*queue) +
+           (library_.empty() ? "" : " (" + library_ + ")");
+}
+
+std::string RabbitmqProtocol::why_cannot_publish() const {
+    if (server_.read_queues().empty())
+        return "no worker consumes from a queue that is neither exclusive nor auto-delete";
+    return "the workers consume from " + quote(server_.read_queues().front()) +
+           ": name the queue for the messages with " +
+           (options_.queues.empty() ? "--queue" : "the first --queue");
+}
+
+std::vector<std::string> RabbitmqProtocol::notes() const {
+    return {server_.notes().begin(), server_.notes().end()};
+}
+
+Item RabbitmqProtocol::publish(const Fields& fields) {
+    Node& node = server_.node();
+    const auto queue = source();
+    if (!queue) throw ProtocolViolation("reads no queue for the messages");
+    if (!node.queues().contains(*queue))
+        throw ProtocolViolation("has deleted the queue for the messages, or a restart has");
+    const Message message = message_of_fields(fields, *queue);
+    node.publish(message);
+    ++version_;
+    for (const Event& event : server_.flush())
+        if (event.kind == Event::Kind::enqueued && event.queue == *queue)
+            return item_of(event.id, message);
+    throw ProtocolViolation("has a queue that is too short for the messages: raise x-max-length");
+}
+
+const std::vector<Place>& RabbitmqProtocol::places() {
+    places_.clear();
+    for (const auto& [name, queue] : server_.node().queues()) {
+        if (is_temporary(queue) || queue.messages.entries().empty()) continue;
+        const bool is_read = std::ranges::count(server_.read_queues(), name) > 0;
+        Place& place = places_.emplace_back(Place{Place::Kind::queue, name});
+        for (const auto& [number, entry] : queue.messages.entries()) {
+            Item& item = place.items.emplace_back(item_of(entry.payload.id, entry.payload.message));
+            item.deliveries = entry.deliveries;
+            if (!is_read) item.state = Item::State::untracked;
+            if (!entry.lease) continue;
+            item.state = Item::State::delivered;
+            item.consumer = std::to_string(server_.connection_of(entry.lease->holder).port);
+        }
+    }
+    return places_;
+}
+
+void RabbitmqProtocol::clear(const std::vector<Place>& places) {
+    for (const Place& place : places)
+        if (place.kind == Place::Kind::queue) server_.node().forget_messages(place.name);
+    finish_change();
+}
+
+void RabbitmqProtocol::clear_all() {
+    server_.reset();
+    finish_change();
+}
+
+}  // namespace redeliver::model::rabbitmq::wire

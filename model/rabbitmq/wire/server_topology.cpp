@@ -1,0 +1,140 @@
+// Exchanges, queues and bindings.
+
+#include "model/rabbitmq/wire/arguments.h"
+#include "model/rabbitmq/wire/server.h"
+
+namespace redeliver::model::rabbitmq::wire {
+namespace {
+
+constexpr std::size_t max_queues = 10'000;
+
+const std::string& queue_name(const Channel& channel, const Command& command) {
+    if (!command.texts[0].empty()) return command.texts[0];
+    if (channel.last_queue.empty()) throw Refusal(Code::not_found, "no previously declared queue");
+    return channel.last_queue;
+}
+
+}  // namespace
+
+void Server::guess_queue(const std::string& name) {
+    node_.declare_queue(name, {.policy = definitions_.policy_for(name, QueueType::classic)});
+    guessed_queues_.insert(name);
+}
+
+// In production somebody else has often declared what a worker uses. A definitions file says what.
+void Server::assume_queue(const std::string& name) {
+    if (!options_.is_test || definitions_.has_queues() || node_.queues().contains(name) ||
+        name.empty() || name.starts_with("amq.") || node_.queues().size() >= max_queues)
+        return;
+    guess_queue(name);
+    note("no worker declared the queue " + quote(name) +
+         " before using it, so redeliver created it as a durable classic queue");
+}
+
+void Server::assume_exchange(const std::string& name) {
+    if (name == "amq.headers" || name == "amq.match") exchange_settings_from("headers", {});
+    if (!options_.is_test || definitions_.has_queues() || node_.exchanges().contains(name) ||
+        name.starts_with("amq."))
+        return;
+    node_.exchanges().declare(name, {ExchangeType::topic});
+    guessed_exchanges_.insert(name);
+    note("no worker declared the exchange " + quote(name) +
+         " before using it, so redeliver created it as a topic exchange");
+}
+
+const Queue& Server::named_queue(const Connection& connection, const Channel& channel,
+                                 const Command& command) {
+    const std::string& name = queue_name(channel, command);
+    if (name == "amq.rabbitmq.reply-to")
+        throw Unsupported("redeliver has no direct reply-to: declare an exclusive reply queue");
+    assume_queue(name);
+    return node_.queue_for(name, connection.id);
+}
+
+void Server::declare_exchange(Connection& connection, const Command& command) {
+    const std::string& name = command.texts[0];
+    if (const bool is_passive = command.bit(0); is_passive) {
+        assume_exchange(name);
+        node_.exchanges().at(name);
+        return connection.confirm(command);
+    }
+    ExchangeSettings settings = exchange_settings_from(command.texts[1], command.table);
+    settings.is_durable = command.bit(1);
+    settings.is_auto_delete = command.bit(2);
+    settings.is_internal = command.bit(3);
+    if (guessed_exchanges_.erase(name) > 0 && node_.exchanges().contains(name))
+        node_.exchanges().change(name, settings);
+    node_.exchanges().declare(name, settings);
+    connection.confirm(command);
+}
+
+void Server::declare_queue(Connection& connection, Channel& channel, const Command& command) {
+    std::string name = command.texts[0];
+    if (const bool is_passive = command.bit(0); is_passive) {
+        name = named_queue(connection, channel, command).name;
+    } else {
+        if (name.starts_with("amq.") && !node_.queues().contains(name))
+            throw Refusal(Code::access_refused,
+                          "queue name '" + name + "' contains reserved prefix 'amq.*'");
+        if (name.empty()) name = "amq.gen-" + std::to_string(++last_name_);
+        if (node_.queues().size() >= max_queues && !node_.queues().contains(name))
+            throw Refusal(Code::precondition_failed, "the limit of 10000 queues is reached");
+        QueueSettings settings = queue_settings_from(command.table);
+        settings.is_durable = command.bit(1);
+        settings.owner = command.bit(2) ? connection.id : 0;
+        settings.is_auto_delete = command.bit(3);
+        settings.policy = definitions_.policy_for(name, settings.type);
+        if (guessed_queues_.contains(name) && node_.queues().contains(name)) {
+            Node().declare_queue(name, settings);  // It refuses invalid settings.
+            node_.change_queue(name, settings);
+        }
+        guessed_queues_.erase(name);
+        node_.declare_queue(name, settings);
+        for (const char* const ignored : {"x-max-priority", "x-max-length-bytes", "x-expires"})
+            if (find_field(command.table, ignored) && !is_temporary(node_.queues().at(name)))
+                note(std::string("redeliver ignores ") + ignored + " of the queue " + quote(name));
+    }
+    const Queue& queue = node_.queues().at(name);
+    channel.last_queue = name;
+    connection.confirm(command, Writer()
+                                    .short_text(name)
+                                    .number(queue.messages.ready().size(), 4)
+                                    .number(queue.consumers.size(), 4));
+}
+
+void Server::bind(Connection& connection, const Channel& channel, const Command& command) {
+    const std::string& queue = queue_name(channel, command);
+    const std::string& exchange = command.texts[1];
+    const std::string& key =
+        command.texts[0].empty() && command.texts[2].empty() ? queue : command.texts[2];
+    if (command.method == Method::queue_bind) {
+        assume_exchange(exchange);
+        node_.exchanges().at(exchange);
+        node_.bind(exchange, named_queue(connection, channel, command).name, key);
+    } else {
+        if (node_.queues().contains(queue)) node_.queue_for(queue, connection.id);
+        node_.exchanges().unbind(exchange, queue, key);
+    }
+    connection.confirm(command);
+}
+
+void Server::delete_queue(Connection& connection, const Channel& channel, const Command& command) {
+    const std::string& name = queue_name(channel, command);
+    if (node_.queues().contains(name)) {
+        const Queue& queue = node_.queue_for(name, connection.id);
+        const bool if_unused = command.bit(0);
+        const bool if_empty = command.bit(1);
+        const std::string where = "queue '" + name + "' in vhost '/'";
+        if (queue.settings.type == QueueType::quorum && (if_unused || if_empty))
+            throw Refusal(
+                Code::not_implemented,
+                "cannot delete " + where + ": quorum queues have no if-unused or if-empty");
+        if (if_unused && !queue.consumers.empty())
+            throw Refusal(Code::precondition_failed, where + " in use");
+        if (if_empty && !queue.messages.ready().empty())
+            throw Refusal(Code::precondition_failed, where + " not empty");
+    }
+    connection.confirm(command, Writer().number(node_.delete_queue(name), 4));
+}
+
+}  // namespace redeliver::model::rabbitmq::wire
