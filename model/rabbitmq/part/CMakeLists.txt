@@ -1,0 +1,5 @@
+add_folder_library(rabbitmq
+    COLD
+        broker.cpp
+        channel.cpp
+    USES rabbitmq_core queue)

@@ -1,0 +1,4 @@
+add_folder_library(sqs
+    COLD
+        broker.cpp
+    USES sqs_core queue)

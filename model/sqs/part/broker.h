@@ -1,0 +1,73 @@
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/queue/part/server.h"
+#include "model/sqs/core/service.h"
+
+namespace redeliver::model::sqs {
+
+using queue::Received;
+
+const PartInfo& sqs_part();
+
+struct QueueOptions {
+    std::string name;
+    QueueSettings settings = {};
+};
+
+/// SQS in a simulated trial, on a node called `sqs`. A crash of that node is an outage, and loses
+/// nothing. A dead-letter queue that a redrive policy names is created too.
+class SimulatedService : public queue::Server {
+public:
+    SimulatedService(const queue::Host& host, const std::vector<QueueOptions>& queues);
+
+    const PartInfo& info() const final { return sqs_part(); }
+    void tables(std::vector<Table>& all) const final;
+    std::optional<Backlog> backlog() const final;
+
+private:
+    friend class Client;
+
+    void advance() final;
+    std::optional<sim::WallTime> next_deadline() const final { return core_.next_deadline(); }
+    /// Records the core's events, which a request of this node has caused.
+    void record_events(sim::NodeId client);
+    bool holds_dead_letters(const std::string& queue) const;
+
+    sqs::Service core_;
+    std::map<MessageId, sim::Subject> subjects_;
+    sim::OperationKind send_ = world().operation("SendMessage");
+    sim::OperationKind receive_ = world().operation("ReceiveMessage");
+    sim::OperationKind delete_ = world().operation("DeleteMessage");
+    sim::OperationKind change_ = world().operation("ChangeMessageVisibility");
+};
+
+/// The client of one queue, for the actor that made it. It does not retry: each call returns false
+/// or nothing if it fails or gets no reply.
+class Client {
+public:
+    /// Throws std::logic_error if there is no such queue.
+    Client(SimulatedService& service, std::string queue);
+
+    bool send(sim::Subject about, Message message);
+    /// A long poll for up to 10 messages.
+    std::vector<Received> receive(std::size_t max_messages = 1,
+                                  sim::Duration wait = std::chrono::seconds{20});
+    /// It succeeds, and deletes nothing, if the message has been received again since.
+    bool delete_message(const Received& message);
+    bool change_visibility(const Received& message, sim::Duration timeout);
+
+private:
+    queue::Reply call(sim::OperationKind operation, sim::Subject about, queue::Request request);
+
+    SimulatedService& service_;
+    std::string queue_;
+    sim::ConnectionId connection_;
+};
+
+}  // namespace redeliver::model::sqs

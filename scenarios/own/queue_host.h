@@ -1,0 +1,16 @@
+#pragma once
+
+#include <utility>
+
+#include "model/queue/part/server.h"
+#include "scenarios/own/system.h"
+
+namespace redeliver::own {
+
+inline model::queue::Host queue_host(System& system) {
+    return {system.world(), [&system](const model::Part& part, sim::NodeSpec node) {
+                return system.add_node(part, std::move(node));
+            }};
+}
+
+}  // namespace redeliver::own
