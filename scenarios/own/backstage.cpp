@@ -90,12 +90,14 @@ sim::NodeId Backstage::add_node(sim::NodeSpec spec, scenarios::Role role, const 
     if (world_.find_node(spec.name))
         throw std::logic_error(fmt::format("two nodes are called {}", spec.name));
     const model::PartInfo* const info = part == nullptr ? nullptr : &part->info();
-    declared_.members.push_back({spec.name, role, info, info == nullptr ? nullptr : info->orders});
-    if (part != nullptr && std::ranges::count(parts_, part) == 0) parts_.push_back(part);
     if (info != nullptr && std::ranges::count(declared_.parts, info) == 0) {
         declared_.parts.push_back(info);
         kinds_.add(info->steps);
     }
+    // A node without a name only declares its part: see declare_part.
+    if (part != nullptr && spec.name.empty()) return sim::NodeId::none;
+    declared_.members.push_back({spec.name, role, info, info == nullptr ? nullptr : info->orders});
+    if (part != nullptr && std::ranges::count(parts_, part) == 0) parts_.push_back(part);
     return world_.add_node(std::move(spec));
 }
 

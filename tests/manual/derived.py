@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Writes what the manual and the schemas say of faults and promises from the program's own tables,
-and what the schema of a case says of its story from the schema of a story.
+and what the schema of a case says of its story from the schema of a story. The comparison of
+brokers in docs/jobs.md comes from trials.
 
     derived.py build/release/redeliver [--check]
 
@@ -15,6 +16,7 @@ import textwrap
 from pathlib import Path
 from typing import Any
 
+import comparison
 from markdown import ROOT
 
 SCHEMAS = ROOT / "docs/schemas"
@@ -176,7 +178,10 @@ def derived(program: Path) -> dict[Path, str]:
         schema = with_words(schema, "lose_machine", [each["name"] for each in faults["singles"]])
         schema = with_words(schema, paths[0], paths)
         written[path] = with_random_faults(schema, chat_faults)
-    written[SCHEMAS / "orders.schema.json"] = system_schema(program, "orders")
+    for system in ("orders", "jobs"):
+        written[SCHEMAS / f"{system}.schema.json"] = system_schema(program, system)
+    jobs = ROOT / "docs/jobs.md"
+    written[jobs] = with_rows(jobs.read_text(), comparison.HEADER, comparison.rows(program))
     case = SCHEMAS / "case.schema.json"
     written[case] = case_schema(written[case], written[SCHEMAS / "scenario.schema.json"])
     return written

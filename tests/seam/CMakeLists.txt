@@ -10,6 +10,9 @@ add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.p
 add_test(NAME Seam.Orders
     COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_orders.py $<TARGET_FILE:redeliver>)
 
+add_test(NAME Seam.Jobs
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_jobs.py $<TARGET_FILE:redeliver>)
+
 # Systems that once got wrong verdicts.
 add_executable(wrong_verdicts verdicts/systems.cpp)
 target_link_libraries(wrong_verdicts PRIVATE redeliver::own)

@@ -1,0 +1,105 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "scenarios/own/system.h"
+#include "scenarios/story/embedded.h"
+
+/// The job system: one worker that runs on any of four brokers.
+namespace redeliver::jobs {
+
+/// A job that a worker has been given.
+struct Delivery {
+    MessageId job = MessageId::none;
+    /// Returns false if the worker learns that the acknowledgement has failed.
+    std::function<bool()> acknowledge = {};
+    /// Asks for another attempt, in the way that is usual with this broker.
+    std::function<void()> give_back = [] {};
+};
+
+/// All that the sender and the worker know of their broker. Each actor makes its own client.
+class Broker {
+public:
+    /// Returns false if the job must be sent again.
+    using Send = std::function<bool(const Arrival&)>;
+    /// Blocks for a while, and may return nothing.
+    using Take = std::function<std::optional<Delivery>()>;
+
+    virtual ~Broker() = default;
+    virtual Send sender() = 0;
+    virtual Take consumer(const std::string& name) = 0;
+};
+
+/// jobs.cpp says what each setting means.
+struct Settings {
+    std::string broker;
+    int workers = 0;
+    int batch = 0;
+    Duration timeout{};
+    Duration work_time{};
+    Duration first_attempt_time{};
+    bool deduplicates = false;
+
+    // RabbitMQ
+    std::string ack;
+    bool is_concurrent = false;
+    bool requeues = false;
+    bool confirms = false;
+    bool is_mandatory = false;
+    Duration bind_after{};
+    bool is_quorum = false;
+    bool has_dead_letter_exchange = false;
+
+    // SQS
+    bool is_fifo = false;
+    bool releases = false;
+    int max_receive_count = 0;
+};
+
+/// Adds the nodes of the broker that the settings choose, and of no other.
+std::unique_ptr<Broker> make_broker(System& system, const Settings& settings);
+
+/// One trial of the job system. Its members survive crashes, as a database would.
+class Jobs final : public System {
+public:
+    static constexpr std::string_view summary =
+        "One worker on Redis Streams, Kafka, RabbitMQ or SQS, to compare them.";
+    static constexpr bool runs_in_threads = true;
+    static constexpr auto default_promises = std::to_array<std::string_view>(
+        {"nobody_throws", "done_at_most_once", "done_none_lost", "done_before_settling"});
+    static std::span<const scenarios::EmbeddedFile> stories();
+
+    Jobs();
+
+private:
+    struct Job {
+        Arrival arrival = {};
+        std::uint32_t attempts = 0;
+        bool is_done = false;
+    };
+
+    Settings read_settings();
+    bool flag(std::string_view name, bool usual, const About& about);
+    void run_sender();
+    void run_worker(int number);
+    void handle(const Delivery& delivery);
+    /// Returns false if the attempt has failed.
+    bool attempt(Job& job);
+
+    Settings settings_ = read_settings();
+    std::unique_ptr<Broker> broker_ = make_broker(*this, settings_);
+    std::map<MessageId, Job> jobs_;
+    Counter attempts_ = total("attempts");
+    Counter done_ = total("done");
+    Counter failed_acknowledgements_ = total("failed_acknowledgements");
+};
+
+}  // namespace redeliver::jobs

@@ -1,0 +1,78 @@
+"""Runs the same worker on every broker, for the table in docs/jobs.md."""
+
+import json
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+BROKERS = {
+    "Redis Streams": ["broker=redis"],
+    "Kafka": ["broker=kafka"],
+    "RabbitMQ, classic": ["broker=rabbitmq", "x-queue-type=classic"],
+    "RabbitMQ, quorum": ["broker=rabbitmq", "x-queue-type=quorum"],
+    "SQS": ["broker=sqs"],
+    "SQS, FIFO": ["broker=sqs", "fifo=true"],
+}
+HEADER = "| question | story | " + " | ".join(BROKERS) + " |"
+
+# Runs a command of redeliver on one story and one broker, and returns its JSON.
+Ask = Callable[..., Any]
+
+
+def attempts(ask: Ask) -> str:
+    trial = ask("replay", "--seed", "1")
+    if any(step["kind"] == "MessageDeadLettered" for step in trial["steps"]):
+        return f"{trial['totals']['attempts']}, then dead-lettered"
+    # The job went on failing until its bug was fixed.
+    assert trial["totals"]["done"] == 1
+    return "no limit"
+
+
+def recovery(ask: Ask, *options: str) -> str:
+    seconds = ask("sweep", "--vary", "workers=2", "--seeds", "3", *options)["rows"][0]["recovery_us"] / 1e6
+    return "at once" if seconds < 0.1 else f"{seconds:.0f} s"
+
+
+def recovery_of_machine(ask: Ask) -> str:
+    return recovery(ask, "--set", 'faults.pinned.0.crash={"of": "machine", "restart_after": "5m"}', "--set", "faults.until=10m")
+
+
+def order(ask: Ask) -> str:
+    promises = ask("run", "--seeds", "5", "--explain-seconds", "0")["stories"][0]["promises"]
+    verdicts = next(each["verdicts"] for each in promises if each["name"] == "done_in_order")
+    assert verdicts["violated"] + verdicts["held"] == 5
+    return "no" if verdicts["violated"] else "yes"
+
+
+def late_acknowledgement(ask: Ask) -> str:
+    totals = ask("replay", "--seed", "1")["totals"]
+    return f"{totals['attempts']} attempts; {'an error' if totals['failed_acknowledgements'] else 'no error'}"
+
+
+QUESTIONS: list[tuple[str, str, Callable[[Ask], str]]] = [
+    ("Attempts at a job that always fails", "job-always-fails", attempts),
+    ("Attempts at a job that crashes its worker", "job-crashes-its-worker", attempts),
+    ("Recovery after a process crashes", "worker-dies-with-a-job", recovery),
+    ("Recovery after a machine vanishes", "worker-dies-with-a-job", recovery_of_machine),
+    ("Do the jobs of one key keep their order?", "jobs-of-one-key", order),
+    ("A late acknowledgement", "late-acknowledgement", late_acknowledgement),
+]
+
+
+def asker(program: Path, story: str, settings: list[str]) -> Ask:
+    def ask(command: str, *options: str) -> Any:
+        sets = [word for each in settings for word in ("--set", each)]
+        arguments = [str(program), command, story, "--json", *sets, *options]
+        return json.loads(subprocess.run(arguments, check=True, capture_output=True, text=True).stdout)
+
+    return ask
+
+
+def rows(program: Path) -> list[str]:
+    return [
+        f"| {question} | `{story}` | "
+        + " | ".join(answer(asker(program, story, settings)) for settings in BROKERS.values())
+        + " |"
+        for question, story, answer in QUESTIONS
+    ]
