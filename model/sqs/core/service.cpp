@@ -163,7 +163,7 @@ VisibilityChange Service::change_visibility(const std::string& queue, Receipt re
                                             sim::Duration timeout) {
     Queue& source = queues_.at(queue);
     const auto* const entry = source.find(receipt.id);
-    if (entry == nullptr) return VisibilityChange::no_such_message;
+    if (entry == nullptr || is_outdated(queue, receipt)) return VisibilityChange::no_such_message;
     if (!entry->lease) return VisibilityChange::not_in_flight;
     if (now_ + timeout > entry->payload.last_received_at + max_visibility_timeout)
         return VisibilityChange::too_long;

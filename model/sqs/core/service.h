@@ -172,7 +172,7 @@ public:
     bool is_outdated(const std::string& queue, Receipt receipt) const;
 
     /// The new timeout counts from now. Zero makes the message visible at once, which is also how
-    /// to get a duplicate delivery.
+    /// to get a duplicate delivery. An outdated receipt gets `no_such_message`.
     VisibilityChange change_visibility(const std::string& queue, Receipt receipt,
                                        sim::Duration timeout);
 

@@ -211,8 +211,8 @@ void Api::change_visibility(const std::string& queue, Receipt receipt, const Jso
     switch (service.change_visibility(queue, receipt, *timeout)) {
     case VisibilityChange::changed: return;
     case VisibilityChange::no_such_message:
-        throw ApiError("InvalidParameterValue",
-                       "The message of this ReceiptHandle does not exist any more.");
+        throw ApiError("ReceiptHandleIsInvalid",
+                       "Message does not exist or is not available for visibility timeout change.");
     case VisibilityChange::not_in_flight:
         throw ApiError("MessageNotInflight", "The message is not in flight.");
     case VisibilityChange::too_long:
