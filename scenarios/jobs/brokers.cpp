@@ -62,6 +62,8 @@ private:
         auto entries = client.claim(group_, name, settings_.timeout, settings_.batch);
         if (entries.arrived() && entries->empty())
             entries = client.read(group_, name, settings_.batch);
+        // A failover can lose the group, and the client does not report NOGROUP.
+        if (entries.arrived() && entries->empty()) client.create(group_);
         if (entries.arrived()) return std::move(entries.value());
         System::sleep_for(1s);
         return {};

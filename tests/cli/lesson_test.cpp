@@ -108,7 +108,7 @@ TEST_F(Lessons, EachPartFitsOnOneScreen) {
             begin = lesson.out.find(next);
         }
     }
-    EXPECT_GE(count, 23);
+    EXPECT_GE(count, 24);
 }
 
 TEST_F(Lessons, OneThatItsTrialsContradictIsNotShown) {

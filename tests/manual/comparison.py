@@ -35,7 +35,13 @@ def recovery(ask: Ask, *options: str) -> str:
 
 
 def recovery_of_machine(ask: Ask) -> str:
-    return recovery(ask, "--set", 'faults.pinned.0.crash={"of": "machine", "restart_after": "5m"}', "--set", "faults.until=10m")
+    return recovery(
+        ask,
+        "--set",
+        'faults.pinned.0.crash={"of": "machine", "restart_after": "5m"}',
+        "--set",
+        "faults.until=10m",
+    )
 
 
 def order(ask: Ask) -> str:

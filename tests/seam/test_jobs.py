@@ -18,15 +18,21 @@ class Jobs(ProgramTest):
 
     def test_every_broker_survives_random_faults(self):
         for broker in ("redis", "kafka", "rabbitmq", "sqs"):
-            self.call(0, "run", "three-jobs", "--seeds", "10", "--set", f"broker={broker}", "--set", "batch=2")
+            self.call(
+                0, "run", "three-jobs", "--seeds", "10", "--set", f"broker={broker}", "--set", "batch=2"
+            )
 
     def test_rabbitmq_and_sqs_survive_every_single_fault(self):
         for broker in ("rabbitmq", "sqs"):
             expect = {"holds": ["nobody_throws", "done_at_most_once", "done_none_lost"]}
-            self.call(0, "explore", self.story({"kind": "jobs", "broker": broker}, workload=ONE_JOB, expect=expect))
+            self.call(
+                0, "explore", self.story({"kind": "jobs", "broker": broker}, workload=ONE_JOB, expect=expect)
+            )
 
     def test_only_the_chosen_broker_has_a_node(self):
-        self.call(0, "report", "worker-dies-with-a-job", "--seed", "1", "--set", "broker=sqs", "--out", "page")
+        self.call(
+            0, "report", "worker-dies-with-a-job", "--seed", "1", "--set", "broker=sqs", "--out", "page"
+        )
         trace = (self.folder / "page" / "trace.jsonl").read_text()
         nodes = {node["name"] for node in json.loads(trace.splitlines()[0])["nodes"]}
         self.assertEqual(nodes, {"sqs", "sender", "worker-1", "worker-2"})
@@ -42,8 +48,12 @@ class Jobs(ProgramTest):
 
     def test_rabbitmq_closes_the_connection_of_a_paused_worker(self):
         pause = [{"operation": "work", "subject": "job-1", "point": "middle", "pause": {"lasts": "2m"}}]
-        trial = self.trial("worker-dies-with-a-job", f"faults.pinned={json.dumps(pause)}", "faults.until=5m", "timeout=30m")
-        self.assertIn("it has missed its heartbeats", [step["how"] for step in self.steps(trial, "ChannelClosed")])
+        trial = self.trial(
+            "worker-dies-with-a-job", f"faults.pinned={json.dumps(pause)}", "faults.until=5m", "timeout=30m"
+        )
+        self.assertIn(
+            "it has missed its heartbeats", [step["how"] for step in self.steps(trial, "ChannelClosed")]
+        )
 
     def test_a_released_message_is_visible_at_once(self):
         trial = self.trial("job-always-fails", "broker=sqs", "release=true")
