@@ -30,6 +30,7 @@ add_layer_tests(model
         kafka/wire/batch_test.cpp
         kafka/wire/codec_test.cpp
         kafka/wire/endpoint_test.cpp
+        rabbitmq/node_test.cpp
         redis/arguments_test.cpp
         redis/blocking_test.cpp
         redis/body_test.cpp
@@ -68,4 +69,5 @@ add_layer_tests(model
         redis/trim_test.cpp
         redis/versions_test.cpp
         redis/xadd_test.cpp
-    USES kafka_wire)
+        sqs/service_test.cpp
+    USES kafka_wire rabbitmq_core sqs_core)

@@ -135,6 +135,8 @@ private:
     void dead_letter(Queue& queue, queue::MessageNumber number, DeathReason reason);
     /// Dead-letters from the heads of all queues what has expired or exceeds the maximum length.
     void trim_heads();
+    void expire_heads(Queue& queue);
+    void drop_excess(Queue& queue);
     Queue::Entry remove(Queue& queue, queue::MessageNumber number, Event::Kind why);
     void record(Event::Kind kind, const Queue& queue, const Queue::Entry& entry);
 

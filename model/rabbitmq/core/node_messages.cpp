@@ -101,21 +101,32 @@ void Node::dead_letter(Queue& queue, queue::MessageNumber number, DeathReason re
             events_[event].kind = Event::Kind::dead_lettered;
 }
 
+void Node::expire_heads(Queue& queue) {
+    while (!queue.messages.ready().empty()) {
+        const Queue::Entry& head = *queue.head(1).front();
+        const bool has_expired = head.payload.expires && *head.payload.expires <= now_;
+        if (!has_expired) break;
+        dead_letter(queue, head.number, DeathReason::expired);
+    }
+}
+
+void Node::drop_excess(Queue& queue) {
+    while (!refuses_when_full(queue) && has_more_than_max_length(queue, 0)) {
+        const Queue::Entry& head = *queue.head(1).front();
+        // A consumer with room gets it first, unless it has returned to a classic queue.
+        const bool may_be_taken = queue.settings.type == QueueType::quorum || head.deliveries == 0;
+        if (may_be_taken && next_consumer(queue.name)) break;
+        dead_letter(queue, head.number, DeathReason::maxlen);
+    }
+}
+
 void Node::trim_heads() {
     // A dead letter can push another one out of a queue that has had its turn.
-    for (bool has_moved = true; std::exchange(has_moved, false);) {
+    for (MessageId before = 0; std::exchange(before, last_message_) != last_message_;) {
         for (auto& [name, queue] : queues_) {
-            while (!queue.messages.ready().empty()) {
-                const Queue::Entry& head = *queue.head(1).front();
-                if (head.payload.expires && *head.payload.expires <= now_)
-                    dead_letter(queue, head.number, DeathReason::expired);
-                else if (!refuses_when_full(queue) && has_more_than_max_length(queue, 0) &&
-                         !next_consumer(name))
-                    dead_letter(queue, head.number, DeathReason::maxlen);
-                else
-                    break;
-                has_moved = true;
-            }
+            if (queue.settings.type == QueueType::quorum) expire_heads(queue);
+            drop_excess(queue);
+            expire_heads(queue);
         }
     }
 }

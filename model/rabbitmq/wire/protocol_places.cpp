@@ -65,8 +65,8 @@ Item RabbitmqProtocol::publish(const Fields& fields) {
     Node& node = server_.node();
     const auto queue = source();
     if (!queue) throw ProtocolViolation("reads no queue for the messages");
-    if (!node.queues().contains(*queue))
-        throw ProtocolViolation("has deleted the queue for the messages, or a restart has");
+    // A restart deletes a transient queue, and a producer would declare it again.
+    if (!node.queues().contains(*queue)) server_.guess_queue(*queue);
     const Message message = message_of_fields(fields, *queue);
     node.publish(message);
     ++version_;

@@ -82,7 +82,7 @@ Connection& Server::open(std::uint16_t port) {
 
 void Server::close(Connection& connection) {
     release(connection);
-    connections_.erase(OwnerId{connection.id});
+    connections_.erase(connections_.find(connection.id));
 }
 
 void Server::release(Connection& connection) {

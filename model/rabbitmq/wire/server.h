@@ -60,6 +60,8 @@ public:
     Connection& connection_of(ChannelId channel) { return connections_.at(channel >> 16U); }
     /// Forgets all that clients have declared and published. None may be connected.
     void reset();
+    /// Creates a durable classic queue, whose settings the first declaration may change.
+    void guess_queue(const std::string& name);
 
     Connection& open(std::uint16_t port);
     void close(Connection& connection);
@@ -110,7 +112,6 @@ private:
                              const Command& command);
     void assume_queue(const std::string& name);
     void assume_exchange(const std::string& name);
-    void guess_queue(const std::string& name);
 
     void consume(Connection& connection, Channel& channel, const Command& command);
     void get(Connection& connection, Channel& channel, const Command& command);

@@ -39,7 +39,8 @@ void Server::assume_exchange(const std::string& name) {
     node_.exchanges().declare(name, {ExchangeType::topic});
     guessed_exchanges_.insert(name);
     note("no worker declared the exchange " + quote(name) +
-         " before using it, so redeliver created it as a topic exchange");
+         " before using it, so redeliver created it as a topic exchange: give its type and "
+         "bindings with --definitions");
 }
 
 const Queue& Server::named_queue(const Connection& connection, const Channel& channel,
