@@ -13,8 +13,8 @@
 namespace redeliver::model::sqs::wire {
 namespace {
 
-const Json& checked(const Json& value, const char* name, Json::value_t type) {
-    if (value.type() == type) return value;
+void check_type(const Json& value, const char* name, Json::value_t type) {
+    if (value.type() == type) return;
     throw ApiError("InvalidParameterValue",
                    fmt::format("{} has a JSON {} where it needs a JSON {}.", name,
                                value.type_name(), Json(type).type_name()));
@@ -23,7 +23,9 @@ const Json& checked(const Json& value, const char* name, Json::value_t type) {
 const Json& member(const Json& object, const char* name, Json::value_t type) {
     static const Json absent;
     const auto found = object.find(name);
-    return found == object.end() || found->is_null() ? absent : checked(*found, name, type);
+    if (found == object.end() || found->is_null()) return absent;
+    check_type(*found, name, type);
+    return *found;
 }
 
 /// SQS allows the characters of XML 1.0. The JSON parser has already refused invalid UTF-8.
@@ -59,7 +61,8 @@ MessageAttributes attributes_in(const Json& entry, const char* member_name) {
             throw ApiError("InvalidParameterValue",
                            fmt::format("The message attribute {} {}.", quote(item.key()), problem));
         };
-        const Json& given = checked(item.value(), member_name, Json::value_t::object);
+        const Json& given = item.value();
+        check_type(given, member_name, Json::value_t::object);
         const std::string type = text_in(given, "DataType");
         const std::string base = type.substr(0, type.find('.'));
         const std::string value = base == "Binary"
@@ -113,15 +116,19 @@ std::string required_text_in(const Json& object, const char* name) {
 
 std::vector<std::string> texts_in(const Json& object, const char* name) {
     std::vector<std::string> texts;
-    for (const Json& each : member(object, name, Json::value_t::array))
-        texts.push_back(checked(each, name, Json::value_t::string).get<std::string>());
+    for (const Json& each : member(object, name, Json::value_t::array)) {
+        check_type(each, name, Json::value_t::string);
+        texts.push_back(each.get<std::string>());
+    }
     return texts;
 }
 
 std::map<std::string, std::string> text_map_in(const Json& object, const char* name) {
     std::map<std::string, std::string> texts;
-    for (const auto& item : member(object, name, Json::value_t::object).items())
-        texts[item.key()] = checked(item.value(), name, Json::value_t::string).get<std::string>();
+    for (const auto& item : member(object, name, Json::value_t::object).items()) {
+        check_type(item.value(), name, Json::value_t::string);
+        texts[item.key()] = item.value().get<std::string>();
+    }
     return texts;
 }
 
@@ -150,7 +157,8 @@ const Json& entries_in(const Json& request) {
         throw ApiError("TooManyEntriesInBatchRequest", "A batch can have at most 10 entries.");
     std::set<std::string> ids;
     for (const Json& entry : entries) {
-        const std::string id = text_in(checked(entry, "Entries", Json::value_t::object), "Id");
+        check_type(entry, "Entries", Json::value_t::object);
+        const std::string id = text_in(entry, "Id");
         if (!is_name(id, 80))
             throw ApiError("InvalidBatchEntryId",
                            "The Id of an entry takes 1 to 80 letters, digits, '-' and '_'.");
