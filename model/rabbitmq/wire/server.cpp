@@ -27,6 +27,17 @@ Writer start_arguments() {
         .long_text("en_US");
 }
 
+std::string library_of(const FieldTable& client_properties) {
+    const auto property = [&](std::string_view name) {
+        const Field* const field = find_field(client_properties, name);
+        return field ? printable(field->text().substr(0, 60)) : "";
+    };
+    // The clients for Java and .NET call themselves just RabbitMQ.
+    std::string product = property("product");
+    if (product == "RabbitMQ") product += " client for " + property("platform");
+    return product;
+}
+
 std::string reply_text(const Refusal& why) {
     return std::string(name_of(why.code)) + " - " + why.what();
 }
@@ -154,8 +165,7 @@ void Server::on_connection(Connection& connection, const Command& command) {
     case Method::connection_start_ok:
         // Any user and password will do.
         proceed(State::started, State::tuning);
-        if (const Field* const product = find_field(command.table, "product"))
-            connection.product = printable(product->text().substr(0, 60));
+        connection.product = library_of(command.table);
         if (const Field* const all = find_field(command.table, "capabilities");
             all && all->type == 'F')
             connection.understands_cancel =
