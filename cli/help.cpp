@@ -257,6 +257,10 @@ Ctrl-C, or Redis also with SHUTDOWN.
 Redis supports streams, consumer groups, the other commands that workers need, RESP2 and RESP3.
 Kafka is one node with both group protocols, idempotent producers and transactions. It creates
 topics on first use. --redis-version, --max-* and --enable-debug-command are only for Redis.
+RabbitMQ is one node that speaks AMQP 0-9-1. SQS speaks the JSON protocol, and its --queue also
+takes attributes: NAME:Attribute=value,...
+
+The default port is 6379 for Redis, 9092 for Kafka, 5672 for RabbitMQ and 9324 for SQS.
 
 Examples:
   redeliver serve
@@ -267,19 +271,23 @@ Examples:
       accept connections from the whole network; there is no password
   redeliver serve kafka --topic orders:3
       be a Kafka broker on 127.0.0.1:9092, with a topic of three partitions
+  redeliver serve sqs --queue orders:VisibilityTimeout=60
+      be SQS on 127.0.0.1:9324, with one queue
 
-docs/modelled.md lists the supported Redis commands, and docs/serve-kafka.md the Kafka requests.)";
+docs/modelled.md lists the supported Redis commands, and docs/serve-kafka.md the Kafka requests.
+docs/serve-queues.md describes RabbitMQ and SQS.)";
 
 const std::string_view after_test =
-    R"(Runs your worker unchanged, in any language, against a Redis or Kafka of its own. At every step
-of its protocol the worker is killed, paused or disconnected, one fault in each trial. redeliver
-then counts the effects: no message may be lost or processed twice. The summary lists what was not
-tested.
+    R"(Runs your worker unchanged, in any language, against a Redis, Kafka, RabbitMQ or SQS of its own.
+At every step of its protocol the worker is killed, paused or disconnected, one fault in each trial.
+redeliver then counts the effects: no message may be lost or processed twice. The summary lists what
+was not tested.
 
 The worker finds Redis in REDIS_URL, or in REDIS_HOST and REDIS_PORT, and Kafka in
 KAFKA_BOOTSTRAP_SERVERS or KAFKA_BROKERS. In its arguments, {host} and {port} become the broker's
 address, {kafka} becomes Kafka's, {name} becomes worker-1, worker-2 and so on, and {service} becomes
-the URL of an HTTP stub that stands in for a payment or mail service.
+the URL of an HTTP stub that stands in for a payment or mail service. RabbitMQ is in AMQP_URL
+and {amqp}. With --broker sqs, the queue is in QUEUE_URL and {queue}.
 
 Examples:
   redeliver test --effects-output '^charged' -- python3 worker.py
@@ -308,10 +316,11 @@ connection breaks), paused, terminated (SIGTERM), renamed (killed, and restarted
 {name}), failed (HTTP 503), outage (a server is down for 3 s and for a minute; or name short-outage
 or long-outage) and published-twice. These run only if --with or --only names them: slow (a late
 HTTP response), forgotten (a failover loses the step), memory-full and empty-restart. Kafka
-consumers also get killed-late (after an auto-commit), expelled, joined and slow by default.
+consumers also get killed-late (after an auto-commit), expelled, joined and slow by default. RabbitMQ
+adds timed-out, cancelled and broker-restarts, and SQS failed-in-part, ignored and delivered-twice.
 
-The clocks of Python, Node, Ruby and JVM workers skip ahead together with the broker's, so you can
-test with your production timeouts.
+The clocks of Python, Node, Ruby, JVM and Go workers skip ahead together with the broker's, so you
+can test with your production timeouts.
 
 Exit codes: 0 every planned fault fired and nothing broke; 1 a violation was confirmed;
 2 inconclusive, because something essential was not tested; 64 the command cannot be tested.

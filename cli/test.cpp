@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cmath>
 #include <exception>
 #include <filesystem>
@@ -64,10 +65,11 @@ public:
             bridge::ProcessRunner::Options{.command = options_.command,
                                            .setup = options_.setup,
                                            .folder = options_.folder,
-                                           .other_broker =
+                                           .hidden_variables = hidden_variables(options_.setup),
+                                           .other_brokers =
                                                [this](std::function<void()> attend) {
-                                                   return make_other_broker(options_.setup,
-                                                                            std::move(attend));
+                                                   return make_other_brokers(options_.setup,
+                                                                             std::move(attend));
                                                },
                                            .attend = [this](auto what) { attend(what); }},
             [this](std::function<void()> attend) {
@@ -232,7 +234,7 @@ private:
                 "choose an effect that shows once",
                 words_.effects_from));
         if (options_.format != Format::text) return;
-        if (options_.setup.is_kafka()) print("broker", runner_->alone().broker().description());
+        if (!options_.setup.is_redis()) print("broker", runner_->alone().broker().description());
         print(reports::baseline_line(first, words_, streams_.look));
     }
 
@@ -384,10 +386,11 @@ ExitCode test(const TestOptions& options, Streams& streams) {
     const Interruption interruption(Interruption::Hangup::handled);
     try {
         return Testing(options, streams).run();
-    } catch (const bridge::OtherBrokerFound&) {
-        TestOptions with_kafka = options;
-        with_kafka.setup.broker = "kafka";
-        return Testing(with_kafka, streams).run();
+    } catch (const bridge::OtherBrokerFound& found) {
+        TestOptions again = options;
+        for (char& letter : again.setup.broker.emplace(found.name))
+            letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+        return Testing(again, streams).run();
     }
 }
 

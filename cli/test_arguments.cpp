@@ -69,7 +69,7 @@ void check_broker(TestOptions& options) {
                         "publish.js {{keys}}'",
                         *setup.publish));
     // Queue libraries need commands that the built-in Redis does not have.
-    if (!setup.is_kafka() && !setup.is_producer) setup.redis = "real";
+    if (setup.is_redis() && !setup.is_producer) setup.redis = "real";
     const auto refuse = [](std::string_view what, std::string_view why) {
         throw UsageError(fmt::format("--publish cannot be combined with {}: {}", what, why));
     };
@@ -99,7 +99,7 @@ void read_message_files(processes::Setup& setup) {
         } catch (const std::invalid_argument& error) {
             throw UsageError(fmt::format("{}: {}", option, error.what()));
         }
-        setup.broker = "kafka";
+        if (!setup.broker) setup.broker = "kafka";
     };
     read("--message", setup.message);
     if (setup.poison) read("--poison", *setup.poison);
@@ -140,10 +140,24 @@ TestArguments::TestArguments(Syntax command) {
     command.option("--poison", "FIELDS", poison_,
                    "one more message, which comes first and always fails");
     command.option("--broker", "NAME", broker_,
-                   "redis or kafka (default: the one where the workers wait for messages)");
+                   "redis, kafka, rabbitmq or sqs (default: the one of the first three where the "
+                   "workers wait for messages)");
     command.option(
         "--topic", "NAME[:N]", topics_,
         "a Kafka topic with N partitions (default 1); messages go to the first (repeatable)");
+    command.option("--queue", "NAME[:ATTRIBUTES]", queues_,
+                   "a queue of RabbitMQ or SQS, as in orders:VisibilityTimeout=60; messages go to "
+                   "the first (repeatable)");
+    command.option("--definitions", "FILE", definitions_,
+                   "RabbitMQ's definitions file, with exchanges, queues and policies");
+    const Option isolate = command.flag(
+        "--isolate", isolate_, "give each worker a network of its own, as is the default with SQS");
+    command
+        .flag("--no-isolation", no_isolation_,
+              "let an SQS worker use this machine's network, from which it could reach AWS")
+        .excludes(isolate);
+    command.option("--allow-port", "PORT", allowed_ports_,
+                   "let isolated workers reach this port of 127.0.0.1 (repeatable)");
     command.option("--stream", "NAME", stream_,
                    "the stream for the messages (default: the first one that the workers read)");
     command.option("--redis", "real", redis_,
@@ -265,7 +279,7 @@ TestOptions TestArguments::options() const {
     check_setup(options.setup);
     // With default settings, a library's own timer takes a minute to notice a dead worker.
     constexpr std::chrono::seconds patience_with_libraries{90};
-    if (options.setup.publish && !options.setup.is_kafka() && !options.setup.is_producer &&
+    if (options.setup.publish && options.setup.is_redis() && !options.setup.is_producer &&
         !patience_ && options.setup.patience == processes::Setup().patience)
         options.setup.patience = patience_with_libraries;
     return options;
@@ -300,6 +314,10 @@ void TestArguments::add_typed(TestOptions& options) const {
     put(setup.poison, poison_);
     put(setup.broker, broker_);
     if (!topics_.empty()) setup.topics = topics_;
+    if (!queues_.empty()) setup.queues = queues_;
+    put(setup.definitions, definitions_);
+    if (isolate_ || no_isolation_) setup.is_isolated = isolate_;
+    if (!allowed_ports_.empty()) setup.allowed_ports = allowed_ports_;
     put(setup.stream, stream_);
     put(setup.redis, redis_);
     put(setup.publish, publish_);

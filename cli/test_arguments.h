@@ -55,6 +55,11 @@ private:
     std::vector<std::string> without_;
     std::optional<std::string> horizon_;
     std::optional<std::string> jobs_;
+    std::vector<std::string> queues_;
+    std::optional<std::string> definitions_;
+    std::vector<std::string> allowed_ports_;
+    bool isolate_ = false;
+    bool no_isolation_ = false;
     bool producer_ = false;
     bool real_time_ = false;
     std::optional<std::string> faults_;

@@ -21,6 +21,12 @@ FaultChoice choose_faults(const TestOptions& options) {
         if (options.setup.has_groups())
             faults.insert(faults.end(),
                           {Fault::killed_late, Fault::expelled, Fault::joined, Fault::slow});
+        if (options.setup.broker == "rabbitmq" && !options.setup.is_producer)
+            faults.insert(faults.end(),
+                          {Fault::timed_out, Fault::cancelled, Fault::broker_restarts});
+        if (options.setup.broker == "sqs")
+            faults.insert(faults.end(),
+                          {Fault::failed_in_part, Fault::ignored, Fault::delivered_twice});
         if (!options.setup.is_producer) faults.push_back(Fault::published_twice);
         faults.insert(faults.end(), {Fault::short_outage, Fault::long_outage});
     }

@@ -24,7 +24,7 @@ using scenarios::json::Value;
 /// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
 /// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
 /// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`,
-/// and version 5 `producer`.
+/// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`.
 constexpr std::uint32_t worker_file_version = 5;
 constexpr std::uint32_t first_version_with_outages = 3;
 
@@ -49,11 +49,19 @@ constexpr std::array members_of_a_test = {
                "to require\n"
                "that messages are processed in the order they were published.",
                R"("order=o-{n}")"},
-    MemberInfo{"broker", "redis or kafka. By default, the one where the workers wait for messages.",
-               R"("kafka")"},
+    MemberInfo{
+        "broker",
+        "redis, kafka, rabbitmq or sqs. By default, the one where the workers wait, but never sqs.",
+        R"("kafka")"},
     MemberInfo{"topics",
                "Kafka topics, each with its number of partitions. Messages go to the first.",
                R"(["orders:3", "orders.dlq"])"},
+    MemberInfo{"queues", "Queues of RabbitMQ or SQS. Messages go to the first.",
+               R"(["orders:VisibilityTimeout=60"])"},
+    MemberInfo{"definitions", "RabbitMQ's definitions file.", R"("definitions.json")"},
+    MemberInfo{"isolate", "Give each worker a network of its own, as SQS always does.", "true"},
+    MemberInfo{"allow_ports", "The ports of 127.0.0.1 that isolated workers can reach.",
+               R"(["8080"])"},
     MemberInfo{"redis",
                "Use a real server in place of the built-in Redis, for Lua, blocking list commands "
                "or pub/sub.",

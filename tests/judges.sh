@@ -13,12 +13,12 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
-readonly all=(redis postgresql kafka pages exports advice arena audit bugs backend workers)
+readonly all=(redis postgresql kafka queues pages exports advice arena audit bugs backend workers)
 
 # How long each takes on two cores that nobody else uses, rounded up.
 declare -rA minutes=([exports]=1 [backend]=1 [workers]=90 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
-    [redis]=25 [kafka]=25)
-readonly quick_first=(exports backend advice bugs arena kafka pages audit postgresql redis workers)
+    [redis]=25 [kafka]=25 [queues]=15)
+readonly quick_first=(exports backend advice bugs arena queues kafka pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
 readonly simulator="sim model properties explore scenarios/catalog scenarios/chat scenarios/format
@@ -29,14 +29,17 @@ declare -rA folders=(
     [redis]="model/redis bridge/redis_server.cpp bridge/redis_server.h tests/conformance"
     [postgresql]="model/database tests/conformance"
     [kafka]="model/kafka/core model/kafka/part model/kafka/wire scenarios/orders tests/kafka"
-    [pages]="reports tests/page"
+    [queues]="model/queue/core model/http model/rabbitmq/core model/rabbitmq/wire model/sqs/core model/sqs/wire
+        tests/rabbitmq tests/sqs"
+    [pages]="reports scenarios/lessons tests/page"
     [exports]="reports tests/exports"
-    [advice]="$simulator scenarios/orders scenarios/own tests/advice"
-    [arena]="$simulator scenarios/orders scenarios/own tests/arena.sh"
+    [advice]="$simulator scenarios/orders scenarios/jobs scenarios/own tests/advice"
+    [arena]="$simulator scenarios/orders scenarios/jobs scenarios/own tests/arena.sh"
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
-    [workers]="model/protocol.h model/redis/wire model/kafka/wire bridge explore/processes examples/workers
+    [workers]="model/protocol.h model/redis/wire model/kafka/wire model/rabbitmq/wire model/sqs/wire
+        bridge explore/processes examples/workers
         examples/orders tests/workers"
 )
 
@@ -58,6 +61,11 @@ kafka() {
     [[ ${1-} == --short ]] || tests/kafka/wire/clients.sh "$redeliver"
     [[ ${1-} == --short ]] || tests/kafka/wire/real.sh "$redeliver"
     [[ ${1-} == --short ]] || python3 -B tests/kafka/cluster/check.py "$redeliver"
+}
+queues() {
+    tests/rabbitmq/check.sh "$redeliver"
+    tests/sqs/check.sh "$redeliver" "$@"
+    [[ ${1-} == --short ]] || tests/rabbitmq/conformance/check.sh "$redeliver"
 }
 pages() { tests/page/check.sh "$redeliver" "$@"; }
 exports() { tests/exports/check.sh "$redeliver" "$@"; }

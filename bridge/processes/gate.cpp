@@ -36,9 +36,9 @@ ClientId Gate::add_client(std::shared_ptr<const processes::WorkerLog> log) {
     return clients_.emplace(ClientId{++last_client_}, Client{std::move(log)}).first->first;
 }
 
-std::uint16_t Gate::listen(ClientId client, model::Protocol& protocol) {
+std::uint16_t Gate::listen(ClientId client, model::Protocol& protocol, NetworkFence* fence) {
     std::uint16_t port = 0;
-    Descriptor socket = listen_on_loopback(port);
+    Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
     clients_.at(client).listeners.push_back({std::move(socket), &protocol, port});
     return port;
 }

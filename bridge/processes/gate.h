@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bridge/system/descriptor.h"
+#include "bridge/system/network_fence.h"
 #include "explore/processes/worker_log.h"
 #include "model/protocol.h"
 
@@ -51,8 +52,8 @@ public:
 
     /// The log has the client's name, and is attached to errors.
     ClientId add_client(std::shared_ptr<const processes::WorkerLog> log);
-    /// Returns the port.
-    std::uint16_t listen(ClientId client, model::Protocol& protocol);
+    /// Returns the port, which is inside the fence if there is one.
+    std::uint16_t listen(ClientId client, model::Protocol& protocol, NetworkFence* fence = nullptr);
     std::uint16_t port_of(ClientId client, const model::Protocol& protocol) const;
     /// Waits for the connections of a killed process to close. False if one stays open.
     bool await_disconnect(ClientId client, std::chrono::milliseconds timeout);

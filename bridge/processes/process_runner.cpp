@@ -29,8 +29,8 @@ std::vector<std::unique_ptr<model::Protocol>> servers_for(const ProcessRunner::O
     // A Redis worker keeps the registry that the user has given it.
     if (setup.is_kafka() || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
         servers.push_back(schema_registry());
-    if (options.other_broker)
-        if (auto other = options.other_broker([&] { options.attend("the broker"); }))
+    if (options.other_brokers)
+        for (auto& other : options.other_brokers([&] { options.attend("the broker"); }))
             servers.push_back(std::move(other));
     return servers;
 }
@@ -52,6 +52,19 @@ std::optional<ShellCommand> effects_command(const Setup& setup) {
     }
     command.name = "the --effects command";
     return command;
+}
+
+/// Nothing if the workers share the machine's network.
+std::optional<std::vector<std::uint16_t>> allowed_ports(const Setup& setup) {
+    if (!setup.is_isolated.value_or(false)) return {};
+    std::vector<std::uint16_t> ports;
+    ports.reserve(setup.allowed_ports.size() + 1);
+    for (const std::string& port : setup.allowed_ports)
+        ports.push_back(static_cast<std::uint16_t>(std::stoul(port)));
+    // The --publish command of a producer writes to the database itself.
+    if (setup.postgres && setup.is_producer)
+        ports.push_back(DatabaseAddress(*setup.postgres).port());
+    return ports;
 }
 
 /// The log that is most likely to explain a failed trial.
@@ -82,7 +95,9 @@ ProcessRunner::ProcessRunner(Options options, std::unique_ptr<model::Broker> bro
              .on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
                             : std::function<void(std::string_view)>(),
-             .why_real_time = options_.setup.is_real_time ? "--real-time is given" : ""}),
+             .why_real_time = options_.setup.is_real_time ? "--real-time is given" : "",
+             .allowed_ports = allowed_ports(options_.setup),
+             .hidden_variables = options_.hidden_variables}),
       numbers_(message_, options_.folder) {
     if (!options_.setup.publish && !broker_->has_own_clock())
         throw NotTestable(fmt::format(

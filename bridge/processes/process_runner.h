@@ -23,9 +23,11 @@ public:
         processes::Setup setup = {};
         /// Where the next message number is kept between runs.
         std::filesystem::path folder = {};
-        /// Makes a second broker that the workers may use, such as Redis beside Kafka, or null.
-        std::function<std::unique_ptr<model::Broker>(std::function<void()> attend)> other_broker =
-            {};
+        /// Workers inherit no variable whose name starts with this, unless it is empty.
+        std::string hidden_variables = {};
+        /// Makes further brokers that the workers may use, such as Redis beside Kafka.
+        std::function<std::vector<std::unique_ptr<model::Broker>>(std::function<void()> attend)>
+            other_brokers = {};
         /// Called all the time, with what the runner is waiting for. It may throw.
         std::function<void(std::string_view waiting_for)> attend = [](std::string_view) {};
     };

@@ -318,7 +318,8 @@ bool Trial::has_marked_workers() const {
     // A worker may still be busy with a message that was left.
     return !probes_.empty() || has_lost_data_ || has_given_up_on_members_ ||
            record_.ending == processes::Record::Ending::undecided ||
-           ((!is_tracked() || groups) && record_.ending == processes::Record::Ending::unfinished);
+           ((!is_tracked() || groups || broker.tracks_deliveries()) &&
+            record_.ending == processes::Record::Ending::unfinished);
 }
 
 std::vector<model::Place> Trial::used_places() {

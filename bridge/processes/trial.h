@@ -48,6 +48,10 @@ private:
     /// After so many `rounds_`, workers are taken to retry without end.
     static constexpr std::uint32_t max_rounds = 20;
 
+    /// For brokers whose clients need heartbeats, so that time passes only in short steps. It
+    /// outlasts Kafka's usual poll interval of 5 minutes, and a retry after 10.
+    static constexpr std::chrono::seconds short_horizon = std::chrono::minutes{15};
+
     /// What the trial knows about the current request of a connection.
     struct Exchange {
         /// The gate's number of the request that the next members describe.
@@ -79,6 +83,7 @@ private:
         std::shared_ptr<processes::WorkerLog> log;
         Messages messages = {};
         Moment started = {};
+        std::unique_ptr<NetworkFence> fence = {};
         std::unique_ptr<WorkerClock> clock = {};
         std::unique_ptr<Child> child = {};
         std::vector<model::Place> before = {};
@@ -277,6 +282,7 @@ private:
     bool is_set_aside(std::uint32_t number);
     void follow_missing(const Messages& missing);
     void check_poison();
+    void leave_poison_looping();
 
     // trial_clock.cpp: skipping time on all clocks.
     bool has_clock() const { return pool.has_clock(); }

@@ -23,7 +23,8 @@ bool Trial::awaits_horizon(Awaited awaited, std::string_view what, const std::st
     }
     waiting_for_ = std::string(what);
     Stretch& stretch = *stretch_;
-    const Milliseconds horizon = setup.horizon.value_or(processes::default_horizon);
+    const Milliseconds horizon =
+        setup.horizon.value_or(broker.pushes() ? short_horizon : processes::default_horizon);
     const Milliseconds elapsed =
         record_.skipped - stretch.began - stretch.broker_lead.value_or(0ms);
     const bool is_for_message = awaited == Awaited::recovery || awaited == Awaited::effect;

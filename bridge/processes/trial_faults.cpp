@@ -338,8 +338,7 @@ bool Trial::has_started(Worker& worker) {
                               "{}, and if it needs longer, raise --start-timeout",
                               worker.name, broker.name(), timeout.count(),
                               broker.address_variable()) +
-                      (setup.broker ? ""
-                                    : "; for another broker, add --broker kafka, rabbitmq or sqs") +
+                      (setup.broker ? "" : "; for another broker, name it with --broker") +
                       (setup.publish ? "; if it only produces, add --producer" : ""));
     return false;
 }

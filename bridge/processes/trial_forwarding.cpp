@@ -79,4 +79,19 @@ void Trial::check_poison() {
         record_.held_up = *first_effect_;
 }
 
+/// Ends a trial in which the poison message is requeued at once, for ever.
+void Trial::leave_poison_looping() {
+    count_effects({});
+    relocate();
+    // The trial ends early, so it says nothing about the messages that are not done yet.
+    for (const std::uint32_t number : expected_)
+        if (!record_.effects.contains(number)) record_.unpublished.insert(number);
+    record_.waited = {};
+    record_.left = {record_.poison};
+    for (const Location& location : locations_[record_.poison])
+        if (is_unfinished(location)) record_.last_seen_in[record_.poison] = location.place;
+    record_.ending = processes::Record::Ending::unfinished;
+    is_over_ = true;
+}
+
 }  // namespace redeliver::bridge

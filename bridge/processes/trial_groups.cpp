@@ -14,15 +14,9 @@
 
 namespace redeliver::bridge {
 using namespace std::chrono_literals;
-namespace {
 
 using processes::Fault;
 using processes::Location;
-
-/// It outlasts the usual poll interval of 5 minutes, and a retry topic of 10.
-constexpr std::chrono::seconds usual_horizon = 15min;
-
-}  // namespace
 
 std::uint16_t Trial::port_of(const Worker& worker) const {
     return gate.port_of(worker.client, broker);
@@ -96,7 +90,7 @@ Trial::Milliseconds Trial::clock_time() const {
 
 Trial::Milliseconds Trial::group_horizon() const {
     if (!has_clock()) return setup.patience;
-    return setup.horizon.value_or(usual_horizon);
+    return setup.horizon.value_or(short_horizon);
 }
 
 /// Long enough for a commit by timer, and for a worker that has lost its partition to notice.

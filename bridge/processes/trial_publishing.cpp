@@ -124,12 +124,13 @@ void Trial::start_publisher(const Messages& messages) {
         keys += fmt::format("{}'{}'", keys.empty() ? "" : " ",
                             replaced(record_.keys[index - 1], "'", "'\\''"));
     auto log = std::make_shared<processes::WorkerLog>("the --publish command");
+    auto fence = pool.make_fence();
     const ClientId client = gate.add_client(log);
     std::string command = replaced(*setup.publish, "{keys}", keys);
     std::map<std::string, std::string> environment;
     for (model::Protocol* const server : protocols) {
         if (server != &broker && !server->is_cached_by_clients()) continue;
-        const std::uint16_t port = gate.listen(client, *server);
+        const std::uint16_t port = gate.listen(client, *server, fence.get());
         environment.merge(server->environment(port));
         for (const auto& [placeholder, value] : server->placeholders(port))
             command = replaced(std::move(command), placeholder, value);
@@ -139,13 +140,16 @@ void Trial::start_publisher(const Messages& messages) {
     // Libraries stamp a job with the publisher's time.
     auto clock = pool.make_clock();
     if (clock) environment.merge(clock->environment());
+    Child::Command shell = {.words = {"/bin/sh", "-c", command}, .environment = environment};
+    shell.fence = fence.get();
+    shell.without_variables = pool.hidden_variables();
     publisher_ = Publisher{.client = client,
                            .log = std::move(log),
                            .messages = messages,
                            .started = now(),
+                           .fence = std::move(fence),
                            .clock = std::move(clock),
-                           .child = std::make_unique<Child>(Child::Command{
-                               .words = {"/bin/sh", "-c", command}, .environment = environment})};
+                           .child = std::make_unique<Child>(shell)};
     // Its writes cannot be seen, and a producer should find all of its work at once.
     if (setup.is_producer) publisher_->first_write = now();
     for (const std::uint32_t index : messages)

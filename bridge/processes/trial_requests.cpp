@@ -175,6 +175,10 @@ bool Trial::wants_turn(const Exchange& exchange, const Worker& worker,
     if (occurrences_[{name, exchange.messages.front(), exchange.is_inferred}] <
         max_occurrences(exchange))
         return true;
+    if (broker.tracks_deliveries() && exchange.messages.front() == record_.poison) {
+        leave_poison_looping();
+        return false;
+    }
     const bool is_delivery =
         request.meaning == Meaning::reads || request.meaning == Meaning::claims;
     if (!is_delivery && (is_baseline() || exchange.is_inferred)) seen.frequent.insert(name);

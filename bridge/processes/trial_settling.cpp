@@ -34,7 +34,11 @@ void Trial::settle() {
     if (waited_until_ != moved_ && (left.empty() ? awaits_effects() : offers_recovery(left)))
         return;
     if (is_over_ || publishes_late_duplicate()) return;
-    if (!second_round_.empty()) return publish(std::exchange(second_round_, {}));
+    if (!second_round_.empty()) {
+        // The first count after it says nothing about how late effects come.
+        has_counted_ = false;
+        return publish(std::exchange(second_round_, {}));
+    }
     waited_until_ = moved_;
     if (checks_for_deafness(left)) return;
     finish(left);

@@ -42,15 +42,18 @@ WorkerPool::WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Opti
 void WorkerPool::start(Worker& worker) {
     static_cast<WorkerProcess&>(worker) = {.log =
                                                std::make_shared<processes::WorkerLog>(worker.name)};
+    worker.fence = make_fence();
     worker.client = gate_.add_client(worker.log);
     // A process that is killed would take its buffered output with it.
     Child::Command command = {
         .words = options_.command,
         .environment = {{"PYTHONUNBUFFERED", "1"}},
         .output = options_.on_line ? Child::Output::terminal : Child::Output::one_pipe};
+    command.fence = worker.fence.get();
+    command.without_variables = options_.hidden_variables;
     std::map<std::string, std::string> placeholders = {{"{name}", worker.name}};
     for (model::Protocol* const protocol : protocols_) {
-        const std::uint16_t port = gate_.listen(worker.client, *protocol);
+        const std::uint16_t port = gate_.listen(worker.client, *protocol, worker.fence.get());
         command.environment.merge(protocol->environment(port));
         placeholders.merge(protocol->placeholders(port));
     }
@@ -76,6 +79,7 @@ void WorkerPool::stop(Worker& worker) {
     worker.waiting.clear();
     worker.in_hand.clear();
     gate_.remove_client(worker.client);
+    worker.fence.reset();
     if (!is_gone) throw beyond_reach(worker);
 }
 
@@ -114,6 +118,15 @@ void WorkerPool::add_to_clock(Worker& worker, const Gate::Connection& connection
         if (!worker.clock->has_tried(process) && is_go_program(process) &&
             has_connection({process}, connection.client_port, connection.server_port) == true)
             worker.clock->add_go_process(process);
+}
+
+std::unique_ptr<NetworkFence> WorkerPool::make_fence() const try {
+    if (!options_.allowed_ports) return {};
+    return std::make_unique<NetworkFence>(*options_.allowed_ports);
+} catch (const NotTestable& error) {
+    throw NotTestable(
+        fmt::format("{}; --no-isolation runs the worker anyway, and it can then reach real servers",
+                    error.what()));
 }
 
 std::unique_ptr<WorkerClock> WorkerPool::make_clock() const {

@@ -12,6 +12,7 @@
 
 #include "bridge/processes/gate.h"
 #include "bridge/system/child.h"
+#include "bridge/system/network_fence.h"
 #include "bridge/system/worker_clock.h"
 
 namespace redeliver::bridge {
@@ -31,6 +32,8 @@ struct WorkerProcess {
     };
 
     ClientId client{};
+    /// Null unless workers are isolated.
+    std::unique_ptr<NetworkFence> fence = {};
     /// Null if workers keep the machine's clock.
     std::unique_ptr<WorkerClock> clock = {};
     std::unique_ptr<Child> child = {};
@@ -115,6 +118,10 @@ public:
         std::function<void(std::string_view line)> on_line = {};
         /// Why workers keep the machine's clock. Empty if they get redeliver's.
         std::string why_real_time = {};
+        /// If set, each process gets a network of its own, with only these ports of the machine.
+        std::optional<std::vector<std::uint16_t>> allowed_ports = {};
+        /// The prefix of the variables that it does not inherit.
+        std::string hidden_variables = {};
     };
 
     WorkerPool(Gate& gate, std::vector<model::Protocol*> protocols, Options options);
@@ -137,6 +144,9 @@ public:
     void check_clock();
     /// Lets the process behind this connection follow the clock, if it is a Go program.
     void add_to_clock(Worker& worker, const Gate::Connection& connection) const;
+    /// Null unless workers are isolated. Throws NotTestable if the system does not allow that.
+    std::unique_ptr<NetworkFence> make_fence() const;
+    const std::string& hidden_variables() const { return options_.hidden_variables; }
     /// A clock at the workers' time, for another program. Null in real time.
     std::unique_ptr<WorkerClock> make_clock() const;
     std::chrono::milliseconds ahead() const { return ahead_; }

@@ -45,7 +45,9 @@ def relay(database, send, marks_first):
 
 
 if sys.argv[1] == "insert":
-    connect().cursor().executemany("insert into outbox (payload) values (%s)", [[key] for key in sys.argv[2:]])
+    connect().cursor().executemany(
+        "insert into outbox (payload) values (%s)", [[key] for key in sys.argv[2:]]
+    )
     sys.exit()
 sender = kafka_sender() if sys.argv[1] == "kafka" else redis_sender()
 while True:

@@ -41,7 +41,7 @@ class Essentials(WithKafka):
 
     def test_bad_options(self):
         self.gives(
-            64, ["--broker: found 'pulsar', expected redis or kafka"], "--broker", "pulsar", "--", "true"
+            64, ["--broker: found 'pulsar', expected redis, kafka"], "--broker", "pulsar", "--", "true"
         )
         self.gives(64, ["--topic: found 'a b'"], "--topic", "a b", "--", "true")
         self.gives(64, ["--topic: found '0'"], "--topic", "orders:0", "--", "true")

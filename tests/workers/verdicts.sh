@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests of verdicts with their packages from PyPI and a PostgreSQL of their own. --short leaves out the
-# workers of public libraries, most Kafka consumers, Redis 8 and Valkey. The two servers come from conda-forge,
+# workers of public libraries, most consumers of Kafka, RabbitMQ and SQS, Redis 8 and Valkey. The two servers come from conda-forge,
 # if micromamba is there.
 #
 #   tests/workers/verdicts.sh REDELIVER [--short]
@@ -29,9 +29,11 @@ psql --quiet "$PG" --command 'create table paid (order_id text); create table pa
 
 classes=(NoUntruePass NoFalseAlarm ClearRefusals)
 kafka_classes=(Essentials)
+queue_classes=(Essentials)
 if [[ ${2-} != --short ]]; then
     classes+=(Libraries)
     kafka_classes+=(Verdicts Producers)
+    queue_classes+=(RabbitMq Sqs Examples)
     install_packages "$scratch/arq" arq==0.28.0
     if command -v micromamba >/dev/null; then
         export NEWER_SERVERS=$scratch
@@ -42,3 +44,4 @@ fi
 "$scratch/python/bin/python3" "$here/test_verdicts.py" "${classes[@]}"
 "$scratch/python/bin/python3" "$here/test_time_and_outages.py"
 "$scratch/python/bin/python3" "$here/test_kafka.py" "${kafka_classes[@]}"
+"$scratch/python/bin/python3" "$here/test_queues.py" "${queue_classes[@]}"
