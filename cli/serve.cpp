@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 
 #include "bridge/kafka_server.h"
+#include "bridge/protocol_server.h"
 #include "bridge/redis_server.h"
 #include "cli/errors.h"
+#include "cli/files.h"
+#include "model/rabbitmq/wire/protocol.h"
 #include "model/redis/resp/version.h"
+#include "model/sqs/wire/protocol.h"
 
 namespace redeliver::cli {
 namespace {
@@ -40,13 +44,39 @@ bridge::RedisServer::Options bridge_options(const ServeOptions& options) {
     return {.address = options.address, .port = options.port, .settings = options.settings};
 }
 
-ExitCode serve_kafka(const ServeOptions& options, Output& out, Output& err) {
-    const auto report = [&err](const std::string& line) {
+std::function<void(const std::string&)> reporter_to(Output& err) {
+    return [&err](const std::string& line) {
         err.print(fmt::format("redeliver serve: {}\n", line));
         err.flush();
     };
-    bridge::KafkaServer server({options.address, options.port, *options.kafka, report});
+}
+
+ExitCode serve_kafka(const ServeOptions& options, Output& out, Output& err) {
+    bridge::KafkaServer server({options.address, options.port, options.kafka, reporter_to(err)});
     out.print(fmt::format("redeliver serve: kafka on {}\n", place(options.address, server.port())));
+    out.flush();
+    server.run();
+    return ExitCode::as_expected;
+}
+
+std::unique_ptr<model::Broker> queue_broker(const ServeOptions& options) try {
+    if (options.broker == ServeOptions::Broker::sqs)
+        return model::sqs::wire::sqs_protocol({.queues = options.queues, .is_test = false});
+    return model::rabbitmq::wire::rabbitmq_protocol(
+        {.queues = options.queues,
+         .definitions = options.definitions ? read_file(*options.definitions) : "",
+         .is_test = false});
+} catch (const std::invalid_argument& error) {
+    throw UsageError(error.what());
+}
+
+ExitCode serve_queues(const ServeOptions& options, Output& out, Output& err) {
+    const std::unique_ptr<model::Broker> broker = queue_broker(options);
+    for (const std::string& note : broker->notes()) reporter_to(err)(note);
+    bridge::ProtocolServer server(*broker, {options.address, options.port, reporter_to(err)});
+    out.print(fmt::format("redeliver serve: {} on {}\n",
+                          options.broker == ServeOptions::Broker::sqs ? "sqs" : "rabbitmq",
+                          place(options.address, server.port())));
     out.flush();
     server.run();
     return ExitCode::as_expected;
@@ -56,7 +86,8 @@ ExitCode serve_kafka(const ServeOptions& options, Output& out, Output& err) {
 
 ExitCode serve(const ServeOptions& options, Output& out, Output& err) try {
     refuse_what_is_not_meant(options, err);
-    if (options.kafka) return serve_kafka(options, out, err);
+    if (options.broker == ServeOptions::Broker::kafka) return serve_kafka(options, out, err);
+    if (options.broker != ServeOptions::Broker::redis) return serve_queues(options, out, err);
     bridge::RedisServer server(bridge_options(options));
     server.stop_on_signals();
     out.print(fmt::format("redeliver serve: redis {} on {}\n",

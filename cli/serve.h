@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/exit_code.h"
 #include "cli/output.h"
@@ -12,16 +13,21 @@
 namespace redeliver::cli {
 
 struct ServeOptions {
+    enum class Broker : std::uint8_t { redis, kafka, rabbitmq, sqs };
     /// Whether an address that other machines can reach is meant.
     enum class Remote : std::uint8_t { refused, allowed };
 
+    Broker broker = Broker::redis;
     std::string address = "127.0.0.1";
     /// 0 picks a free one.
     std::uint16_t port = 6379;
     Remote remote = Remote::refused;
     model::redis::resp::Settings settings = {};
-    /// If it is set, the server is Kafka and not Redis.
-    std::optional<model::kafka::wire::Settings> kafka = {};
+    model::kafka::wire::Settings kafka = {};
+    /// RabbitMQ and SQS: the values of --queue.
+    std::vector<std::string> queues = {};
+    /// RabbitMQ: the path of a definitions file.
+    std::optional<std::string> definitions = {};
 };
 
 /// `redeliver serve`: the broker model on a socket, until a signal or SHUTDOWN ends it. Says on

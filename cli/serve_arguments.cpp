@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <limits>
 #include <string_view>
 
@@ -18,7 +20,17 @@ constexpr Bounds port_bounds{.least = 0, .most = std::numeric_limits<std::uint16
 constexpr Bounds clients_bounds{.least = 1, .most = 1'000'000};
 constexpr Bounds bytes_bounds{.least = 1024, .most = std::uint64_t{1} << 40};
 constexpr Bounds partitions_bounds{.least = 1, .most = model::kafka::wire::max_partitions};
-constexpr std::uint16_t kafka_port = 9092;
+
+struct ServedBroker {
+    std::string_view name;
+    ServeOptions::Broker broker;
+    std::uint16_t port;
+};
+constexpr std::array<ServedBroker, 4> served_brokers = {
+    {{"redis", ServeOptions::Broker::redis, 6379},
+     {"kafka", ServeOptions::Broker::kafka, 9092},
+     {"rabbitmq", ServeOptions::Broker::rabbitmq, 5672},
+     {"sqs", ServeOptions::Broker::sqs, 9324}}};
 
 Configuration::Version version(const std::string& text) {
     using Version = Configuration::Version;
@@ -33,9 +45,8 @@ Configuration::Version version(const std::string& text) {
 }  // namespace
 
 ServeArguments::ServeArguments(Syntax command) {
-    command.option("broker", "BROKER", broker_, "redis or kafka (default redis)");
-    command.option("--port", "N", port_,
-                   "TCP port; 0 picks a free one (default 6379; Kafka: 9092)");
+    command.option("broker", "BROKER", broker_, "redis, kafka, rabbitmq or sqs (default redis)");
+    command.option("--port", "N", port_, "TCP port; 0 picks a free one (default: see below)");
     command.option("--address", "IP", address_, "IP address to listen on (default 127.0.0.1)");
     command.flag("--allow-remote", remote_, "allow an address that other machines can reach");
     command.option("--redis-version", "VERSION", version_, "6.2, 7.0, 7.2 or 7.4 (default 7.0)");
@@ -49,14 +60,19 @@ ServeArguments::ServeArguments(Syntax command) {
                    "Kafka: create this topic, with N partitions; can be repeated");
     command.option("--partitions", "N", partitions_,
                    "Kafka: partitions of any other new topic (default 1)");
+    command.option("--queue", "NAME", queues_,
+                   "RabbitMQ and SQS: create this queue; can be repeated");
+    command.option("--definitions", "FILE", definitions_, "RabbitMQ: load this definitions file");
     command.teach(help::after_serve);
 }
 
-bool ServeArguments::is_kafka() const {
+void ServeArguments::choose_broker(ServeOptions& options) const {
     const std::string broker = broker_.value_or("redis");
-    if (broker != "redis" && broker != "kafka")
+    const auto* const served = std::ranges::find(served_brokers, broker, &ServedBroker::name);
+    if (served == served_brokers.end())
         throw UsageError(fmt::format(
-            "found '{}', allowed is redis or kafka (see redeliver serve --help)", broker));
+            "found '{}', allowed is redis, kafka, rabbitmq or sqs (see redeliver serve --help)",
+            broker));
     const auto only_for = [&broker](std::string_view owner, std::string_view option,
                                     bool is_given) {
         if (is_given && broker != owner)
@@ -69,7 +85,11 @@ bool ServeArguments::is_kafka() const {
     only_for("redis", "--enable-debug-command", debug_);
     only_for("kafka", "--topic", !topics_.empty());
     only_for("kafka", "--partitions", partitions_.has_value());
-    return broker == "kafka";
+    only_for("rabbitmq", "--definitions", definitions_.has_value());
+    if (!queues_.empty() && broker != "rabbitmq" && broker != "sqs")
+        throw UsageError("--queue works only with 'serve rabbitmq' and 'serve sqs'");
+    options.broker = served->broker;
+    options.port = served->port;
 }
 
 model::kafka::wire::Settings ServeArguments::kafka_settings() const {
@@ -103,10 +123,10 @@ model::kafka::wire::Settings ServeArguments::kafka_settings() const {
 ServeOptions ServeArguments::options() const {
     ServeOptions options;
     auto& settings = options.settings;
-    if (is_kafka()) {
-        options.kafka = kafka_settings();
-        options.port = kafka_port;
-    }
+    choose_broker(options);
+    options.kafka = kafka_settings();
+    options.queues = queues_;
+    options.definitions = definitions_;
     if (port_)
         options.port = static_cast<std::uint16_t>(parse_number("--port", *port_, port_bounds));
     if (address_) options.address = *address_;

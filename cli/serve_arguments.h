@@ -20,7 +20,8 @@ public:
     ServeOptions options() const;
 
 private:
-    bool is_kafka() const;
+    /// Refuses the options of other brokers.
+    void choose_broker(ServeOptions& options) const;
     model::kafka::wire::Settings kafka_settings() const;
 
     std::optional<std::string> broker_;
@@ -32,6 +33,8 @@ private:
     std::optional<std::string> request_;
     std::vector<std::string> topics_;
     std::optional<std::string> partitions_;
+    std::vector<std::string> queues_;
+    std::optional<std::string> definitions_;
     bool remote_ = false;
     bool debug_ = false;
 };

@@ -15,3 +15,6 @@ add_layer_tests(bridge
         wire.cpp
         ../cli/program.cpp
     USES Threads::Threads)
+
+add_test(NAME Serve.Queues
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_serve_queues.py $<TARGET_FILE:redeliver>)
