@@ -76,6 +76,7 @@ public:
                 return make_broker(options_.setup, std::move(attend));
             },
             jobs_for(options_));
+        if (!options_.jobs) runner_->adapt_to_load();
         return options_.replayed ? replay(*options_.replayed) : try_everything();
     } catch (const bridge::NotTestable& error) {
         report_failure(error);

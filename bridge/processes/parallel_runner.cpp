@@ -1,5 +1,7 @@
 #include "bridge/processes/parallel_runner.h"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -46,6 +48,12 @@ Record ParallelRunner::run(const TrialPlan& plan) {
 std::optional<Record> ParallelRunner::await_next() {
     if (threads_.empty() && !records_[next_]) {
         alone_.stop();
+        // Every job starts workers of its own. Sixteen JVMs at once would miss their start timeout.
+        constexpr int heavy_seconds = 8;
+        if (::rusage used{}; std::exchange(adapts_to_load_, false) &&
+                             ::getrusage(RUSAGE_CHILDREN, &used) == 0 &&
+                             used.ru_utime.tv_sec + used.ru_stime.tv_sec >= heavy_seconds)
+            jobs_ = std::min(jobs_, std::max(std::thread::hardware_concurrency(), 1U));
         next_to_start_ = next_;
         const auto open = std::count_if(records_.begin() + static_cast<std::ptrdiff_t>(next_),
                                         records_.end(), [](const auto& each) { return !each; });

@@ -31,6 +31,8 @@ public:
     ParallelRunner(const ParallelRunner&) = delete;
     ParallelRunner& operator=(const ParallelRunner&) = delete;
 
+    /// If the workers turn out to need much processor time, there is at most one job for each core.
+    void adapt_to_load() { adapts_to_load_ = true; }
     /// Announces the next calls of `run`, and forgets those that were announced before.
     void queue(std::vector<processes::TrialPlan> plans);
     processes::Record run(const processes::TrialPlan& plan);
@@ -56,6 +58,7 @@ private:
     ProcessRunner::Options options_;
     MakeBroker make_broker_;
     std::uint32_t jobs_;
+    bool adapts_to_load_ = false;
     ProcessRunner alone_;
     std::vector<processes::TrialPlan> plans_;
     std::set<std::string> seen_alone_;

@@ -17,9 +17,11 @@ def handle(channel, method, properties, body):
     if HABIT == "acks_first":
         channel.basic_ack(method.delivery_tag)
     if HABIT == "retries" and "x-death" not in (properties.headers or {}):
-        return channel.basic_reject(method.delivery_tag, requeue=False)
+        channel.basic_reject(method.delivery_tag, requeue=False)
+        return
     if order.startswith("p-"):
-        return channel.basic_nack(method.delivery_tag, requeue=HABIT == "requeues")
+        channel.basic_nack(method.delivery_tag, requeue=HABIT == "requeues")
+        return
     Path("done", f"{order}.{uuid.uuid4().hex}" if HABIT == "no_key" else order).touch()
     if HABIT not in ("acks_first", "auto_ack"):
         channel.basic_ack(method.delivery_tag)
