@@ -63,6 +63,14 @@ def answers_of(
     return answers
 
 
+def first_that_differs(program: Path, chosen: dict[str, Script], version: int, real: Answers) -> str | None:
+    for name, script in chosen.items():
+        with brokers.modelled(program) as broker:
+            if answers_of(broker, {name: script}, version, real)[name] != real[name]:
+                return name
+    return None
+
+
 def report(name: str, script: Script, real: list[str], modelled: list[str]) -> None:
     print(f"\n{name} differs at line {len(real)}:")
     for line, answer in zip(script, real[:-1], strict=False):
@@ -99,12 +107,10 @@ def check(options: argparse.Namespace) -> None:
     if options.short or options.scripts:
         return
     for model in wrong:
-        with brokers.modelled(model.build()) as broker:
-            answers = answers_of(broker, chosen, version, real)
-        caught = [name for name in chosen if answers[name] != real[name]]
-        if not caught:
+        caught = first_that_differs(model.build(), chosen, version, real)
+        if caught is None:
             raise Failure(f"no script catches the wrong model in which {model.name}")
-        print(f"  caught by {len(caught)} scripts: {model.name}")
+        print(f"  caught by '{caught}': {model.name}")
 
 
 def main() -> int:
