@@ -17,7 +17,7 @@ readonly all=(redis postgresql kafka queues pages exports advice arena audit bug
 
 # How long each takes on two cores that nobody else uses, rounded up.
 declare -rA minutes=([exports]=1 [backend]=1 [workers]=90 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
-    [redis]=25 [kafka]=25 [queues]=15)
+    [redis]=25 [kafka]=25 [queues]=8)
 readonly quick_first=(exports backend advice bugs arena queues kafka pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.

@@ -28,8 +28,12 @@ fetch_pika() {
     mkdir -p "$work"/{lists,archives}/partial
     local apt=(apt-get -qq -o "Dir::Etc::sourcelist=$work/sources.list" -o Dir::Etc::sourceparts=/dev/null
         -o "Dir::State::lists=$work/lists" -o "Dir::Cache=$work" -o APT::Sandbox::User=)
+    local mirror
+    # shellcheck disable=SC2016  # apt-get fills this in.
+    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+    [[ -n $mirror ]] || fail "apt knows no Debian mirror: run apt-get update"
     echo "deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]" \
-        "http://deb.debian.org/debian trixie main" >"$work/sources.list"
+        "$mirror trixie main" >"$work/sources.list"
     "${apt[@]}" update
     (cd "$work" && "${apt[@]}" source --download-only python-pika)
     tar -xf "$work/python-pika_$pika_version.orig.tar.gz" -C "$work"
