@@ -137,14 +137,20 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
     run_program({.arguments = {"init", "worker", "--", "true"}, .folder = folder.path()});
     std::ifstream file(folder.path() / "worker.json");
     const std::string text((std::istreambuf_iterator<char>(file)), {});
+    folder.write("definitions.json", R"({"queues": []})");
     const std::string mark = "  // \"";
     int examples = 0;
     for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at + 1)) {
         std::string changed = text;
         changed.erase(at + 2, 3);
+        // Two members work only together with another one.
+        const std::string_view member = std::string_view(text).substr(at + mark.size());
+        if (member.starts_with("producer")) changed.insert(at, R"("publish": "true {keys}",)");
+        if (member.starts_with("allow_ports")) changed.insert(at, R"("isolate": true,)");
         folder.write("changed.json", changed);
         const Finished finished =
             run_program({.arguments = {"test", "changed.json"}, .folder = folder.path()});
+        if (finished.err.find("allows no network namespace") != std::string::npos) continue;
         EXPECT_THAT(finished.err, HasSubstr("exited with exit code 0 before it got a message"))
             << changed.substr(at, 60);
         ++examples;
