@@ -87,7 +87,7 @@ void read_message_files(processes::Setup& setup) {
         if (!processes::names_a_file(message)) return;
         try {
             message = processes::with_file_content(message, [](const std::string& path) {
-                constexpr std::uintmax_t most = 256 * 1024;
+                constexpr std::uintmax_t most = std::uintmax_t{256} << 10U;
                 std::error_code error;
                 const std::uintmax_t size = std::filesystem::file_size(path, error);
                 std::ifstream file(path, std::ios::binary);

@@ -97,6 +97,8 @@ TEST_F(Lessons, EachPartFitsOnOneScreen) {
     for (std::string line; std::getline(list, line);) {
         std::string name;
         if (!line.starts_with("  ") || !(std::istringstream(line) >> name)) continue;
+        // It is only an exercise.
+        if (name == "lab") continue;
         ++count;
         const Finished lesson = run({"lesson", name});
         ASSERT_EQ(lesson.exit_code, 0) << lesson.err;
