@@ -207,7 +207,8 @@ void Trial::check_for_exits() {
         if (worker.is_served() &&
             std::ranges::any_of(gate.connections_of(worker.client), has_request))
             continue;
-        if (worker.is_armed && end->signal == SIGKILL) {
+        // A launcher hides the signal. If the exit had another cause, it happens again.
+        if (worker.is_armed) {
             seen.is_arming_unsafe = true;
             return repeat("a worker wrote something else before the step of a planned kill");
         }

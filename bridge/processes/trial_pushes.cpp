@@ -4,12 +4,26 @@
 // So the kernel stops the worker within each write to the broker, and it goes on when none of its
 // steps waits.
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <csignal>
 
 #include "bridge/processes/trial.h"
+#include "bridge/system/process_tree.h"
 
 namespace redeliver::bridge {
+namespace {
+
+/// A launcher such as `setsid` or `timeout` gives the worker a process group of its own.
+pid_t group_behind(const Gate::Connection& connection, const Child& child) {
+    for (const pid_t process : child.processes())
+        if (has_connection({process}, connection.client_port, connection.server_port) == true)
+            if (const pid_t group = ::getpgid(process); group > 1) return group;
+    return child.group();
+}
+
+}  // namespace
 
 /// SIGSTOP is exact only for the main thread, and SIGKILL for every thread. So if the next write
 /// will be the step of a planned kill, that write itself kills the worker.
@@ -33,7 +47,9 @@ void Trial::catch_writes() {
         if (!worker.child) continue;
         for (const ConnectionId id : gate.connections_of(worker.client)) {
             if (gate.find(id)->protocol != &broker || !worker.is_ready) continue;
-            gate.signal_on_input(id, worker.child->group(), worker.is_armed ? SIGKILL : SIGSTOP);
+            if (!worker.groups.contains(id))
+                worker.groups[id] = group_behind(*gate.find(id), *worker.child);
+            gate.signal_on_input(id, worker.groups.at(id), worker.is_armed ? SIGKILL : SIGSTOP);
         }
         const bool has_step = std::ranges::any_of(turns_, [&](const Turn& turn) {
             const model::Request* const request =
@@ -43,8 +59,9 @@ void Trial::catch_writes() {
         });
         const bool is_paused =
             worker.state == Worker::State::paused || (resumed_ && resumed_->first == &worker);
-        if (worker.is_ready && !has_step && !is_paused && !gate.has_input(worker.client, broker))
-            ::kill(-worker.child->group(), SIGCONT);
+        if (has_step || is_paused || gate.has_input(worker.client, broker)) continue;
+        for (const auto& [id, group] : worker.groups) ::kill(-group, SIGCONT);
+        std::erase_if(worker.groups, [&](const auto& each) { return !gate.find(each.first); });
     }
 }
 

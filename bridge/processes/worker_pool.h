@@ -76,6 +76,8 @@ struct WorkerProcess {
     /// The step of the clock after its last read, if that passed one of its timeouts. Otherwise 0.
     std::chrono::milliseconds overshoot{0};
     bool has_read_since_skip = false;
+    /// The process group behind each connection to a broker that pushes.
+    std::map<ConnectionId, pid_t> groups = {};
     /// Its next write to the broker kills it.
     bool is_armed = false;
     /// It never sleeps, so the clock does not wait for that.

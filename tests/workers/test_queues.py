@@ -37,6 +37,11 @@ class Essentials(WithQueues):
         texts = ["LOST", "killed after basic.ack orders"]
         self.gives(1, texts, *ONE, *ALONE, *KILLED_AFTER, *on_rabbitmq("acks_first"))
 
+    def test_worker_in_another_process_group_is_caught_too(self):
+        command = (*DONE, "--", "setsid", "--wait", sys.executable, HERE / "amqp_worker.py")
+        self.gives(1, ["LOST"], *ONE, *ALONE, *KILLED_AFTER, *command, "acks_first")
+        self.gives(0, ["passed"], *ONE, *ALONE, *KILLED_AFTER, *command, "right")
+
     def test_sqs_worker_reaches_only_what_is_allowed(self):
         decoy = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         decoy.setblocking(False)
