@@ -17,7 +17,7 @@ namespace redeliver::model::queue {
 using MessageNumber = std::uint64_t;
 
 struct Lease {
-    /// The broker's own number for whoever has the message: a channel, or a receipt.
+    /// The broker's own number for the channel or the receipt that holds the message.
     std::uint64_t holder = 0;
     /// Nothing if only its holder ends it.
     std::optional<sim::WallTime> ends = {};
