@@ -1,0 +1,165 @@
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/rocketmq/core/options.h"
+
+namespace redeliver::model::rocketmq {
+
+/// A position in the commit log, from 1. The model also uses it as the offset in a queue.
+using Offset = std::uint64_t;
+/// Identifies one run of a consumer. A restarted consumer has a new one.
+using ClientId = std::uint64_t;
+
+inline constexpr std::uint32_t default_max_reconsume_times = 16;
+
+struct QueueId {
+    std::string topic;
+    std::uint32_t number = 0;
+
+    auto operator<=>(const QueueId&) const = default;
+    std::string name() const { return topic + "-" + std::to_string(number); }
+};
+
+struct Stored {
+    enum class State : std::uint8_t { queued, delayed, half, ended, parked };
+
+    Offset offset = 0;
+    std::uint64_t message_id = 0;
+    std::string body = {};
+    QueueId queue = {};
+    State state = State::queued;
+    std::uint32_t reconsume_times = 0;
+    /// When a delayed message is due, or when a half message may first be checked.
+    sim::WallTime due{};
+    std::string producer_group = {};
+    std::uint32_t checks = 0;
+};
+
+struct Event {
+    enum class Kind : std::uint8_t {
+        queued,
+        delayed,
+        due,
+        sent_back,
+        dead_lettered,
+        consumed,
+        lost,
+        half_stored,
+        committed,
+        end_lost,
+        rolled_back,
+        checked,
+        parked
+    };
+    Kind kind{};
+    Stored message;
+};
+
+/// One RocketMQ broker as a state machine. Time passes only in `advance`.
+class Broker {
+public:
+    /// Throws std::logic_error if the options contradict each other.
+    explicit Broker(Options options);
+
+    /// Flushes, delivers delayed messages, checks half messages and expires consumers.
+    void advance(sim::WallTime now);
+    std::optional<sim::WallTime> next_deadline() const;
+    /// The same for messages that wait for a delay, a check or the lock of a departed consumer.
+    std::optional<sim::WallTime> next_message_deadline() const;
+    std::vector<Event> take_events() { return std::exchange(events_, {}); }
+
+    /// Returns nothing for an illegal message. With a producer group, it stores a half message.
+    std::optional<Offset> send(const Message& message, std::uint64_t message_id,
+                               const std::optional<std::string>& producer_group = {});
+    bool is_flushed(Offset offset) const { return !unflushed_.contains(offset); }
+    /// A commit or a rollback stops the checks. The broker does not look at earlier results, so
+    /// every commit queues a copy: also a second one, and one after a rollback or after parking.
+    void end_transaction(Offset half, TransactionState state);
+
+    /// Adds the consumer to the group, or keeps it there.
+    void heartbeat(const std::string& group, ClientId client);
+    /// The consumer's queues, by AllocateMessageQueueAveragely for each topic.
+    std::vector<QueueId> share(const std::string& group, ClientId client) const;
+    /// The consumer leaves its group. Its locks stay until their leases end.
+    void disconnect(ClientId client);
+    /// Takes or renews the lock, unless another consumer of the group holds it.
+    bool lock(const std::string& group, const QueueId& queue, ClientId client);
+    void unlock(const std::string& group, const QueueId& queue, ClientId client);
+
+    /// The first message of the queue at or after this offset, or null.
+    const Stored* pull(const QueueId& queue, Offset from) const;
+    Offset committed(const std::string& group, const QueueId& queue) const;
+    /// Accepts any offset from any consumer, even one that moves the group back.
+    void commit(const std::string& group, const QueueId& queue, Offset next);
+    /// Stores a copy for a retry at level 3 + reconsume times, or as a dead letter.
+    void send_back(const std::string& group, Stored message, std::uint32_t max_reconsume_times);
+
+    /// Forgets consumers and locks. The operating system still has the unflushed messages.
+    void crash();
+    /// Also loses the unflushed messages.
+    void lose_machine();
+
+    const Options& options() const { return options_; }
+    const std::map<Offset, Stored>& log() const { return log_; }
+    bool has_topic(const std::string& name) const { return queue_counts_.contains(name); }
+    bool has_group(const std::string& name) const { return groups_.contains(name); }
+    /// The messages that are delayed, half or not yet consumed by a group.
+    std::set<Offset> outstanding() const;
+
+private:
+    struct Lock {
+        ClientId holder = 0;
+        sim::WallTime ends{};
+    };
+    struct Group {
+        std::string topic;
+        /// For the queues of its topic and its retry queue.
+        std::map<QueueId, Offset> committed;
+        /// The highest offsets that were ever committed.
+        std::map<QueueId, Offset> reached;
+        std::map<QueueId, Lock> locks;
+        /// When each consumer expires.
+        std::map<ClientId, sim::WallTime> members;
+    };
+    struct Write {
+        /// Where the message is now. A rollback has no message.
+        Offset message = 0;
+        /// The half message that this write has ended, if any.
+        Offset half = 0;
+    };
+
+    /// Appends to the commit log, and reports it.
+    Offset write(Stored message, Event::Kind kind, Offset ended_half = 0);
+    void schedule_flush(Offset offset, Write write);
+    /// Gives the message the next offset, and files it by its state.
+    Stored& place(Stored message);
+    Stored remove(Offset offset);
+    sim::Duration delay_of(std::uint32_t level) const;
+    void check_half_messages();
+
+    Options options_;
+    sim::WallTime now_{};
+    std::optional<sim::WallTime> next_scan_;
+    std::optional<sim::WallTime> next_flush_;
+    std::optional<sim::WallTime> stall_ends_;
+    Offset last_offset_ = 0;
+    std::uint32_t next_queue_ = 0;
+    std::map<std::string, std::uint32_t> queue_counts_;
+    std::map<std::string, Group> groups_;
+    std::map<Offset, Stored> log_;
+    std::map<QueueId, std::set<Offset>> queues_;
+    std::set<std::pair<sim::WallTime, Offset>> timers_;
+    std::set<Offset> halves_;
+    std::map<Offset, Write> unflushed_;
+    std::vector<Event> events_;
+};
+
+}  // namespace redeliver::model::rocketmq
