@@ -252,6 +252,10 @@ void Backstage::count_rows(std::string_view table, const EventKind& kind, const 
         events.push_back({channel, value, kind.name});
 }
 
+void Backstage::accept_rows(std::string_view table) {
+    table_named(table, "counts_as_accepted() names").accepts = true;
+}
+
 std::string_view Backstage::event_of_rows(std::size_t table) const {
     const std::vector<RowEvent>& events = tables_[table].counts_as;
     return events.empty() ? std::string_view() : events.front().name;
@@ -321,6 +325,9 @@ void Backstage::note_row(std::size_t table, RowChange change, const Moment& mome
     using enum RowChange;
     ++noted_;
     if (change == updated || change == reverted) return;
+    if (change == inserted && tables_[table].accepts &&
+        inputs_.messages.get(moment.subject).is_known)
+        promises_.on_broker(model::Meaning::accepted, {moment.step, moment.at, moment.subject});
     const int more = change == inserted || change == restored ? 1 : -1;
     promises_.on_event(tables_[table].channel, moment, more, nullptr);
     // A DELETE does not undo an event: if it did, a cleanup job could hide a duplicate.

@@ -90,6 +90,8 @@ public:
     void add_table(const std::string& name);
     /// `value` stands for the event in promises that look at it.
     void count_rows(std::string_view table, const EventKind& kind, const void* value);
+    /// A new row of this table means that its message is accepted.
+    void accept_rows(std::string_view table);
     /// The event that a new row of this table counts as. Empty if there is none.
     std::string_view event_of_rows(std::size_t table) const;
     /// Of the failovers that this trial may have.
@@ -159,6 +161,7 @@ private:
         std::string name;
         PromiseBook::Channel channel = 0;
         std::vector<RowEvent> counts_as = {};
+        bool accepts = false;
     };
 
     void look_at_keys() const;

@@ -116,6 +116,11 @@ void PromiseBook::add(std::string name, std::string sentence, EndCheck found) {
         std::move(found);
 }
 
+void PromiseBook::add(std::string name, std::string sentence, MessageCheck found) {
+    add(std::move(name), std::move(sentence), std::make_unique<DeliveryPromise>()).each_at_end =
+        std::move(found);
+}
+
 void PromiseBook::add(std::string name, std::string sentence, std::string_view event,
                       EventCheck found) {
     const auto known = std::ranges::find_if(entries_, [&](const Entry& each) {
@@ -188,6 +193,26 @@ void PromiseBook::on_exception(const Moment& moment, std::string evidence) {
     entries_.front().fold->violate({moment.step, moment.at}, std::move(evidence));
 }
 
+properties::Verdict PromiseBook::check_each(const MessageCheck& found,
+                                            const properties::Occurrence& end) const {
+    for (const sim::Subject message : inputs_.planned) {
+        std::optional<std::string> evidence;
+        try {
+            evidence = found(message);
+        } catch (const std::exception& error) {
+            evidence = fmt::format("could not be checked: {}", error.what());
+        }
+        if (evidence)
+            return {.holds = Holds::violated,
+                    .breach = properties::Breach::owed,
+                    .step = end.step,
+                    .at = end.at,
+                    .subject = message,
+                    .evidence = *evidence};
+    }
+    return {.holds = inputs_.planned.empty() ? Holds::vacuous : Holds::holds};
+}
+
 std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, bool is_complete) {
     const properties::Occurrence end{world_.recorder().last(), world_.now()};
     std::vector<scenarios::PromiseVerdict> verdicts;
@@ -209,6 +234,7 @@ std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, b
                            .at = end.at,
                            .evidence = *evidence};
         }
+        if (entry.each_at_end && !was_cut_off) verdict = check_each(entry.each_at_end, end);
         // An explanation starts from the last thing that happened to the message.
         if (verdict.breach == properties::Breach::owed && verdict.subject != sim::Subject::none) {
             const sim::LastStep last = world_.recorder().last_about(verdict.subject);

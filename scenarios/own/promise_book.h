@@ -20,6 +20,7 @@ class PromiseBook {
 public:
     using EventCheck = std::function<std::optional<std::string>(const void* event)>;
     using EndCheck = std::function<std::optional<std::string>()>;
+    using MessageCheck = std::function<std::optional<std::string>(sim::Subject)>;
 
     /// The number of an event's name.
     using Channel = std::size_t;
@@ -29,6 +30,7 @@ public:
 
     void add(const PromiseTerms& terms);
     void add(std::string name, std::string sentence, EndCheck found);
+    void add(std::string name, std::string sentence, MessageCheck found);
     /// Checks with the same name make up one promise.
     void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
     std::vector<properties::PromiseInfo> infos() const;
@@ -54,6 +56,7 @@ private:
         const properties::EffectCount* count = nullptr;
         std::vector<std::pair<Channel, EventCheck>> checks = {};
         EndCheck at_end = {};
+        MessageCheck each_at_end = {};
         /// Why some of its events could not count.
         std::string why_untested = {};
     };
@@ -65,6 +68,9 @@ private:
 
     Entry& add(std::string name, std::string sentence,
                std::unique_ptr<properties::DeliveryPromise> fold);
+    /// The verdict on the first message that the check objects to. Vacuous without messages.
+    properties::Verdict check_each(const MessageCheck& found,
+                                   const properties::Occurrence& end) const;
     /// Whether the event can be tied to a message.
     bool is_usable(const Moment& moment) const;
     std::string why_unusable(std::string_view event, const Moment& moment) const;

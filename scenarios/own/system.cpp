@@ -133,6 +133,13 @@ void System::in_the_end(std::string name, std::string sentence,
     backstage_.promises().add(std::move(name), std::move(sentence), std::move(found));
 }
 
+void System::each_in_the_end(std::string name, std::string sentence,
+                             std::function<std::optional<std::string>(MessageId)> found) {
+    backstage_.promises().add(std::move(name), std::move(sentence), std::move(found));
+}
+
+void System::counts_as_accepted(std::string_view table) { backstage_.accept_rows(table); }
+
 void System::meet(const own::EventKind& kind) { backstage_.meet(kind); }
 
 own::Moment System::note(std::string_view event, const std::optional<std::string>& about,

@@ -327,6 +327,10 @@ protected:
         count_rows(table, own::event_kind<Event>(), &event);
     }
 
+    /// A row that is committed to this table means that the system has accepted the row's message.
+    /// `none_lost` then needs an effect for it, even if no broker ever gets the message.
+    void counts_as_accepted(std::string_view table);
+
     /// The same of the rows that a table of the database holds.
     void at_most_once(std::string_view table) {
         promise_rows(own::PromiseTerms::Wants::at_most_one, table);
@@ -364,6 +368,10 @@ protected:
     /// Anything else, looked at when all is over: `found` says what is wrong, or nothing.
     void in_the_end(std::string name, std::string sentence,
                     std::function<std::optional<std::string>()> found);
+    /// The same for each message of the trial, so that an explanation can follow the message.
+    /// `found` returns words that follow the message's name, such as "has no receipt".
+    void each_in_the_end(std::string name, std::string sentence,
+                         std::function<std::optional<std::string>(MessageId)> found);
 
 private:
     template <class Event>
