@@ -55,6 +55,7 @@ add_folder_library(redis
         dump/payload_reader.cpp
         part/info.cpp
         part/orders.cpp
+        part/scripted.cpp
         part/step_texts.cpp
         part/tables.cpp
         resp/client_answers.cpp

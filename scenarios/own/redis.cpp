@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <limits>
 #include <stdexcept>
 
 #include "model/operations.h"
+#include "model/redis/part/scripted.h"
 #include "model/redis/part/service.h"
 #include "model/redis/protocol/replies.h"
 #include "scenarios/own/backstage.h"
@@ -15,6 +19,7 @@ namespace redeliver {
 
 namespace redis = model::redis;
 using model::Operation;
+using model::ScriptContext;
 using redis::Reply;
 
 namespace {
@@ -51,6 +56,28 @@ redis::Configuration recording_server() {
     return configuration;
 }
 
+/// The operations of Redis::Commands::all that model::Operation lacks.
+constexpr auto further_operations =
+    std::to_array<std::string_view>({"GET", "SET", "INCR", "ZADD", "ZRANGEBYSCORE", "ZREM",
+                                     "EVAL claim", "EVAL lease", "XREAD", "XDEL"});
+
+/// The message that a key or a member names, whole or between colons.
+sim::Subject message_in(const own::Backstage& backstage, std::string_view text) {
+    if (const auto whole = backstage.message(text)) return *whole;
+    for (std::size_t begin = 0; begin < text.size();) {
+        const std::size_t end = std::min(text.find(':', begin), text.size());
+        if (const auto part = backstage.message(text.substr(begin, end - begin))) return *part;
+        begin = end + 1;
+    }
+    return sim::Subject::none;
+}
+
+redis::EntryId id_in(const std::string& text) {
+    const auto id = redis::parse_entry_id(text, 0);
+    if (!id) throw std::logic_error(fmt::format("'{}' is no id of an entry", text));
+    return *id;
+}
+
 sim::Process& caller() {
     sim::Process* const self = sim::Process::current();
     if (self == nullptr)
@@ -68,32 +95,54 @@ std::string_view Entry::operator[](std::string_view field) const {
 struct Redis::Server {
     explicit Server(sim::World& world) : service(world, recording_server()) {}
     model::RedisService service;
+    std::optional<model::ScriptedRedis> scripted;  // With Commands::all.
 };
 
 /// What a client shares with its copies. Processes of one node may share it too.
 class RedisConnection {
 public:
     RedisConnection(sim::Process& self, own::Backstage& backstage, model::RedisService& service,
-                    Duration timeout)
+                    model::ScriptedRedis* scripted, Duration timeout)
         : world_(self.world()),
           backstage_(backstage),
           service_(service),
+          scripted_(scripted),
           connection_(world_.network().connect(self.node(), service.node())),
           timeout_(timeout) {}
 
     Outcome<Reply> send(Operation operation, std::optional<std::string> about,
                         redis::Command command, Duration patience = {}) {
-        const sim::Subject subject = about ? world_.subject(*about) : sim::Subject::none;
+        return send(model::number(operation), backstage_.subject(about), patience, {},
+                    [&](auto& commands) { commands.push_back(std::move(command)); });
+    }
+    /// Runs a script on the server. It is about the message that `key` names, if there is one.
+    Outcome<Reply> run(std::string_view operation, std::string_view key, model::Script script) {
+        return send(further(operation), message_in(backstage_, key), {}, std::move(script),
+                    [](auto&) {});
+    }
+    template <class Write>
+    Outcome<Reply> send(sim::OperationKind operation, sim::Subject subject, Duration patience,
+                        model::Script script, Write write) {
         const own::OneAtATime::Turn turn(turns_);
         return sim::request(caller(), service_.exchanges(),
                             {.connection = connection_,
-                             .operation = model::number(operation),
+                             .operation = operation,
                              .subject = subject,
                              .timeout = timeout_ + patience},
                             [&](model::RedisRequest& slot) {
                                 slot.commands.clear();
-                                slot.commands.push_back(std::move(command));
+                                write(slot.commands);
+                                if (has_all_commands())
+                                    scripted_->attach_script(slot, subject, std::move(script));
                             });
+    }
+    bool has_all_commands() const { return scripted_ != nullptr; }
+    sim::OperationKind further(std::string_view operation) {
+        if (!has_all_commands())
+            throw std::logic_error(fmt::format(
+                "{} is not enabled: declare the server as Redis{{*this, Redis::Commands::all}}",
+                operation));
+        return world_.operation(operation);
     }
     std::uint64_t label_of(const std::string& about) const {
         return model::label_of(world_.subject(about));
@@ -105,6 +154,7 @@ private:
     own::Backstage& backstage_;
     own::OneAtATime turns_;
     model::RedisService& service_;
+    model::ScriptedRedis* scripted_;
     sim::ConnectionId connection_;
     Duration timeout_;
 };
@@ -129,7 +179,66 @@ std::vector<Entry> read_entries(Reply& reply) {
         return entries_of(read->streams.front().entries);
     if (const auto* const claimed = std::get_if<redis::Autoclaimed>(&reply))
         return entries_of(claimed->claimed);
+    if (const auto* const listed = std::get_if<redis::Entries>(&reply))
+        return entries_of(listed->entries);
     return {};
+}
+
+bool is_ok(const Reply& reply) { return std::holds_alternative<redis::Ok>(reply); }
+
+/// 0 for an error.
+std::int64_t number_in(const Reply& reply) {
+    const auto* const number = std::get_if<std::int64_t>(&reply);
+    return number == nullptr ? 0 : *number;
+}
+
+bool is_positive(const Reply& reply) { return number_in(reply) > 0; }
+
+std::optional<std::string> text_in(const Reply& reply) {
+    const auto* const text = std::get_if<redis::Text>(&reply);
+    if (text == nullptr) return {};
+    return text->value;
+}
+
+/// Shows the server's error, if the reply is one.
+bool is_refused(ScriptContext& server, std::string_view command, const std::string& key,
+                const Reply& reply) {
+    if (!redis::refusal(reply)) return false;
+    server.show(command, key + ": error", fmt::format("gets an error for {} {}", command, key));
+    return true;
+}
+
+/// A lease is a key with an expiry, whose value is `TOKEN OWNER`. One counter gives all tokens.
+Reply hold(ScriptContext& server, const std::vector<std::string>& keys, const std::string& owner,
+           redis::Milliseconds expiry) {
+    redis::Tree tokens = redis::array({});
+    std::int64_t new_token = 0;
+    std::vector<std::string_view> taken;
+    for (const std::string& key : keys) {
+        std::int64_t token = 0;
+        if (const auto held = text_in(server.call(redis::Get{key}))) {
+            if (std::string_view(*held).substr(held->find(' ') + 1) == owner &&
+                is_positive(server.call(redis::Pexpire{.key = key, .after = expiry})))
+                token = std::strtoll(held->c_str(), nullptr, 10);
+        } else {
+            if (new_token == 0) new_token = number_in(server.call(redis::Incrby{"fencing-token"}));
+            if (new_token > 0 &&
+                is_ok(server.call(redis::Set{.key = key,
+                                             .value = fmt::format("{} {}", new_token, owner),
+                                             .expiry = redis::ExpireIn{expiry}}))) {
+                token = new_token;
+                taken.push_back(key);
+            }
+        }
+        tokens.children.push_back(redis::integer(token));
+    }
+    if (!taken.empty()) {
+        const std::string which = fmt::format(
+            "{}{} with token {}", taken.front(),
+            taken.size() == 1 ? "" : fmt::format(" and {} more", taken.size() - 1), new_token);
+        server.show("EVAL lease", "takes " + which, "takes " + which);
+    }
+    return tokens;
 }
 
 }  // namespace
@@ -182,15 +291,11 @@ Outcome<std::vector<Entry>> RedisClient::claim(const Group& group, const std::st
 }
 
 Outcome<bool> RedisClient::acknowledge(const Group& group, const Entry& entry) {
-    const auto id = redis::parse_entry_id(entry.id, 0);
-    if (!id) throw std::logic_error(fmt::format("'{}' is no id of an entry", entry.id));
     return outcome_of<bool>(
-        connection_->send(Operation::xack, subject_of(entry),
-                          redis::Xack{.key = group.stream, .group = group.name, .ids = {*id}}),
-        [](const Reply& reply) {
-            const auto* const count = std::get_if<std::int64_t>(&reply);
-            return count != nullptr && *count > 0;
-        });
+        connection_->send(
+            Operation::xack, subject_of(entry),
+            redis::Xack{.key = group.stream, .group = group.name, .ids = {id_in(entry.id)}}),
+        is_positive);
 }
 
 Outcome<bool> RedisClient::dead_letter(const std::string& stream, const Entry& entry) {
@@ -218,33 +323,259 @@ Outcome<std::string> RedisClient::add(const std::string& stream, const Fields& f
 
 Outcome<bool> RedisClient::set_if_absent(const std::string& key, const std::string& value,
                                          Duration expiry) {
-    return outcome_of<bool>(
-        connection_->send(Operation::set_nx, key,
-                          redis::Set{.key = key,
-                                     .value = value,
-                                     .condition = redis::Set::Condition::if_absent,
-                                     .expiry = redis::ExpireIn{milliseconds(expiry)}}),
-        [](const Reply& reply) { return std::holds_alternative<redis::Ok>(reply); });
+    const redis::Set command{.key = key,
+                             .value = value,
+                             .condition = redis::Set::Condition::if_absent,
+                             .expiry = redis::ExpireIn{milliseconds(expiry)}};
+    if (!connection_->has_all_commands())
+        return outcome_of<bool>(connection_->send(Operation::set_nx, key, command), is_ok);
+    const auto script = [=](ScriptContext& server) {
+        Reply reply = server.call(command);
+        if (is_ok(reply))
+            server.show("SET NX", key + ": OK", fmt::format("sets the new key {}", key));
+        else if (!is_refused(server, "SET NX", key, reply))
+            server.show("SET NX", key + ": nil, the key exists",
+                        fmt::format("finds that the key {} exists already", key));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("SET NX", key, script), is_ok);
 }
 
 Outcome<std::optional<std::string>> RedisClient::get(const std::string& key) {
-    return outcome_of<std::optional<std::string>>(
-        connection_->send(Operation::watch, key, redis::Get{.key = key}),
-        [](const Reply& reply) -> std::optional<std::string> {
-            const auto* const text = std::get_if<redis::Text>(&reply);
-            if (text == nullptr) return {};
-            return text->value;
+    using Value = std::optional<std::string>;
+    // Saved trials of systems without Commands::all have their GET under the name WATCH.
+    if (!connection_->has_all_commands())
+        return outcome_of<Value>(connection_->send(Operation::watch, key, redis::Get{key}),
+                                 text_in);
+    const auto script = [=](ScriptContext& server) { return server.call(redis::Get{key}); };
+    return outcome_of<Value>(connection_->run("GET", key, script), text_in);
+}
+
+Outcome<std::vector<PendingEntry>> RedisClient::pending(const Group& group, Duration idle,
+                                                        int count) {
+    connection_->backstage().note_patience(idle);
+    return outcome_of<std::vector<PendingEntry>>(
+        connection_->send(Operation::xpending, {},
+                          redis::XpendingRange{.key = group.stream,
+                                               .group = group.name,
+                                               .count = count,
+                                               .min_idle_time = milliseconds(idle)}),
+        [](const Reply& reply) {
+            std::vector<PendingEntry> entries;
+            if (const auto* const listed = std::get_if<redis::PendingRows>(&reply))
+                for (const redis::PendingRow& row : listed->rows)
+                    entries.push_back({redis::to_string(row.id), row.consumer, row.idle_time,
+                                       static_cast<int>(row.delivery_count)});
+            return entries;
         });
 }
 
-Redis::Redis(System& system)
+Outcome<std::vector<Entry>> RedisClient::claim_entry(const Group& group,
+                                                     const std::string& consumer,
+                                                     const std::string& id, Duration idle) {
+    return outcome_of<std::vector<Entry>>(
+        connection_->send(Operation::xclaim, {},
+                          redis::Xclaim{.key = group.stream,
+                                        .group = group.name,
+                                        .consumer = consumer,
+                                        .min_idle_time = milliseconds(idle),
+                                        .ids = {id_in(id)}}),
+        read_entries);
+}
+
+Outcome<bool> RedisClient::add_and_acknowledge(const std::string& stream, const Fields& fields,
+                                               const Group& group, const Entry& entry) {
+    if (fields.empty()) throw std::logic_error("an entry of a stream has a field at least");
+    const redis::Xack ack{.key = group.stream, .group = group.name, .ids = {id_in(entry.id)}};
+    const redis::Xadd add{.key = stream,
+                          .body = body_of(fields),
+                          .label = connection_->label_of(fields.front().second)};
+    return outcome_of<bool>(
+        connection_->send(model::number(Operation::exec),
+                          connection_->backstage().subject(subject_of(entry)), {}, {},
+                          [&](auto& commands) {
+                              commands.push_back(redis::Multi{});
+                              commands.push_back(add);
+                              commands.push_back(ack);
+                              commands.push_back(redis::Exec{});
+                          }),
+        [](const Reply& reply) {
+            const auto* const replies = std::get_if<redis::Array>(&reply);
+            return replies != nullptr && !redis::refusal(replies->elements.front());
+        });
+}
+
+Outcome<bool> RedisClient::set(const std::string& key, const std::string& value,
+                               std::optional<Duration> expiry) {
+    redis::Set command{.key = key, .value = value};
+    if (expiry) command.expiry = redis::ExpireIn{milliseconds(*expiry)};
+    const auto script = [=](ScriptContext& server) {
+        // A heartbeat sets the same value again and again, which is no news for a timeline.
+        const bool is_change = text_in(server.call(redis::Get{key})) != value;
+        Reply reply = server.call(command);
+        if (!is_refused(server, "SET", key, reply) && is_change)
+            server.show("SET", fmt::format("{} = {}", key, value),
+                        fmt::format("sets the key {} to {}", key, value));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("SET", key, script), is_ok);
+}
+
+Outcome<bool> RedisClient::del(const std::string& key) {
+    const auto script = [=](ScriptContext& server) {
+        Reply reply = server.call(redis::Del{{key}});
+        if (is_positive(reply)) server.show("DEL", key, "deletes the key " + key);
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("DEL", key, script), is_positive);
+}
+
+Outcome<std::int64_t> RedisClient::increment(const std::string& key) {
+    const auto script = [=](ScriptContext& server) {
+        Reply reply = server.call(redis::Incrby{key});
+        if (!is_refused(server, "INCR", key, reply))
+            server.show("INCR", fmt::format("{} = {}", key, number_in(reply)),
+                        fmt::format("increments the key {} to {}", key, number_in(reply)));
+        return reply;
+    };
+    return outcome_of<std::int64_t>(connection_->run("INCR", key, script), number_in);
+}
+
+Outcome<bool> RedisClient::zadd(const std::string& key, const std::string& member,
+                                std::int64_t score) {
+    const auto script = [=](ScriptContext& server) {
+        Reply reply = server.call(redis::Zadd{key, {{static_cast<redis::Score>(score), member}}});
+        if (!is_refused(server, "ZADD", key, reply))
+            server.show("ZADD", fmt::format("to {}, score {}", key, score),
+                        fmt::format("adds {} to the sorted set {}", member, key));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("ZADD", member, script),
+                            [](const Reply& reply) { return !redis::refusal(reply); });
+}
+
+Outcome<std::vector<ScoredMember>> RedisClient::zrange_by_score(const std::string& key,
+                                                                std::int64_t max, int count) {
+    const redis::Zrange command{
+        .key = key,
+        .range = redis::ScoreRange{.min = {-std::numeric_limits<redis::Score>::infinity()},
+                                   .max = {static_cast<redis::Score>(max)},
+                                   .count = count},
+        .answer = redis::Zrange::Answer::with_scores};
+    return outcome_of<std::vector<ScoredMember>>(
+        connection_->send(connection_->further("ZRANGEBYSCORE"), sim::Subject::none, {}, {},
+                          [&](auto& commands) { commands.push_back(command); }),
+        [](const Reply& reply) {
+            std::vector<ScoredMember> members;
+            if (const auto* const found = std::get_if<redis::Members>(&reply))
+                for (const auto& [member, score] : found->rows)
+                    if (score) members.push_back({member, static_cast<std::int64_t>(score->value)});
+            return members;
+        });
+}
+
+Outcome<bool> RedisClient::zrem(const std::string& key, const std::string& member) {
+    const auto script = [=](ScriptContext& server) {
+        Reply reply = server.call(redis::Zrem{key, {member}});
+        if (is_positive(reply))
+            server.show("ZREM", fmt::format("1: removed from {}", key),
+                        fmt::format("removes {} from the sorted set {}", member, key));
+        else if (!is_refused(server, "ZREM", key, reply))
+            server.show("ZREM", fmt::format("0: not in {}", key),
+                        fmt::format("finds that {} has left the sorted set {}", member, key));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("ZREM", member, script), is_positive);
+}
+
+Outcome<bool> RedisClient::zclaim(const std::string& key, const std::string& member,
+                                  std::int64_t due, std::int64_t lease_until) {
+    const auto script = [=](ScriptContext& server) -> Reply {
+        const Reply found = server.call(redis::Zscore{key, member});
+        const auto* const score = std::get_if<redis::ScoreReply>(&found);
+        if (score == nullptr || score->value > static_cast<redis::Score>(due)) {
+            const std::string why = score == nullptr ? "it is gone" : "it is leased or not due";
+            server.show("EVAL claim", "0: " + why, fmt::format("cannot claim {}: {}", member, why));
+            return std::int64_t{0};
+        }
+        Reply reply =
+            server.call(redis::Zadd{key, {{static_cast<redis::Score>(lease_until), member}}});
+        if (is_refused(server, "EVAL claim", key, reply)) return reply;
+        server.show("EVAL claim", fmt::format("1: leased in {}, score {}", key, lease_until),
+                    fmt::format("claims {} in the sorted set {} with a lease", member, key));
+        return std::int64_t{1};
+    };
+    return outcome_of<bool>(connection_->run("EVAL claim", member, script), is_positive);
+}
+
+Outcome<std::vector<std::int64_t>> RedisClient::hold_leases(const std::vector<std::string>& keys,
+                                                            const std::string& owner,
+                                                            Duration expiry) {
+    const auto script = [=](ScriptContext& server) {
+        return hold(server, keys, owner, milliseconds(expiry));
+    };
+    return outcome_of<std::vector<std::int64_t>>(
+        connection_->run("EVAL lease", {}, script), [](const Reply& reply) {
+            std::vector<std::int64_t> tokens;
+            for (const redis::Tree& token : std::get<redis::Tree>(reply).children)
+                tokens.push_back(token.integer);
+            return tokens;
+        });
+}
+
+Outcome<std::vector<StreamHead>> RedisClient::read_heads(const std::vector<std::string>& streams,
+                                                         Duration block) {
+    if (streams.empty()) throw std::logic_error("XREAD needs at least one stream");
+    redis::Xread command{.count = 1, .block = milliseconds(block)};
+    for (const std::string& stream : streams) command.streams.push_back({stream, redis::EntryId{}});
+    return outcome_of<std::vector<StreamHead>>(
+        connection_->send(connection_->further("XREAD"), sim::Subject::none, block, {},
+                          [&](auto& commands) { commands.push_back(std::move(command)); }),
+        [](const Reply& reply) {
+            std::vector<StreamHead> heads;
+            const auto* const read = std::get_if<redis::ReadReply>(&reply);
+            if (read == nullptr) return heads;
+            sim::World& world = caller().world();
+            for (const auto& [stream, entries] : read->streams) {
+                heads.push_back({stream, entry_of(entries.front())});
+                const Entry& entry = heads.back().entry;
+                // The server keeps no trace of a plain read, so the client records it.
+                world.record(caller().node(), world.subject(entry.about()),
+                             model::HeadRead{world.intern(stream), world.intern(entry.id)});
+            }
+            return heads;
+        });
+}
+
+Outcome<bool> RedisClient::delete_entry(const std::string& stream, const Entry& entry) {
+    const auto script = [stream, id = id_in(entry.id)](ScriptContext& server) {
+        Reply reply = server.call(redis::Xdel{stream, {id}});
+        if (is_positive(reply)) server.show_deleted(stream, redis::to_string(id));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("XDEL", entry.about(), script), is_positive);
+}
+
+Redis::Redis(System& system) : Redis(system, Commands::streams) {}
+
+Redis::Redis(System& system, Commands commands)
     : server_(std::make_unique<Server>(system.backstage().world())), system_(system) {
     model::RedisService& service = server_->service;
     if (system.world().find_node(model::redis_node_name))
         throw std::logic_error("a system has one Redis at most");
-    service.attach(system.add_node(
-        service,
-        {.name = std::string(model::redis_node_name), .service = &service, .obedient = &service}));
+    sim::NodeSpec node{
+        .name = std::string(model::redis_node_name), .service = &service, .obedient = &service};
+    const model::Part* part = &service;
+    if (commands == Commands::all) {
+        for (const std::string_view name : further_operations) system.world().operation(name);
+        model::ScriptedRedis& scripted =
+            server_->scripted.emplace(system.world(), service, [&system](std::string_view member) {
+                return message_in(system.backstage(), member) != sim::Subject::none;
+            });
+        node.service = &scripted;
+        part = &scripted;
+    }
+    service.attach(system.add_node(*part, std::move(node)));
 }
 
 Redis::~Redis() = default;
@@ -270,8 +601,9 @@ void Redis::publish(std::string stream, Fields fields) {
 }
 
 RedisClient Redis::client(Duration timeout) {
-    return RedisClient(std::make_shared<RedisConnection>(caller(), system_.backstage(),
-                                                         server_->service, timeout));
+    return RedisClient(std::make_shared<RedisConnection>(
+        caller(), system_.backstage(), server_->service,
+        server_->scripted ? &*server_->scripted : nullptr, timeout));
 }
 
 }  // namespace redeliver

@@ -38,6 +38,26 @@ struct Group {
     std::string name = "workers";
 };
 
+/// A row of XPENDING: an entry that was delivered and is not acknowledged yet.
+struct PendingEntry {
+    std::string id;
+    std::string consumer;
+    Duration idle{};
+    int deliveries = 0;
+};
+
+/// A member of a sorted set. In a delay queue, the score is the due time in milliseconds.
+struct ScoredMember {
+    std::string member;
+    std::int64_t score = 0;
+};
+
+/// The oldest entry of a stream.
+struct StreamHead {
+    std::string stream;
+    Entry entry;
+};
+
 class RedisConnection;
 
 /// A connection of the actor that made it, one request at a time. Every call blocks until its fate
@@ -70,6 +90,52 @@ public:
     /// GET
     Outcome<std::optional<std::string>> get(const std::string& key);
 
+    /// XPENDING with IDLE: the oldest entries that have been pending for so long.
+    Outcome<std::vector<PendingEntry>> pending(const Group& group, Duration idle, int count = 1);
+    /// XCLAIM of one entry, if it has been idle for so long. Empty if it was not claimed.
+    Outcome<std::vector<Entry>> claim_entry(const Group& group, const std::string& consumer,
+                                            const std::string& id, Duration idle);
+    /// XADD and XACK in one MULTI, so that a crash cannot separate them. Faults call it `EXEC`.
+    Outcome<bool> add_and_acknowledge(const std::string& stream, const Fields& fields,
+                                      const Group& group, const Entry& entry);
+
+    // The calls below need Redis::Commands::all, and throw std::logic_error without it. A call on a
+    // key is about the message that the key names, whole or after a colon: `seen:order-1`. A call
+    // on a member of a sorted set is about the message that the member names in the same way.
+
+    /// SET, with PX if you give an expiry.
+    Outcome<bool> set(const std::string& key, const std::string& value,
+                      std::optional<Duration> expiry = {});
+    /// DEL: true if the key existed.
+    Outcome<bool> del(const std::string& key);
+    /// INCR: the new value, or 0 if the server answered with an error.
+    Outcome<std::int64_t> increment(const std::string& key);
+
+    /// ZADD: true if the member has this score now, false if the server answered with an error.
+    Outcome<bool> zadd(const std::string& key, const std::string& member, std::int64_t score);
+    /// ZRANGEBYSCORE key -inf max WITHSCORES LIMIT 0 count
+    Outcome<std::vector<ScoredMember>> zrange_by_score(const std::string& key, std::int64_t max,
+                                                       int count = 1);
+    /// ZREM: true for the one client that removed the member.
+    Outcome<bool> zrem(const std::string& key, const std::string& member);
+    /// A claim with a lease, as one atomic script (`EVAL claim`): if the member's score is at most
+    /// `due`, sets it to `lease_until` and returns true. Call `zrem` when the work is done.
+    Outcome<bool> zclaim(const std::string& key, const std::string& member, std::int64_t due,
+                         std::int64_t lease_until);
+
+    /// Takes each lease that is free and renews each that `owner` holds, as one atomic script
+    /// (`EVAL lease`). Returns the fencing token of each, or 0 if another owner holds it. A lease
+    /// keeps its token when it is renewed, and gets a higher one whenever it is taken.
+    Outcome<std::vector<std::int64_t>> hold_leases(const std::vector<std::string>& keys,
+                                                   const std::string& owner, Duration expiry);
+
+    /// XREAD COUNT 1 from id 0: the oldest entry of each stream that has one. It uses no group and
+    /// changes nothing. Waits for so long if all the streams are empty.
+    Outcome<std::vector<StreamHead>> read_heads(const std::vector<std::string>& streams,
+                                                Duration block = std::chrono::seconds{1});
+    /// XDEL of an entry that you are done with: true if it was there.
+    Outcome<bool> delete_entry(const std::string& stream, const Entry& entry);
+
 private:
     std::shared_ptr<RedisConnection> connection_;
 };
@@ -77,7 +143,12 @@ private:
 /// The server, on a node called `redis`. A system has one at most.
 class Redis {
 public:
+    /// With `all`, clients also have counters, sorted sets and leases, and timelines show what they
+    /// do to keys. It is a choice because more operations change the fingerprints of saved trials.
+    enum class Commands : std::uint8_t { streams, all };
+
     explicit Redis(System& system);
+    Redis(System& system, Commands commands);
     ~Redis();
     Redis(const Redis&) = delete;
     Redis& operator=(const Redis&) = delete;

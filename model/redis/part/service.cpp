@@ -1,5 +1,6 @@
 #include "model/redis/part/service.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -207,6 +208,24 @@ void RedisService::submit_for_operator(const redis::Command& command) {
     deliver();
 }
 
+redis::Reply RedisService::call(const redis::Command& command) {
+    constexpr redis::SessionId id{operator_session};
+    session(operator_session).client = node_;
+    const sim::StepNumber cause = world_.cause();
+    server_.submit(id, command, world_.wall_now(node_), out_);
+    const auto own = std::ranges::find(out_.replies, id, &redis::Sent::to);
+    sim::ensure(own != out_.replies.end(), "a command of a script does not block");
+    redis::Reply reply = std::move(own->reply);
+    out_.replies.erase(own);
+    // The step for a removed entry would call an XDEL a trim.
+    std::erase_if(out_.events, [](const redis::Event& event) {
+        return std::holds_alternative<redis::EntryRemoved>(event);
+    });
+    deliver();
+    world_.set_cause(cause);
+    return reply;
+}
+
 inline void RedisService::answer(const Session& client, redis::Reply& reply) {
     if (std::holds_alternative<redis::NilArray>(reply))
         return answer_nothing(client, nothing_read_);
@@ -349,9 +368,10 @@ void RedisService::tables(std::vector<Table>& all) const {
     }
 }
 
-std::optional<Backlog> RedisService::backlog() const {
+std::optional<Backlog> RedisService::backlog() const { return backlog_of(snapshot()); }
+
+Backlog RedisService::backlog_of(const redis::Snapshot& data) {
     Backlog backlog;
-    const redis::Snapshot data = snapshot();
     for (const auto& [key, stream] : data.streams) {
         // Nobody is expected to read dead letters.
         if (stream.groups.empty())

@@ -66,6 +66,8 @@ public:
     const redis::Server& server() const { return server_; }
     /// Carries out what comes from outside the system, at once and whatever befalls the network.
     void submit_from_outside(const redis::Command& command) { submit_for_operator(command); }
+    /// Runs one command of a script and returns its reply. The script records its own steps.
+    redis::Reply call(const redis::Command& command);
     /// Clients that it owes an answer, those that asked first first.
     std::vector<sim::NodeId> waiting() const;
     redis::Snapshot snapshot() const { return server_.snapshot(world_.wall_now(node_)); }
@@ -84,6 +86,7 @@ public:
     const PartInfo& info() const override { return redis_part(); }
     void tables(std::vector<Table>& all) const override;
     std::optional<Backlog> backlog() const override;
+    static Backlog backlog_of(const redis::Snapshot& data);
     /// Counts the calls that may have changed the model.
     std::uint64_t changes() const override { return changes_; }
 

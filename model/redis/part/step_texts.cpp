@@ -49,7 +49,10 @@ void reread_line(const StepContext& context, Line& line) {
 
 void claimed_line(const StepContext& context, Line& line) {
     const auto& what = context.payload<Claimed>();
-    line.what = "XAUTOCLAIM";
+    const sim::Step* const cause = context.recording.find(context.step.cause);
+    const auto* const sent = cause == nullptr ? nullptr : cause->as<sim::Sent>();
+    const bool is_xclaim = sent != nullptr && context.operation(sent->operation) == "XCLAIM";
+    line.what = is_xclaim ? "XCLAIM" : "XAUTOCLAIM";
     line.detail = fmt::format("{} from {}{}, idle {}{}", entry_text(context, what.entry),
                               context.text(what.from), unless_actor(context, "to", what.to),
                               sim::length(std::chrono::milliseconds{what.idle_time_ms}),
