@@ -74,7 +74,7 @@ void Broker::advance(sim::WallTime now) {
     // The real scan sleeps for its interval, so a clock that is set back does not hold it up.
     sim::WallTime scan = std::min(next_scan_.value_or(now + interval), now + interval);
     if (scan <= now) {
-        check_half_messages();
+        if (!is_stalled()) check_half_messages();
         scan += ((now - scan) / interval + 1) * interval;
     }
     next_scan_ = scan;
@@ -88,6 +88,7 @@ std::optional<sim::WallTime> Broker::next_message_deadline() const {
     std::optional<sim::WallTime> first;
     if (!timers_.empty()) first = timers_.begin()->first;
     if (!halves_.empty()) keep_earlier(first, next_scan_);
+    if (is_stalled()) keep_earlier(first, next_flush_);
     for (const auto& [name, group] : groups_)
         for (const auto& [queue, lock] : group.locks)
             if (!group.members.contains(lock.holder) &&
@@ -167,18 +168,18 @@ std::optional<Offset> Broker::send(const Message& message, std::uint64_t message
     return write(std::move(stored), Kind::delayed);
 }
 
-void Broker::end_transaction(Offset half, TransactionState state) {
+void Broker::end_transaction(Offset half, TransactionState state, std::uint32_t check) {
     const auto found = log_.find(half);
     if (found == log_.end() || state == TransactionState::unknown) return;
-    const Offset ended = halves_.erase(half) > 0 ? half : 0;
     Stored copy = found->second;
-    found->second.state = State::ended;
+    const Offset ended = check == copy.checks && halves_.erase(half) > 0 ? half : 0;
+    if (ended != 0) found->second.state = State::ended;
     if (state == TransactionState::commit) {
         copy.state = State::queued;
         write(std::move(copy), Kind::committed, ended);
-    } else if (ended != 0) {
+    } else {
         events_.push_back({Kind::rolled_back, std::move(copy)});
-        schedule_flush(++last_offset_, {.half = ended});
+        if (ended != 0) schedule_flush(++last_offset_, {.half = ended});
     }
 }
 
@@ -236,7 +237,7 @@ void Broker::unlock(const std::string& group, const QueueId& queue, ClientId cli
 
 const Stored* Broker::pull(const QueueId& queue, Offset from) const {
     const auto offsets = queues_.find(queue);
-    if (offsets == queues_.end()) return nullptr;
+    if (offsets == queues_.end() || is_stalled()) return nullptr;
     const auto first = offsets->second.lower_bound(from);
     return first == offsets->second.end() ? nullptr : &log_.at(*first);
 }

@@ -72,7 +72,7 @@ public:
     /// Flushes, delivers delayed messages, checks half messages and expires consumers.
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_deadline() const;
-    /// The same for messages that wait for a delay, a check or the lock of a departed consumer.
+    /// The same for messages that wait for a delay, a check, the disk or an abandoned lock.
     std::optional<sim::WallTime> next_message_deadline() const;
     std::vector<Event> take_events() { return std::exchange(events_, {}); }
 
@@ -80,9 +80,14 @@ public:
     std::optional<Offset> send(const Message& message, std::uint64_t message_id,
                                const std::optional<std::string>& producer_group = {});
     bool is_flushed(Offset offset) const { return !unflushed_.contains(offset); }
-    /// A commit or a rollback stops the checks. The broker does not look at earlier results, so
-    /// every commit queues a copy: also a second one, and one after a rollback or after parking.
-    void end_transaction(Offset half, TransactionState state);
+    /// Whether consumers must wait for a stalled disk. With synchronous flush they see only what
+    /// is flushed.
+    bool is_stalled() const { return options_.flush == Flush::sync && next_flush_; }
+    /// The broker does not look at earlier results, so every commit queues a copy: also a second
+    /// one, and one after a rollback or after parking. `check` is the check that this answers, or 0
+    /// for the sender's own result. Each check makes the real broker store the half message anew,
+    /// so only a result for the latest copy stops the checks.
+    void end_transaction(Offset half, TransactionState state, std::uint32_t check = 0);
 
     /// Adds the consumer to the group, or keeps it there.
     void heartbeat(const std::string& group, ClientId client);

@@ -78,7 +78,8 @@ struct Message {
 
 enum class SendStatus : std::uint8_t {
     ok,
-    /// The broker has the message in memory but not on disk. The Java client does not throw.
+    /// The broker has the message in memory but not on disk. Consumers get it once it is flushed.
+    /// The Java client does not throw.
     flush_disk_timeout,
     /// MESSAGE_ILLEGAL: the timer is too far ahead, or a half message has a delay.
     illegal,

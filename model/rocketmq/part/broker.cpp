@@ -59,8 +59,12 @@ void SimulatedBroker::on_crash(sim::CrashOf what) {
 }
 
 Received SimulatedBroker::received(const Stored& message) const {
-    return {subjects_.at(message.message_id - 1), message.body, message.message_id, message.offset,
-            message.reconsume_times};
+    return {subjects_.at(message.message_id - 1),
+            message.body,
+            message.message_id,
+            message.offset,
+            message.reconsume_times,
+            message.state == Stored::State::half ? message.checks : 0};
 }
 
 void SimulatedBroker::record_events(sim::NodeId client) {
@@ -114,7 +118,9 @@ void SimulatedBroker::tables(std::vector<Table>& all) const {
         table.rows.push_back(
             {std::to_string(offset), world().text(subjects_.at(message.message_id - 1)),
              message.queue.name(),
-             is_dead ? "dead letter" : states.at(static_cast<std::size_t>(message.state)),
+             is_dead              ? "dead letter"
+             : core_.is_stalled() ? "not flushed"
+                                  : states.at(static_cast<std::size_t>(message.state)),
              std::to_string(message.reconsume_times - (is_dead ? 1 : 0))});
     }
     all.push_back(std::move(table));

@@ -92,19 +92,19 @@ SendStatus Producer::send_in_transaction(sim::Subject about, const Message& mess
         status == SendStatus::ok ? execute_local() : TransactionState::rollback;
     if (state == TransactionState::commit)
         broker_.log<Action::transaction_committed>(calling_process().node(), about);
-    end_transaction(about, half, state);
+    end_transaction({.message = about, .offset = half}, state);
     return status;
 }
 
-void Producer::end_transaction(sim::Subject about, Offset half, TransactionState state) {
+void Producer::end_transaction(const Received& half, TransactionState state) {
     const auto execute = [&mq = broker_, half, state](const Caller& caller) {
-        mq.core_.end_transaction(half, state);
+        mq.core_.end_transaction(half.offset, state, half.check);
         mq.record_events(caller.node);
         return Reply{};
     };
     // The request is one-way, so its result is ignored. Waiting for it lets the simulated
     // connection recover from a lost request, as TCP would.
-    broker_.call(connection_, "EndTransaction", about, {execute});
+    broker_.call(connection_, "EndTransaction", half.message, {execute});
 }
 
 void Producer::answer_checks(std::function<TransactionState(const Received&)> check) {
@@ -127,7 +127,7 @@ void Producer::answer_checks(std::function<TransactionState(const Received&)> ch
                 if (!reply)
                     self.sleep_for(retry_pause);
                 else if (!reply->messages.empty())
-                    producer.end_transaction(half->message, half->offset, check(*half));
+                    producer.end_transaction(*half, check(*half));
             }
         });
 }

@@ -24,6 +24,8 @@ struct Received {
     std::uint64_t offset = 0;
     /// 0 at first. A redelivery after a crash or a rebalance does not count.
     std::uint32_t reconsume_times = 0;
+    /// For a half message, the number of this check, from 1.
+    std::uint32_t check = 0;
 };
 
 /// A producer, for the actor that made it. Its calls throw std::logic_error for an unknown topic.
@@ -54,7 +56,7 @@ private:
     };
     Sent store(sim::Subject about, const Message& message,
                const std::optional<std::string>& transaction_group);
-    void end_transaction(sim::Subject about, std::uint64_t half, TransactionState state);
+    void end_transaction(const Received& half, TransactionState state);
 
     SimulatedBroker& broker_;
     std::string group_;
