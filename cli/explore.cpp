@@ -120,21 +120,30 @@ private:
                                .depth = options_.depth,
                                .faults = options_.faults.value_or(0),
                                .slack = options_.slack.value_or(scenarios::usual_slack),
-                               .variants = options_.variants});
+                               .variants = variants()});
         case Way::mutate:
             return mutate(story_.scenario,
                           {.seed = options_.seed,
                            .slack = options_.slack.value_or(scenarios::usual_slack),
-                           .variants = options_.variants});
+                           .variants = variants()});
         case Way::exhaustive: return exhaustive();
         case Way::enumerate: break;
         }
-        scenarios::EnumerationOptions enumeration{.faults = options_.faults.value_or(1),
-                                                  .seed = options_.seed,
-                                                  .variants = options_.variants};
-        if (enumeration.faults == 2 && options_.variants.empty())
-            enumeration.variants = scenarios::cutting_variants();
+        scenarios::EnumerationOptions enumeration{
+            .faults = options_.faults.value_or(1), .seed = options_.seed, .variants = variants()};
         return enumerate(story_.scenario, enumeration);
+    }
+
+    /// The kinds of fault to try. None leaves the choice to the strategy.
+    std::vector<scenarios::FaultVariant> variants() const {
+        std::vector<scenarios::FaultVariant> kinds = options_.variants;
+        const bool tries_few = options_.faults == 2u || options_.strategy == Way::exhaustive;
+        if (kinds.empty() && tries_few) kinds = scenarios::cutting_variants();
+        if (options_.left_out.empty()) return kinds;
+        if (kinds.empty()) kinds = variants_of(story_.scenario);
+        for (const scenarios::FaultVariant kind : options_.left_out) std::erase(kinds, kind);
+        if (kinds.empty()) throw UsageError("--without: no kind of fault is left to try");
+        return kinds;
     }
 
     std::unique_ptr<scenarios::Strategy> exhaustive() const {
@@ -143,7 +152,7 @@ private:
         return exhaust(story_.scenario, {.seed = options_.seed,
                                          .faults = options_.faults.value_or(1),
                                          .slack = options_.slack.value_or(scenarios::simultaneous),
-                                         .variants = options_.variants});
+                                         .variants = variants()});
     }
 
     std::optional<std::uint64_t> trials() const {

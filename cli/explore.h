@@ -24,6 +24,8 @@ struct ExploreOptions {
     std::optional<std::uint32_t> faults;
     /// Of strategies that choose faults; none is those that it takes by itself.
     std::vector<scenarios::FaultVariant> variants;
+    /// Taken out of those.
+    std::vector<scenarios::FaultVariant> left_out;
     /// Of `priority`.
     std::uint32_t depth = 3;
     /// Of strategies that change schedules; none is what the strategy does by itself.

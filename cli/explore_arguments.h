@@ -33,6 +33,7 @@ private:
     std::optional<std::string> depth_;
     std::optional<std::string> slack_;
     std::vector<std::string> only_;
+    std::vector<std::string> without_;
     std::optional<std::string> trials_;
     std::optional<std::string> seconds_;
     std::optional<std::string> seed_;

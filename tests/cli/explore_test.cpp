@@ -62,6 +62,15 @@ TEST(Explore, ExplainsWhatTheStoryIsAboutFirst) {
                       HasSubstr("  last chance step ")));
 }
 
+TEST(Explore, LeavesOutKindsOfFault) {
+    EXPECT_EQ(explore({"manual-ack", "--only", "crash", "--only", "lose_reply", "--without",
+                       "lose_reply", "--json"})
+                  .out,
+              explore({"manual-ack", "--only", "crash", "--json"}).out);
+    EXPECT_THAT(explore({"manual-ack", "--only", "crash", "--without", "crash"}).err,
+                HasSubstr("no kind of fault is left"));
+}
+
 TEST(Explore, NamesCommandsThatExplain) {
     const std::string out = explore({"crash-before-xack", "--only", "crash"}).out;
     const std::size_t begin = out.find("redeliver explain ");
