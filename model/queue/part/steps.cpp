@@ -1,4 +1,4 @@
-// How the steps of RabbitMQ and SQS read.
+// How the steps of RabbitMQ, SQS and Pulsar read.
 
 #include "model/queue/part/steps.h"
 
@@ -45,6 +45,16 @@ constexpr auto wordings = std::to_array<Wording>({
     {"MessageMoved", "leaves {queue}", "{message} leaves {queue}", 20, Meaning::settled},
     {"ChannelClosed", "{why}", "{server} closes the channel of {who}: {why}", 88, Meaning::none,
      Mark::partition},
+    {"ConsumerSubscribed", "{queue}", "{who} subscribes to {queue}", 30},
+    {"ConsumerClosed", "{why}", "{server} closes the consumer of {who}: {why}", 88, Meaning::none,
+     Mark::partition},
+    {"MessageDispatched", "{queue}, redelivery count {deliveries}",
+     "{server} gives {message} to {who}, with redelivery count {deliveries}", 75,
+     Meaning::delivered},
+    {"NegativeAcknowledgement", "the client starts its redelivery delay",
+     "{who} acknowledges {message} negatively, and will ask for it again after a delay", 82},
+    {"RedeliveryCountLost", "the redelivery count: {why}",
+     "{server} forgets the redelivery count of {message}, because {why}", 86},
 });
 
 StepFields fields_of(const sim::Step& step) {
@@ -85,7 +95,8 @@ constexpr auto steps = [] {
             .weight = wording.weight,
             .meaning = wording.meaning};
         const auto happening = static_cast<Happening>(i);
-        if (happening != Happening::accepted) infos[i].node = server_of;
+        if (happening != Happening::accepted && happening != Happening::nacked)
+            infos[i].node = server_of;
         if (happening == Happening::moved) infos[i].interest = Interest::none;
         if (happening == Happening::published)
             infos[i].place = [](const sim::Step& step) { return fields_of(step).queue; };

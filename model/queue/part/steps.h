@@ -22,7 +22,13 @@ enum class Happening : std::uint8_t {
     late_acknowledgement,
     /// A dead letter has left the queue that it came from.
     moved,
-    disconnected  ///< Its subject is the client.
+    disconnected,  ///< Its subject is the client.
+    // Only Pulsar has the rest.
+    subscribed,       ///< Its subject is the client.
+    consumer_closed,  ///< Its subject is the client.
+    dispatched,       ///< A delivery whose `deliveries` is the redelivery count.
+    nacked,
+    count_forgotten
 };
 
 inline constexpr sim::StepKind first_queue_kind = first_part_kind + 64;

@@ -1,0 +1,79 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "model/queue/core/leased_queue.h"
+#include "sim/names.h"
+
+/// Apache Pulsar. Every rule follows its documentation; none was compared with a real broker.
+namespace redeliver::model::pulsar {
+
+using queue::MessageNumber;
+using ConsumerId = std::uint64_t;
+
+enum class SubscriptionType : std::uint8_t {
+    exclusive,  ///< One consumer. The broker refuses a second one.
+    failover,   ///< The consumer that has been connected longest gets every message.
+    shared,     ///< Any consumer gets any message.
+    key_shared  ///< The messages of one key go to one consumer at a time.
+};
+
+/// Only these types have delayed delivery, a redelivery count, and redelivery of single messages.
+/// Only the others have cumulative acknowledgement.
+constexpr bool is_shared(SubscriptionType type) {
+    return type == SubscriptionType::shared || type == SubscriptionType::key_shared;
+}
+
+struct StoredMessage {
+    sim::Subject about = sim::Subject::none;
+    std::string key = {};
+    std::string body = {};
+};
+
+/// The unacknowledged messages of one subscription, and its consumers.
+class Subscription {
+public:
+    using Messages = queue::LeasedQueue<StoredMessage>;
+    /// The messages that a call has affected.
+    using Affected = std::vector<sim::Subject>;
+
+    explicit Subscription(SubscriptionType type) : type_(type) {}
+
+    SubscriptionType type() const { return type_; }
+    const Messages& messages() const { return messages_; }
+    /// It lives in the broker's memory, and only a request for redelivery raises it.
+    std::uint32_t redelivery_count(MessageNumber number) const;
+
+    void add(StoredMessage message, sim::WallTime now, sim::WallTime deliver_at);
+    void advance(sim::WallTime now) { messages_.advance(now); }
+
+    /// Returns false if the subscription is exclusive and has a consumer already.
+    bool connect(ConsumerId consumer);
+    /// Releases what the consumer holds, and does not count that as a redelivery.
+    Affected disconnect(ConsumerId consumer, sim::WallTime now);
+    /// Drops the redelivery counts if no consumer is left. Returns the messages that had one.
+    Affected forget_counts_if_idle();
+
+    /// Leases at most `permits` messages to the consumer, oldest first.
+    std::vector<MessageNumber> dispatch(ConsumerId consumer, std::size_t permits);
+    /// Removes the messages from `first` to `last`, whichever consumer holds them.
+    Affected acknowledge(MessageNumber first, MessageNumber last);
+    /// Releases this message if the consumer holds it. On a subscription that is not shared, it
+    /// releases all messages that the consumer holds.
+    Affected redeliver(ConsumerId consumer, MessageNumber number, sim::WallTime now);
+
+private:
+    bool may_take(ConsumerId consumer, const StoredMessage& message) const;
+    Affected release_all(ConsumerId consumer, sim::WallTime now);
+
+    SubscriptionType type_;
+    Messages messages_;
+    /// In the order in which they connected.
+    std::vector<ConsumerId> consumers_;
+    std::map<MessageNumber, std::uint32_t> redelivery_counts_;
+};
+
+}  // namespace redeliver::model::pulsar

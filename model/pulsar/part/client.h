@@ -1,0 +1,75 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "model/pulsar/part/broker.h"
+
+namespace redeliver::model::pulsar {
+
+/// Its `deliveries` is Pulsar's redelivery count plus 1.
+using queue::Received;
+
+struct Message {
+    std::string key = {};
+    std::string body = {};
+    /// Counts on the sender's clock. Exclusive and failover subscriptions ignore it.
+    sim::Duration deliver_after = {};
+};
+
+/// A producer of one topic, for the actor that made it. It does not retry or deduplicate.
+class Producer {
+public:
+    Producer(SimulatedBroker& broker, std::string topic);
+
+    /// Waits for the receipt. If it returns false, the broker may still have the message.
+    bool send(sim::Subject about, Message message);
+
+private:
+    SimulatedBroker& broker_;
+    std::string topic_;
+    sim::ConnectionId connection_;
+};
+
+/// The defaults are those of the Java client.
+struct ConsumerOptions {
+    std::string topic;
+    std::string subscription;
+    /// How many messages the client fetches ahead. With 0, it fetches only during `receive`.
+    std::size_t receiver_queue_size = 1000;
+    /// Counts from `receive`. 0 means none.
+    sim::Duration ack_timeout = {};
+    sim::Duration negative_ack_delay = std::chrono::minutes{1};
+    /// A message with this redelivery count is not redelivered again: the client publishes it to
+    /// `TOPIC-SUBSCRIPTION-DLQ` and acknowledges it. 0 means no limit. Exclusive and failover
+    /// subscriptions count nothing, so they never reach it.
+    std::uint32_t max_redeliver_count = 0;
+};
+
+/// A consumer for the actor that made it, until that actor's node crashes. Copies share it.
+///
+/// It subscribes in the background, and tries again every second after it has lost its connection
+/// or an exclusive subscription has refused it. Its timers run in the client, and die with it.
+class Consumer {
+public:
+    /// Throws std::logic_error if there is no such subscription.
+    Consumer(SimulatedBroker& broker, ConsumerOptions options);
+
+    /// Blocks until there is a message. Only one process may call it.
+    Received receive();
+    /// Waits for the receipt. Returns false if the consumer is not connected, or gets no reply.
+    bool acknowledge(const Received& message);
+    /// Also acknowledges all earlier messages, whatever became of them. Throws std::logic_error on
+    /// a shared or key-shared subscription.
+    bool acknowledge_cumulative(const Received& message);
+    /// Asks for a redelivery after `negative_ack_delay`. Later messages keep coming meanwhile.
+    void negative_acknowledge(const Received& message);
+
+private:
+    struct State;
+    std::shared_ptr<State> state_;
+};
+
+}  // namespace redeliver::model::pulsar
