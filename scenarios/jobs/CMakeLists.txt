@@ -29,4 +29,26 @@ embed_files(redeliver_jobs FUNCTION embedded_job_stories FOLDER stories FILES
     batch-outwaits-visibility.json
     one-job-per-receive.json
     fifo-group-blocked.json
-    fifo-group-redriven.json)
+    fifo-group-redriven.json
+    async-flush-loses-job.json
+    sync-flush-keeps-job.json
+    flush-timeout-ignored.json
+    flush-timeout-resent.json
+    sixteen-retries-take-hours.json
+    three-retries-take-minutes.json
+    orderly-listener-blocked.json
+    orderly-listener-gives-up.json
+    paused-worker-loses-queue-lock.json
+    database-backs-queue-lock.json
+    cumulative-ack-covers-failed-job.json
+    individual-ack-keeps-failed-job.json
+    hung-worker-keeps-job.json
+    ack-timeout-frees-job.json
+    crashes-escape-redelivery-count.json
+    database-counts-crashes.json
+    dead-letter-topic-unsubscribed.json
+    dead-letter-topic-subscribed.json
+    shared-breaks-key-order.json
+    key-shared-keeps-key-order.json
+    nack-breaks-key-order.json
+    retry-in-place-keeps-key-order.json)

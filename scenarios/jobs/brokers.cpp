@@ -1,5 +1,6 @@
 // The same four calls in the words of each broker: send, take, acknowledge and give back.
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 #include <iterator>
@@ -11,8 +12,10 @@
 #include "scenarios/jobs/jobs.h"
 #include "scenarios/own/absent_part.h"
 #include "scenarios/own/kafka.h"
+#include "scenarios/own/pulsar.h"
 #include "scenarios/own/rabbitmq.h"
 #include "scenarios/own/redis.h"
+#include "scenarios/own/rocketmq.h"
 #include "scenarios/own/sqs.h"
 
 namespace redeliver::jobs {
@@ -256,12 +259,125 @@ private:
     Sqs sqs_;
 };
 
+/// A job that fails is sent back for a delayed retry. An orderly listener suspends its queue.
+class OnRocketMq final : public Broker {
+public:
+    OnRocketMq(System& system, const Settings& settings)
+        : system_(system),
+          settings_(settings),
+          rocket_(system, {.topics = {{.name = "jobs", .queues = 2}},
+                           .groups = {{"workers", "jobs"}},
+                           .flush = settings.flushes_synchronously ? rocketmq::Flush::sync
+                                                                   : rocketmq::Flush::async,
+                           .disk_stall = settings.disk_stall}) {}
+
+    Send sender() override {
+        return [this, producer = rocket_.producer()](const Arrival& job) mutable {
+            const auto status = producer.send(job.id, {.topic = "jobs", .sharding_key = job.key});
+            if (status != rocketmq::SendStatus::flush_disk_timeout)
+                return status == rocketmq::SendStatus::ok;
+            system_.decided("check_send_status", job.id);
+            return !settings_.checks_send_status;
+        };
+    }
+
+    Take consumer(const std::string&) override {
+        rocketmq::ConsumerOptions options{.group = "workers"};
+        if (settings_.is_orderly) options.listener = rocketmq::Listener::orderly;
+        if (settings_.max_reconsume_times > 0)
+            options.max_reconsume_times = static_cast<std::uint32_t>(settings_.max_reconsume_times);
+        return [client = rocket_.consumer(options)]() mutable -> std::optional<Delivery> {
+            const auto job = client.take();
+            if (!job) return {};
+            return Delivery{job->message, [&client, job] { return client.succeed(*job); },
+                            [&client, job] { client.fail(*job); }};
+        };
+    }
+
+    Duration longest_wait() const override {
+        return rocketmq::Options{}.consumer_timeout + settings_.disk_stall;
+    }
+
+private:
+    System& system_;
+    const Settings& settings_;
+    RocketMq rocket_;
+};
+
+/// A job that fails gets a negative acknowledgement.
+class OnPulsar final : public Broker {
+public:
+    OnPulsar(System& system, const Settings& settings)
+        : system_(system), settings_(settings), pulsar_(system, subscriptions()) {}
+
+    Send sender() override {
+        return [this, producer = pulsar_.producer("jobs")](const Arrival& job) mutable {
+            return producer.send(
+                job.id, {.key = std::to_string(job.key), .deliver_after = settings_.deliver_after});
+        };
+    }
+
+    Take consumer(const std::string&) override {
+        const pulsar::ConsumerOptions options{
+            .topic = "jobs",
+            .subscription = "workers",
+            .receiver_queue_size = static_cast<std::size_t>(settings_.batch - 1),
+            .ack_timeout = settings_.has_ack_timeout ? settings_.timeout : 0s,
+            .negative_ack_delay = settings_.negative_ack_delay,
+            .max_redeliver_count = static_cast<std::uint32_t>(settings_.max_redeliver_count)};
+        return [this, client = pulsar_.consumer(options),
+                dead_letters =
+                    pulsar_.producer(dead_letter_topic)]() mutable -> std::optional<Delivery> {
+            const pulsar::Received job = client.receive();
+            return Delivery{job.message,
+                            [this, &client, job] {
+                                if (settings_.ack != "cumulative") return client.acknowledge(job);
+                                system_.decided("ack", job.message);
+                                return client.acknowledge_cumulative(job);
+                            },
+                            [&client, job] { client.negative_acknowledge(job); },
+                            [&client, &dead_letters, job] {
+                                if (dead_letters.send(job.message, {}))
+                                    client.acknowledge(job);
+                                else
+                                    client.negative_acknowledge(job);
+                            }};
+        };
+    }
+
+    Duration longest_wait() const override {
+        return std::max(pulsar::keep_alive_timeout, settings_.negative_ack_delay);
+    }
+
+private:
+    static constexpr const char* dead_letter_topic = "jobs-workers-DLQ";
+
+    std::vector<pulsar::SubscriptionOptions> subscriptions() const {
+        using enum pulsar::SubscriptionType;
+        const std::string& name = settings_.subscription_type;
+        const auto type = name == "exclusive"  ? exclusive
+                          : name == "failover" ? failover
+                          : name == "shared"   ? shared
+                                               : key_shared;
+        std::vector<pulsar::SubscriptionOptions> all{{"jobs", "workers", type}};
+        if (settings_.has_dead_letter_subscription)
+            all.push_back(
+                {.topic = dead_letter_topic, .name = "operators", .holds_dead_letters = true});
+        return all;
+    }
+
+    System& system_;
+    const Settings& settings_;
+    Pulsar pulsar_;
+};
+
 }  // namespace
 
 std::unique_ptr<Broker> make_broker(System& system, const Settings& settings) {
     // Reports need the same kinds of step, faults and rare paths for every value of a setting.
     for (const model::PartInfo* const part :
-         {&model::redis_part(), &kafka::kafka_part(), &rabbitmq::rabbitmq_part(), &sqs::sqs_part()})
+         {&model::redis_part(), &kafka::kafka_part(), &rabbitmq::rabbitmq_part(), &sqs::sqs_part(),
+          &rocketmq::rocketmq_part(), &pulsar::pulsar_part()})
         own::declare_part(system, *part);
     if (settings.broker == "kafka") return std::make_unique<OnKafka>(system, settings);
     for (const auto& [name, meaning] : kafka::rare_paths)
@@ -269,6 +385,8 @@ std::unique_ptr<Broker> make_broker(System& system, const Settings& settings) {
 
     if (settings.broker == "redis") return std::make_unique<OnRedis>(system, settings);
     if (settings.broker == "sqs") return std::make_unique<OnSqs>(system, settings);
+    if (settings.broker == "rocketmq") return std::make_unique<OnRocketMq>(system, settings);
+    if (settings.broker == "pulsar") return std::make_unique<OnPulsar>(system, settings);
     return std::make_unique<OnRabbitMq>(system, settings);
 }
 

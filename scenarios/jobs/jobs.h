@@ -12,8 +12,9 @@
 
 #include "scenarios/own/system.h"
 #include "scenarios/story/embedded.h"
+#include "scenarios/story/system_kind.h"
 
-/// The job system: one worker that runs on any of four brokers.
+/// The job system: one worker that runs on any of six brokers.
 namespace redeliver::jobs {
 
 /// A job that a worker has been given.
@@ -23,6 +24,8 @@ struct Delivery {
     std::function<bool()> acknowledge = {};
     /// Asks for another attempt, in the way that is usual with this broker.
     std::function<void()> give_back = [] {};
+    /// Publishes the job as a dead letter, and acknowledges it. Only Pulsar's worker has this.
+    std::function<void()> dead_letter = {};
 };
 
 /// All that the sender and the worker know of their broker. Each actor makes its own client.
@@ -36,6 +39,8 @@ public:
     virtual ~Broker() = default;
     virtual Send sender() = 0;
     virtual Take consumer(const std::string& name) = 0;
+    /// The longest timer of the broker or its client that no setting of the system announces.
+    virtual Duration longest_wait() const { return {}; }
 };
 
 /// jobs.cpp says what each setting means.
@@ -47,9 +52,9 @@ struct Settings {
     Duration work_time{};
     Duration first_attempt_time{};
     bool deduplicates = false;
+    std::string ack;
 
     // RabbitMQ
-    std::string ack;
     bool is_concurrent = false;
     bool requeues = false;
     bool confirms = false;
@@ -62,16 +67,35 @@ struct Settings {
     bool is_fifo = false;
     bool releases = false;
     int max_receive_count = 0;
+
+    // RocketMQ
+    bool flushes_synchronously = false;
+    Duration disk_stall{};
+    bool checks_send_status = false;
+    bool is_orderly = false;
+    int max_reconsume_times = 0;
+
+    // Pulsar
+    std::string subscription_type;
+    bool has_ack_timeout = false;
+    Duration negative_ack_delay{};
+    bool retries_in_place = false;
+    int max_redeliver_count = 0;
+    bool counts_attempts = false;
+    bool has_dead_letter_subscription = false;
+    Duration deliver_after{};
 };
 
 /// Adds the nodes of the broker that the settings choose, and of no other.
 std::unique_ptr<Broker> make_broker(System& system, const Settings& settings);
 
+const scenarios::SystemKind& kind();
+
 /// One trial of the job system. Its members survive crashes, as a database would.
 class Jobs final : public System {
 public:
     static constexpr std::string_view summary =
-        "One worker on Redis Streams, Kafka, RabbitMQ or SQS, to compare them.";
+        "One worker on Redis, Kafka, RabbitMQ, SQS, RocketMQ or Pulsar.";
     static constexpr bool runs_in_threads = true;
     static constexpr auto default_promises = std::to_array<std::string_view>(
         {"nobody_throws", "done_at_most_once", "done_none_lost", "done_before_settling"});
@@ -87,16 +111,21 @@ private:
     };
 
     Settings read_settings();
+    void read_rocketmq_settings(Settings& all);
+    void read_pulsar_settings(Settings& all);
     bool flag(std::string_view name, bool usual, const About& about);
     void run_sender();
     void run_worker(int number);
     void handle(const Delivery& delivery);
     /// Returns false if the attempt has failed.
     bool attempt(Job& job);
+    std::optional<std::string> find_overwrite(MessageId id) const;
 
     Settings settings_ = read_settings();
     std::unique_ptr<Broker> broker_ = make_broker(*this, settings_);
     std::map<MessageId, Job> jobs_;
+    /// For each key, the job whose result was stored last.
+    std::map<std::uint32_t, Arrival> last_results_;
     Counter attempts_ = total("attempts");
     Counter done_ = total("done");
     Counter failed_acknowledgements_ = total("failed_acknowledgements");

@@ -13,8 +13,12 @@ BROKERS = {
     "RabbitMQ, quorum": ["broker=rabbitmq", "x-queue-type=quorum"],
     "SQS": ["broker=sqs"],
     "SQS, FIFO": ["broker=sqs", "fifo=true"],
+    "RocketMQ, concurrent": ["broker=rocketmq"],
+    "RocketMQ, orderly": ["broker=rocketmq", "listener=orderly"],
+    "Pulsar, shared": ["broker=pulsar"],
+    "Pulsar, key-shared": ["broker=pulsar", "subscriptionType=key_shared"],
+    "Pulsar, failover": ["broker=pulsar", "subscriptionType=failover"],
 }
-HEADER = "| question | story | " + " | ".join(BROKERS) + " |"
 
 # Runs a command of redeliver on one story and one broker, and returns its JSON.
 Ask = Callable[..., Any]
@@ -22,7 +26,7 @@ Ask = Callable[..., Any]
 
 def attempts(ask: Ask) -> str:
     trial = ask("replay", "--seed", "1")
-    if any(step["kind"] == "MessageDeadLettered" for step in trial["steps"]):
+    if any(step["kind"] in ("MessageDeadLettered", "RetriesExhausted") for step in trial["steps"]):
         return f"{trial['totals']['attempts']}, then dead-lettered"
     # The job went on failing until its bug was fixed.
     assert trial["totals"]["done"] == 1
@@ -52,18 +56,21 @@ def order(ask: Ask) -> str:
 
 
 def late_acknowledgement(ask: Ask) -> str:
-    totals = ask("replay", "--seed", "1")["totals"]
-    return f"{totals['attempts']} attempts; {'an error' if totals['failed_acknowledgements'] else 'no error'}"
+    # The story expects a second attempt, which RocketMQ does not make.
+    totals = ask("replay", "--seed", "1", "--set", "expect.totals={}")["totals"]
+    count = "1 attempt" if totals["attempts"] == 1 else f"{totals['attempts']} attempts"
+    return f"{count}; {'an error' if totals['failed_acknowledgements'] else 'no error'}"
 
 
 QUESTIONS: list[tuple[str, str, Callable[[Ask], str]]] = [
-    ("Attempts at a job that always fails", "job-always-fails", attempts),
-    ("Attempts at a job that crashes its worker", "job-crashes-its-worker", attempts),
-    ("Recovery after a process crashes", "worker-dies-with-a-job", recovery),
-    ("Recovery after a machine vanishes", "worker-dies-with-a-job", recovery_of_machine),
-    ("Do the jobs of one key keep their order?", "jobs-of-one-key", order),
-    ("A late acknowledgement", "late-acknowledgement", late_acknowledgement),
+    ("attempts if a job always fails", "job-always-fails", attempts),
+    ("attempts if it crashes its worker", "job-crashes-its-worker", attempts),
+    ("recovery from a process crash", "worker-dies-with-a-job", recovery),
+    ("recovery from a lost machine", "worker-dies-with-a-job", recovery_of_machine),
+    ("order of one key after a failure", "jobs-of-one-key", order),
+    ("a late acknowledgement", "late-acknowledgement", late_acknowledgement),
 ]
+HEADER = "| broker | " + " | ".join(question for question, _, _ in QUESTIONS) + " |"
 
 
 def asker(program: Path, story: str, settings: list[str]) -> Ask:
@@ -77,8 +84,8 @@ def asker(program: Path, story: str, settings: list[str]) -> Ask:
 
 def rows(program: Path) -> list[str]:
     return [
-        f"| {question} | `{story}` | "
-        + " | ".join(answer(asker(program, story, settings)) for settings in BROKERS.values())
+        f"| {broker} | "
+        + " | ".join(answer(asker(program, story, settings)) for _, story, answer in QUESTIONS)
         + " |"
-        for question, story, answer in QUESTIONS
+        for broker, settings in BROKERS.items()
     ]
