@@ -100,7 +100,7 @@ void ScriptedRedis::on_request(sim::ExchangeId exchange) {
     world_.network().reply(exchange, redis::hash(reply));
 }
 
-const PartInfo& ScriptedRedis::info() const {
+const PartInfo& scripted_redis_part() {
     static const std::vector<StepInfo> steps = all_steps();
     static const PartInfo info = [] {
         PartInfo extended = redis_part();
@@ -109,6 +109,8 @@ const PartInfo& ScriptedRedis::info() const {
     }();
     return info;
 }
+
+const PartInfo& ScriptedRedis::info() const { return scripted_redis_part(); }
 
 void ScriptedRedis::tables(std::vector<Table>& all) const {
     const redis::Snapshot data = service_.snapshot();
