@@ -58,7 +58,7 @@ struct Profile {
     std::int64_t version = 0;
 };
 
-enum class Result : std::uint8_t { done, fenced_off, failed };
+enum class Result : std::uint8_t { done, read_again, fenced_off, failed };
 
 /// FNV-1a. The hash is unsigned, so the remainder is never negative.
 int shard_of(std::string_view user, int shards) {
@@ -164,14 +164,15 @@ private:
         const auto found = held.by_stream.find(head.stream);
         if (found == held.by_stream.end()) return;
         const Lease lease = found->second;
-        Result result = Result::failed;
+        Result result = Result::done;
         if (held.announced[lease.shard] != lease.token) {
             record(id_of(head.entry), TakesShard{lease.shard, lease.token});
-            // Until the database knows the new token, the old owner can still write. The head that
-            // was read before that may be out of date, so the next round reads it again.
-            result = is_fenced_ ? announce(database, lease, head.entry) : Result::done;
-            if (result == Result::done) held.announced[lease.shard] = lease.token;
-        } else {
+            if (is_fenced_) result = announce(database, lease, head.entry);
+            if (result == Result::done || result == Result::read_again)
+                held.announced[lease.shard] = lease.token;
+        }
+        if (result == Result::done) {
+            if (!is_fenced_) decided("fencing", id_of(head.entry));
             result = handle(database, head.entry, is_fenced_ ? &lease : nullptr);
             if (result == Result::done) redis.delete_entry(head.stream, head.entry);
         }
@@ -223,12 +224,14 @@ private:
         auto answer =
             database.query("INSERT INTO fences VALUES ($1, $2, $3) ON CONFLICT DO NOTHING",
                            {lease.shard, lease.token, head.about()});
-        if (succeeded(answer) && answer->affected == 0)
-            answer = database.query(
-                "UPDATE fences SET token = $2, since = $3 WHERE shard = $1 AND token <= $2",
-                {lease.shard, lease.token, head.about()});
         if (!succeeded(answer)) return Result::failed;
-        return answer->affected == 1 ? Result::done : Result::fenced_off;
+        if (answer->affected == 1) return Result::done;
+        answer = database.query(
+            "UPDATE fences SET token = $2, since = $3 WHERE shard = $1 AND token <= $2",
+            {lease.shard, lease.token, head.about()});
+        if (!succeeded(answer)) return Result::failed;
+        // The old owner could write until this moment, so the head may be out of date.
+        return answer->affected == 1 ? Result::read_again : Result::fenced_off;
     }
 
     /// Works on an update and writes it. The database checks the lease's token, if there is one.
