@@ -69,5 +69,6 @@ add_layer_tests(model
         redis/trim_test.cpp
         redis/versions_test.cpp
         redis/xadd_test.cpp
+        rocketmq/broker_test.cpp
         sqs/service_test.cpp
-    USES kafka_wire rabbitmq_core sqs_core)
+    USES kafka_wire rabbitmq_core rocketmq_core sqs_core)

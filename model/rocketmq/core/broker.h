@@ -85,7 +85,7 @@ public:
     bool is_stalled() const { return options_.flush == Flush::sync && next_flush_; }
     /// The broker does not look at earlier results, so every commit queues a copy: also a second
     /// one, and one after a rollback or after parking. `check` is the check that this answers, or 0
-    /// for the sender's own result. Each check makes the real broker store the half message anew,
+    /// for the sender's own result. The real broker copies the half message at each check,
     /// so only a result for the latest copy stops the checks.
     void end_transaction(Offset half, TransactionState state, std::uint32_t check = 0);
 

@@ -147,7 +147,7 @@ public:
                 return may_consume(each.second);
             }))
             lock("LockBatchMQ");
-        sim::Process& self = calling_process();
+        const sim::Process& self = calling_process();
         sim::Duration wait = long_poll;
         for (auto& [id, queue] : queues_) {
             if (!may_consume(queue)) {
