@@ -71,7 +71,7 @@ struct LocalReply {
 };
 struct Claim {
     static constexpr std::string_view sentence = "{who} learns that it has claimed {message}";
-    std::int64_t gap_us;  ///< At most this long lies between this claim and the previous one.
+    std::uint32_t is_too_soon;  ///< The entry was claimed less than the idle threshold ago.
 };
 
 constexpr int most_attempts = 3;
@@ -119,9 +119,8 @@ public:
         done_within<Response>(request_timeout);
         at_every<Claim>("claims_are_exclusive",
                         "No entry is claimed twice within the idle threshold.",
-                        [this](const Claim& claim) -> std::optional<std::string> {
-                            // Redis rounds its clock down to milliseconds.
-                            if (Duration{claim.gap_us} + 1ms >= settings_.idle_threshold) return {};
+                        [](const Claim& claim) -> std::optional<std::string> {
+                            if (claim.is_too_soon == 0) return {};
                             return "is claimed again although it is not idle";
                         });
     }
@@ -236,8 +235,13 @@ private:
     void poll_table() {
         DatabaseClient database = database_.client();
         while (true) {
-            const bool is_done = succeeded(database.query("BEGIN")) && handle_row(database);
-            database.query(is_done ? "COMMIT" : "ROLLBACK");
+            // Look first, so that an idle poll is one statement and needs no transaction.
+            const auto waiting = database.query("SELECT message FROM runs LIMIT 1");
+            bool is_done = false;
+            if (succeeded(waiting) && !waiting->rows.empty()) {
+                is_done = succeeded(database.query("BEGIN")) && handle_row(database);
+                database.query(is_done ? "COMMIT" : "ROLLBACK");
+            }
             if (!is_done) sleep_for(settings_.poll_interval);
         }
     }
@@ -306,8 +310,10 @@ private:
             if (pending->empty()) return Outcome<std::vector<Entry>>(std::vector<Entry>{});
             // Another worker may claim the entry now. Only XCLAIM's min-idle-time detects that.
             sent = elapsed();
-            return redis.claim_entry(from, name, pending->front().id,
-                                     settings_.claim == "xclaim" ? idle : 0s);
+            auto entries = redis.claim_entry(from, name, pending->front().id,
+                                             settings_.claim == "xclaim" ? idle : 0s);
+            if (entries.arrived() && entries->empty()) xclaim_returned_nothing_.add();
+            return entries;
         }();
         if (!claimed.arrived()) return claimed;
         for (const Entry& entry : claimed.value()) note_claim(from, entry, sent);
@@ -319,10 +325,10 @@ private:
         if (entry.fields.empty()) return;
         const auto [last, is_first] = claims_sent_.try_emplace(from.stream + entry.id, sent);
         const Duration gap =
-            is_first ? settings_.idle_threshold : elapsed() - std::min(last->second, sent);
+            elapsed() - std::min(last->second, sent) + 1ms;  // Redis counts whole ms.
         last->second = std::max(last->second, sent);
         decided("claim", id_of(entry.about()));
-        record(id_of(entry.about()), Claim{gap.count()});
+        record(id_of(entry.about()), Claim{!is_first && gap < settings_.idle_threshold ? 1U : 0U});
     }
 
     void handle(Clients& clients, const Group& from, const Entry& entry) {
@@ -356,7 +362,7 @@ private:
     void replay(Clients& clients, const Group& from, const Entry& entry) {
         decided("replay_key", id_of(entry.about()));
         const std::string key = settings_.replays_with_new_key
-                                    ? "replay-" + std::to_string(replays_started_++)
+                                    ? "replay-" + std::to_string(next_uuid_++)
                                     : std::string(entry["key"]);
         if (!succeeded(clients.redis.add(group("runs").stream, entry_for(entry.about(), key))))
             return;
@@ -385,13 +391,15 @@ private:
     std::map<MessageId, Arrival> unanswered_;
     std::map<MessageId, Arrival> failures_;  ///< How the work on each message will fail.
     std::map<std::string, Duration> claims_sent_;
-    int replays_started_ = 1;  ///< Stands for a generator of UUIDs.
+    int next_uuid_ = 1;
 
     Counter attempts_ = total("attempts");
     Counter failed_requests_ = total("failed_requests");
     Counter response_ms_ = total("response_ms");
     Counter duplicate_absorbed_ =
         rare_path("duplicate_absorbed", "The unique key has rejected a second reply.");
+    Counter xclaim_returned_nothing_ = rare_path(
+        "xclaim_returned_nothing", "XPENDING listed an entry, but XCLAIM did not return it.");
     Counter dead_letter_replayed_ =
         rare_path("dead_letter_replayed", "A dead letter was added to the stream again.");
 
