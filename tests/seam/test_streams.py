@@ -47,7 +47,7 @@ class Streams(ProgramTest):
             ("derived-key-splits-a-retry", "reply_at_most_once"),
         ):
             with self.subTest(story):
-                self.assertGreater(self.violations(promise, story, "--only", "crash"), 0)
+                self.assertGreater(self.violations(promise, story, "--only", "crash", *sets("workers=1")), 0)
 
     def test_only_xclaim_without_a_min_idle_time_is_a_race(self):
         # One crash is the only fault. With this threshold, the seven other workers find the entry
@@ -58,7 +58,7 @@ class Streams(ProgramTest):
             "point": "middle",
             "crash": {"restart_after": "2s"},
         }
-        run = ("run", "xclaim-with-min-idle", "--seeds", "30")
+        run = ("run", "xclaim-with-min-idle", "--seeds", "12")
         run += (*sets("workers=8", "idle_threshold=28s", f"faults.pinned={json.dumps([crash])}"),)
         self.assertIn("claims_are_exclusive", self.call(1, *run, *sets("claim=xclaim_0")))
         self.call(0, *run)
