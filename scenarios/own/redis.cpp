@@ -110,7 +110,7 @@ public:
           connection_(world_.network().connect(self.node(), service.node())),
           timeout_(timeout) {}
 
-    Outcome<Reply> send(Operation operation, std::optional<std::string> about,
+    Outcome<Reply> send(Operation operation, const std::optional<std::string>& about,
                         redis::Command command, Duration patience = {}) {
         return send(model::number(operation), backstage_.subject(about), patience, {},
                     [&](auto& commands) { commands.push_back(std::move(command)); });
