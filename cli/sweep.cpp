@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <limits>
@@ -16,6 +17,7 @@
 #include "reports/campaign/sweep.h"
 #include "reports/campaign/sweep_lag.h"
 #include "reports/text/words.h"
+#include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/fault_table.h"
@@ -47,6 +49,7 @@ public:
         if (seeds_.first > std::numeric_limits<std::uint64_t>::max() - 2 * seeds_.count)
             throw UsageError(fmt::format("--from: '{}' is too large to leave room for {}",
                                          seeds_.first, reports::counted(seeds_.count, "seed")));
+        check_totals();
         if (options_.folder) try_folder(*options_.folder);
         say_what_is_to_do();
         reports::Swept swept{.grid = grid_,
@@ -55,7 +58,8 @@ public:
                              .overloads = overloads_,
                              .wishes = options_.wishes,
                              .program = system_of(grid_.story()).program(),
-                             .story = story_words()};
+                             .story = story_words(),
+                             .per_message = options_.per_message};
         if (!options_.wishes.empty() && !Interruption::has_come()) swept.choice = choice(swept);
         tell(swept);
         if (Interruption::has_come()) return Interruption::exit_code();
@@ -65,6 +69,16 @@ public:
     }
 
 private:
+    void check_totals() const {
+        const std::vector<std::string> totals = system_of(grid_.story()).totals();
+        const std::vector<std::string_view> known(totals.begin(), totals.end());
+        for (const std::string& total : options_.per_message)
+            if (std::ranges::count(known, total) == 0)
+                throw UsageError(fmt::format("--per-message: this system has no total '{}'{}",
+                                             scenarios::printable(total),
+                                             scenarios::json::advice(total, known)));
+    }
+
     void say_what_is_to_do() {
         const bool is_text = options_.form == SweepOptions::Form::text;
         Output& output = is_text ? streams_.out : streams_.err;

@@ -19,6 +19,8 @@ struct SweepOptions {
     std::string story;
     std::vector<scenarios::Axis> axes;
     std::vector<scenarios::Wish> wishes;
+    /// The totals that get a column, divided by the messages.
+    std::vector<std::string> per_message;
     /// Faults that the answer need not survive.
     std::vector<scenarios::FaultVariant> left_out;
     /// Of each combination; none is as many as take a minute or so.

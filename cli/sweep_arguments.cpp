@@ -25,6 +25,8 @@ SweepArguments::SweepArguments(Syntax command) {
                    "(repeatable)");
     command.option("--without", "KIND", left_out_,
                    "a kind of fault that they need not survive; see explore --help (repeatable)");
+    command.option("--per-message", "TOTAL", per_message_,
+                   "add a column with this total of the system for each message (repeatable)");
     command.option("--seeds", "N", seeds_,
                    "seeds for each combination (default: what fits into about a minute in total)");
     command.option("--from", "SEED", from_, "the first seed (default 1)");
@@ -45,6 +47,9 @@ SweepOptions SweepArguments::options() const {
     for (const std::string& written : wishes_)
         for (scenarios::Wish& wish : scenarios::parse_wishes(written))
             options.wishes.push_back(std::move(wish));
+    for (const std::string& total : per_message_)
+        if (std::ranges::count(options.per_message, total) == 0)
+            options.per_message.push_back(total);
     for (const std::string& name : left_out_)
         options.left_out.push_back(parse_variant("--without", name));
     if (seeds_)

@@ -23,6 +23,7 @@ private:
     std::string story_;
     std::vector<std::string> axes_;
     std::vector<std::string> wishes_;
+    std::vector<std::string> per_message_;
     std::vector<std::string> left_out_;
     std::optional<std::string> seeds_;
     std::optional<std::string> from_;

@@ -107,6 +107,14 @@ void Measurement::add(std::uint64_t seed, const TrialResult& result,
     if (is_cut_short(result)) ++cut_short;
     outcomes.add(result.outcomes);
     strain.add(seen);
+    for (const Total& total : result.totals) totals[std::string(total.name)] += total.value;
+}
+
+std::optional<double> total_per_message(const Measurement& measurement, const std::string& total) {
+    const auto found = measurement.totals.find(total);
+    const std::uint64_t messages = measurement.outcomes.messages;
+    if (found == measurement.totals.end() || messages == 0 || measurement.cut_short > 0) return {};
+    return static_cast<double>(found->second) / static_cast<double>(messages);
 }
 
 Reading reading_of(const Measurement& measurement, Measure measure) {

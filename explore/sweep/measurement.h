@@ -2,7 +2,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -22,6 +25,8 @@ struct Measurement {
     std::uint64_t fingerprint = 0;
     properties::Outcomes outcomes;
     properties::Strain strain;
+    /// The totals of the system, summed over the seeds.
+    std::map<std::string, std::uint64_t> totals;
 
     void add(std::uint64_t seed, const TrialResult& result, const properties::Strain& seen);
 };
@@ -67,6 +72,9 @@ struct Reading {
     bool operator==(const Reading&) const = default;
 };
 Reading reading_of(const Measurement& measurement, Measure measure);
+
+/// A total divided by the messages. Nothing if there were none, or if a trial was cut short.
+std::optional<double> total_per_message(const Measurement& measurement, const std::string& total);
 
 struct Seeds {
     std::uint64_t first = 1;

@@ -28,6 +28,8 @@ struct Swept {
     /// `redeliver`, and how it is told of the story: `typical.json --set worker.count=4`.
     std::string program;
     std::string story;
+    /// The totals that get a column, divided by the messages.
+    std::vector<std::string> per_message = {};
 };
 
 /// What there is to do, before it is done: `typical: 15 combinations × 3 seeds = 45 trials of …`,

@@ -36,6 +36,7 @@ std::string sweep_csv(const Swept& swept) {
     for (const MeasureInfo& info : scenarios::measures())
         heading.push_back(std::string(info.name) +
                           (info.unit == MeasureInfo::Unit::time ? "_s" : ""));
+    for (const std::string& total : swept.per_message) heading.push_back(total + "_per_message");
     std::string text = csv_row(heading);
     for (std::size_t at = 0; at < swept.table.size(); ++at) {
         const scenarios::Measurement& measured = swept.table[at];
@@ -49,6 +50,10 @@ std::string sweep_csv(const Swept& swept) {
         cells.push_back(std::to_string(measured.outcomes.messages));
         for (const MeasureInfo& info : scenarios::measures())
             cells.push_back(plain_text(reading_of(measured, info.measure), info.unit));
+        for (const std::string& total : swept.per_message) {
+            const std::optional<double> value = total_per_message(measured, total);
+            cells.push_back(value ? fmt::format("{:.6f}", *value) : "");
+        }
         text += csv_row(cells);
     }
     return text;

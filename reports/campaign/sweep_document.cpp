@@ -44,6 +44,11 @@ Json row_json(const Swept& swept, std::size_t at) {
                 {"interrupted", measured.strain.interrupted}};
     for (const MeasureInfo& info : scenarios::measures()) add_reading(row, measured, info);
     row.add("lag", lag_json(measured));
+    if (swept.per_message.empty()) return row;
+    Json totals = Json::object();
+    for (const std::string& total : swept.per_message)
+        totals.add(total, total_per_message(measured, total));
+    row.add("per_message", totals);
     return row;
 }
 

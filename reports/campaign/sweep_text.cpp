@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "reports/campaign/load_text.h"
 #include "reports/campaign/sweep.h"
@@ -45,6 +46,14 @@ std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
     for (const MeasureInfo& info : scenarios::measures())
         if (info.measure != Measure::drain || shows_drain) shown.push_back(info);
     return shown;
+}
+
+/// `0.25`, `12.5`, `1,204`
+std::string per_message_text(const Measurement& measured, const std::string& total) {
+    const std::optional<double> value = total_per_message(measured, total);
+    if (!value) return measured.cut_short > 0 ? "?" : "-";
+    if (*value < 100) return fmt::format("{:.3g}", *value);
+    return grouped(static_cast<std::uint64_t>(std::llround(*value)));
 }
 
 std::vector<std::string> notes_of(const Swept& swept) {
@@ -171,7 +180,8 @@ std::string sweep_text(const Swept& swept, const Look& look) {
     const bool shows_seeds = is_partial(swept);
     const LagPlot plot = lag_plot(swept);
     const std::vector<MeasureInfo> shown = columns_of(swept, plot);
-    std::vector<Column> columns(varied + shows_seeds + shown.size(), Column{.align = Align::right});
+    std::vector<Column> columns(varied + shows_seeds + shown.size() + swept.per_message.size(),
+                                Column{.align = Align::right});
     columns.front().gap = 0;
     Columns table(std::move(columns));
     std::vector<Cell> heading;
@@ -180,6 +190,8 @@ std::string sweep_text(const Swept& swept, const Look& look) {
     if (shows_seeds) heading.push_back({"seeds", Tone::faint});
     for (const MeasureInfo& info : shown)
         heading.push_back({std::string(info.heading), Tone::faint});
+    for (const std::string& total : swept.per_message)
+        heading.push_back({total + "/msg", Tone::faint});
     table.add(std::move(heading));
     for (std::size_t at = 0; at < swept.table.size(); ++at) {
         if (swept.table[at].seeds == 0) continue;
@@ -193,6 +205,8 @@ std::string sweep_text(const Swept& swept, const Look& look) {
             const Reading reading = reading_of(swept.table[at], info.measure);
             row.push_back({reading_text(reading, info.unit), reading_tone(reading, info.measure)});
         }
+        for (const std::string& total : swept.per_message)
+            row.push_back({per_message_text(swept.table[at], total)});
         table.add(std::move(row));
     }
     const bool has_rows =
