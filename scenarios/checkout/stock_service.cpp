@@ -104,7 +104,7 @@ private:
         "INSERT INTO order_status VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
 
     std::string key_of(const Event& event, std::uint64_t message_id) {
-        std::string order = system_.name_of(event.order);
+        const std::string order = system_.name_of(event.order);
         if (settings_.idempotency_key == "order_and_operation")
             return std::string(event.operation.name) + ':' + order;
         system_.decided("idempotency_key", event.order);
