@@ -5,6 +5,7 @@
 #include "explore/search/campaign.h"
 #include "explore/shrink/breakage.h"
 #include "explore/trial/judgement.h"
+#include "explore/trial/knobs.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/bad_input.h"
 #include "sim/choices.h"
@@ -56,9 +57,12 @@ void add_broken(const TrialResult& result, std::vector<std::string>& broken) {
             broken.emplace_back(each.name);
 }
 
-bool is_too_dear(const Price& price) {
-    if (price.after.lost > price.before.lost) return true;
-    if (price.after.answered_twice > price.before.answered_twice) return true;
+bool does_more_harm(const Price& price) {
+    return price.after.lost > price.before.lost ||
+           price.after.answered_twice > price.before.answered_twice;
+}
+
+bool is_much_slower(const Price& price) {
     const auto before = price.before.waits.percentile(100);
     const auto after = price.after.waits.percentile(100);
     return before && (!after || *after > *before * most_patience);
@@ -87,7 +91,9 @@ std::optional<Price> WholeStory::price_of(const std::string& setting) {
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
         if (!after || !after->has_held) return {};
         Price price{before_->outcomes, after->outcomes, seeds};
-        if (is_too_dear(price)) return {};
+        if (does_more_harm(price)) return {};
+        // Whoever named a repair in the story has accepted what it costs in waiting.
+        if (is_much_slower(price) && setting != repairing_setting(story_)) return {};
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';
         // They are over some day, and what only waits for that repairs nothing.

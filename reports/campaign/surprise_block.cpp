@@ -170,7 +170,8 @@ std::string nearest_pass(const ExplainedCase& explained) {
     if (explained.explanation.hints == scenarios::Hints::hidden) return {};
     if (!explained.explanation.passing.empty()) {
         const scenarios::Variation& nearest = explained.explanation.passing.front();
-        std::string text = fmt::format("--set {} (now {})", nearest.setting, nearest.was);
+        std::string text =
+            fmt::format("--set {} (now {})", shell_word(nearest.setting), nearest.was);
         if (nearest.price.seeds < scenarios::Price::most_seeds)
             text += fmt::format(", checked on {} only", counted(nearest.price.seeds, "seed"));
         return labelled_line("passes", text);

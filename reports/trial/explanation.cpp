@@ -149,7 +149,8 @@ std::string schedule_lines(const ExplainedCase& explained, const FaultNeed& need
 // ------------------------------------------------------------------ variations
 
 std::string variation_text(const Variation& variation) {
-    std::string text = fmt::format("--set {} (now {}", variation.setting, variation.was);
+    std::string text =
+        fmt::format("--set {} (now {}", shell_word(variation.setting), variation.was);
     if (variation.still_breaks && *variation.still_breaks != variation.was)
         text += fmt::format(", still breaks with {}", *variation.still_breaks);
     text += ")";
