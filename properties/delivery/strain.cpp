@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/actor_steps.h"
 #include "sim/happenings.h"
 
 namespace redeliver::properties {
@@ -28,12 +29,16 @@ void Strain::add(const LagMeter& meter) {
 }
 
 sim::KindMask DeliveryMeter::observes() const {
-    return kinds_.kinds_with_meaning() | sim::kinds_of<sim::Crashed>;
+    return kinds_.kinds_with_meaning() | sim::kinds_of<sim::Crashed, model::WorkStarted>;
 }
 
 void DeliveryMeter::observe(const sim::Step& step) {
     using model::Meaning;
     if (step.kind == sim::Crashed::kind) return crashed(step);
+    if (step.kind == model::WorkStarted::kind) {
+        shows_work_ = true;
+        return;
+    }
     if (step.subject == sim::Subject::none) return;
     Message& message = messages_[step.subject];
     switch (kinds_.meaning(step.kind)) {
@@ -91,6 +96,8 @@ void DeliveryMeter::crashed(const sim::Step& step) {
 Strain DeliveryMeter::conclude() {
     for (std::size_t left = 0; left < left_at_.size(); ++left) strain_.recoveries.add_unanswered();
     strain_.add(lag_);
+    // The outcomes of such a system count its repeated work already.
+    if (std::exchange(shows_work_, false)) strain_.given_again = 0;
     return std::exchange(strain_, {});
 }
 

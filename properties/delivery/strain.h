@@ -69,6 +69,7 @@ private:
 
     const model::StepTable& kinds_;
     Strain strain_;
+    bool shows_work_ = false;
     LagMeter lag_;
     std::map<sim::Name, std::uint64_t> lengths_;
     MessageTable<Message> messages_;

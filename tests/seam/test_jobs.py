@@ -54,6 +54,12 @@ class Jobs(ProgramTest):
         self.assertEqual(nodes, {"sqs", "sender", "worker-1", "worker-2"})
         self.assertIn('"queue jobs-dead"', trace)
 
+    def test_sweep_counts_repeated_work_as_run_does(self):
+        story = ("worker-dies-with-a-job", "--seeds", "2")
+        (run,) = self.json(0, "run", *story)["stories"]
+        swept = self.json(0, "sweep", *story, "--vary", "batch=1,2")
+        self.assertEqual((run["outcomes"]["worked_twice"], swept["rows"][0]["worked_twice"]), (2, 2))
+
     def test_rabbitmqs_acknowledgements_need_rabbitmq(self):
         self.assertIn("it needs broker=rabbitmq", self.call(64, "run", "auto-ack", "--set", "broker=sqs"))
 
