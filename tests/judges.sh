@@ -13,16 +13,19 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
-readonly all=(redis postgresql kafka queues pages exports advice arena audit bugs backend workers)
+readonly all=(redis postgresql kafka queues rocketmq pages exports advice arena audit bugs backend workers)
 
 # How long each takes on two cores that nobody else uses, rounded up.
 declare -rA minutes=([exports]=1 [backend]=1 [workers]=90 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
-    [redis]=25 [kafka]=25 [queues]=8)
-readonly quick_first=(exports backend advice bugs arena queues kafka pages audit postgresql redis workers)
+    [redis]=25 [kafka]=25 [queues]=8 [rocketmq]=3)
+readonly quick_first=(exports backend rocketmq advice bugs arena queues kafka pages audit postgresql redis workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
 readonly simulator="sim model properties explore scenarios/catalog scenarios/chat scenarios/format
     scenarios/json scenarios/built_in scenarios/story"
+
+readonly systems="scenarios/own scenarios/orders scenarios/jobs scenarios/delays scenarios/checkout
+    scenarios/shards scenarios/streams"
 
 # What each of them is about, and its judge.
 declare -rA folders=(
@@ -31,10 +34,11 @@ declare -rA folders=(
     [kafka]="model/kafka/core model/kafka/part model/kafka/wire scenarios/orders tests/kafka"
     [queues]="model/queue/core model/http model/rabbitmq/core model/rabbitmq/wire model/sqs/core model/sqs/wire
         tests/rabbitmq tests/sqs"
+    [rocketmq]="model/rocketmq model/queue/part tests/rocketmq"
     [pages]="reports scenarios/lessons tests/page"
     [exports]="reports tests/exports"
-    [advice]="$simulator scenarios/orders scenarios/jobs scenarios/own tests/advice"
-    [arena]="$simulator scenarios/orders scenarios/jobs scenarios/own tests/arena.sh"
+    [advice]="$simulator $systems tests/advice"
+    [arena]="$simulator $systems tests/arena.sh"
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
@@ -67,6 +71,8 @@ queues() {
     tests/sqs/check.sh "$redeliver" "$@"
     [[ ${1-} == --short ]] || tests/rabbitmq/conformance/check.sh "$redeliver"
 }
+# The tests compare the model with the outcomes that this has recorded, so it needs no short form.
+rocketmq() { [[ ${1-} == --short ]] || tests/rocketmq/check.sh "$redeliver"; }
 pages() { tests/page/check.sh "$redeliver" "$@"; }
 exports() { tests/exports/check.sh "$redeliver" "$@"; }
 advice() { python3 tests/advice/advice.py "$redeliver" "$@"; }

@@ -60,7 +60,8 @@ TEST(Layering, TrialsOfRealWorkersKnowNoBroker) {
 TEST(Layering, SearchAndReportsKnowNoBrokerAndNoSystem) {
     const std::regex include(R"re(#include "([^"]+)")re");
     const std::regex forbidden(
-        "^(model|properties)/(redis|kafka|rabbitmq|sqs|queue|database|chat)/|^model/"
+        "^(model|properties)/(redis|kafka|pulsar|rabbitmq|rocketmq|sqs|queue|database|chat)/"
+        "|^model/"
         "operations|^scenarios/"
         "(chat|orders|own|released)/");
     std::map<std::string, std::vector<std::string>> includes;

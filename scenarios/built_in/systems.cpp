@@ -2,10 +2,14 @@
 
 #include <array>
 
+#include "scenarios/checkout/checkout.h"
+#include "scenarios/delays/delays.h"
 #include "scenarios/jobs/jobs.h"
 #include "scenarios/orders/orders.h"
 #include "scenarios/own/own_kind.h"
+#include "scenarios/shards/shards.h"
 #include "scenarios/story/system_kind.h"
+#include "scenarios/streams/streams.h"
 
 namespace redeliver::scenarios {
 
@@ -13,7 +17,11 @@ std::span<const SystemKind* const> built_in_systems() {
     static const auto all = std::to_array<const SystemKind*>({
         &chat_system(),
         &own::kind_of<orders::Orders>(),
-        &own::kind_of<jobs::Jobs>(),
+        &jobs::kind(),
+        &delays::kind(),
+        &checkout::kind(),
+        &shards::kind(),
+        &streams::kind(),
     });
     return all;
 }

@@ -50,6 +50,9 @@ DeclaredSetting duration_setting(std::string_view name, Duration usual, const Ab
 DeclaredSetting number_setting(std::string_view name, int usual, const About& about) {
     constexpr std::int64_t largest = std::numeric_limits<int>::max();
     const std::int64_t least = std::min<std::int64_t>(about.least, usual);
+    if (least < 0)
+        throw std::logic_error(fmt::format(
+            "setting {}: found the default or limit {}, allowed are numbers from 0", name, least));
     const std::int64_t most = std::clamp<std::int64_t>(about.most, usual, largest);
     std::string allowed = most < largest ? fmt::format("a number from {} to {}", least, most)
                                          : fmt::format("a number from {} on", least);

@@ -178,7 +178,7 @@ def derived(program: Path) -> dict[Path, str]:
         schema = with_words(schema, "lose_machine", [each["name"] for each in faults["singles"]])
         schema = with_words(schema, paths[0], paths)
         written[path] = with_random_faults(schema, chat_faults)
-    for system in ("orders", "jobs"):
+    for system in ("orders", "jobs", "delays", "checkout", "shards", "streams"):
         written[SCHEMAS / f"{system}.schema.json"] = system_schema(program, system)
     jobs = ROOT / "docs/jobs.md"
     written[jobs] = with_rows(jobs.read_text(), comparison.HEADER, comparison.rows(program))

@@ -7,11 +7,11 @@ embed_files(toy FUNCTION embedded_toy_stories FOLDER toy/stories FILES
     majority-acknowledges.json)
 add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.py $<TARGET_FILE:toy>)
 
-add_test(NAME Seam.Orders
-    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_orders.py $<TARGET_FILE:redeliver>)
-
-add_test(NAME Seam.Jobs
-    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_jobs.py $<TARGET_FILE:redeliver>)
+foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams)
+    string(TOLOWER ${system} name)
+    add_test(NAME Seam.${system}
+        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:redeliver>)
+endforeach()
 
 # Systems that once got wrong verdicts.
 add_executable(wrong_verdicts verdicts/systems.cpp)
