@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "cli/bench.h"
 #include "cli/explain.h"
@@ -11,6 +12,7 @@
 #include "cli/init.h"
 #include "cli/lesson.h"
 #include "cli/list.h"
+#include "cli/merge.h"
 #include "cli/replay.h"
 #include "cli/report.h"
 #include "cli/run.h"
@@ -33,12 +35,15 @@ struct NothingWanted {
     std::string help;
 };
 
-using Command = std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
-                             ExplainOptions, ExploreOptions, ReportOptions, BenchOptions,
-                             ServeOptions, SweepOptions, TestOptions, LessonOptions, CourseOptions,
-                             GradeOptions, VersionOptions, HelpWanted, NothingWanted>;
+using Command =
+    std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
+                 ExplainOptions, ExploreOptions, MergeOptions, ReportOptions, BenchOptions,
+                 ServeOptions, SweepOptions, TestOptions, LessonOptions, CourseOptions,
+                 GradeOptions, VersionOptions, HelpWanted, NothingWanted>;
 
 /// What the arguments ask for. Throws UsageError.
 Command parse_arguments(int argc, const char* const* argv);
+/// The same without the name of the program.
+Command parse_arguments(std::vector<std::string> words);
 
 }  // namespace redeliver::cli

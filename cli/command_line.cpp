@@ -39,6 +39,21 @@ struct CarryOut {
     ExitCode operator()(const ReplayOptions& options) const { return replay(options, streams); }
     ExitCode operator()(const ExplainOptions& options) const { return explain(options, streams); }
     ExitCode operator()(const ExploreOptions& options) const { return explore(options, streams); }
+    ExitCode operator()(const MergeOptions& options) const {
+        const Merge merge(options);
+        Command command = parse_arguments(merge.words());
+        // Pages name the command that makes them again, on one machine.
+        streams.typed = JournalHeader{.arguments = merge.words()}.command();
+        if (auto* const of_run = std::get_if<RunOptions>(&command)) {
+            of_run->merge = &merge;
+            return run(*of_run, streams);
+        }
+        auto* const of_explore = std::get_if<ExploreOptions>(&command);
+        if (of_explore == nullptr || of_explore->is_by_step)
+            throw UsageError("no shard can have run `" + merge.header().command() + "`");
+        of_explore->merge = &merge;
+        return explore(*of_explore, streams);
+    }
     ExitCode operator()(const ReportOptions& options) const { return report(options, streams); }
     ExitCode operator()(const BenchOptions& options) const { return bench(options, streams); }
     ExitCode operator()(const ServeOptions& options) const {

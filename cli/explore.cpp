@@ -13,6 +13,7 @@
 #include "cli/inputs.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
+#include "cli/shard.h"
 #include "cli/traced_case.h"
 #include "explore/course/crash_points.h"
 #include "explore/explain/explained_case.h"
@@ -95,7 +96,8 @@ public:
     ExitCode run() {
         if (options_.folder) try_folder(*options_.folder);
         warn_of_overload(story_.scenario, streams_);
-        const Exploration result = explore();
+        if (options_.shard) return run_shard(*options_.shard, options_.folder.value());
+        const Exploration result = options_.merge ? merged(*options_.merge) : explore(nullptr);
         const reports::Explored explored{story_.scenario, text(options_.strategy), result,
                                          options_.minimum_hits};
         const std::vector<reports::ReplayableBreach> breaches = keep(result);
@@ -110,6 +112,28 @@ public:
     }
 
 private:
+    ExitCode run_shard(const JournalHeader& shard, const std::string& folder) {
+        JournalFile file(folder, with_stories(shard, {&story_, 1}));
+        tell_of_journal(file, streams_);
+        ShardJournal journal(file, 0);
+        const Exploration result = explore(&journal);
+        std::vector<std::string> broken;
+        for (const ExploredPromise& promise : result.promises)
+            if (promise.expected == Expected::holds && promise.violated > 0)
+                broken.emplace_back(promise.name);
+        return finish_shard(file, result.tried, broken, streams_);
+    }
+
+    Exploration merged(const Merge& merge) {
+        merge.check({&story_, 1});
+        Merge::Story journal(merge, 0);
+        Exploration result = explore(&journal);
+        // The findings may still lack their plans, so there is nothing true to print.
+        Interruption::check();
+        result.seconds += merge.seconds();
+        return result;
+    }
+
     std::unique_ptr<scenarios::Strategy> make_strategy() const {
         switch (options_.strategy) {
         case Way::random: return scenarios::random_seeds(story_.scenario, options_.seed);
@@ -170,10 +194,11 @@ private:
         return std::min(scope.singles, trials().value_or(scope.singles));
     }
 
-    Exploration explore() {
+    Exploration explore(scenarios::Journal* journal) {
         const auto watched =
             streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no;
-        Progress progress(watched, attempts(), streams_.err_look, streams_.err);
+        const std::uint64_t shards = options_.shard ? options_.shard->shards : 1;
+        Progress progress(watched, attempts() / shards, streams_.err_look, streams_.err);
         progress.begin(story_.scenario.name);
         Exploration result =
             scenarios::explore(story_.scenario, *strategy_,
@@ -185,7 +210,8 @@ private:
                                     [&](const scenarios::Whereabouts& trial) {
                                         Interruption::check();
                                         progress.attend(trial);
-                                    }});
+                                    },
+                                .journal = journal});
         progress.end(result.tried);
         return result;
     }

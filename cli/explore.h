@@ -42,6 +42,10 @@ struct ExploreOptions {
     scenarios::Hints hints = scenarios::Hints::given;
     /// Where to write; none writes nothing.
     std::optional<std::string> folder;
+    /// Runs only this shard, into a journal in `folder`.
+    std::optional<JournalHeader> shard = {};
+    /// Takes the trials from the journals of all shards, and runs none.
+    const Merge* merge = nullptr;
 };
 
 /// `random`, …, as `--strategy` says it.

@@ -20,8 +20,8 @@ public:
     ExploreArguments(const ExploreArguments&) = delete;
     ExploreArguments& operator=(const ExploreArguments&) = delete;
 
-    /// Throws UsageError.
-    ExploreOptions options() const;
+    /// `words` is all that was typed. Throws UsageError.
+    ExploreOptions options(const std::vector<std::string>& words) const;
 
 private:
     std::uint32_t faults(ExploreOptions::Strategy strategy) const;
@@ -41,6 +41,7 @@ private:
     std::optional<std::string> minimum_hits_;
     std::vector<std::string> settings_;
     std::optional<std::string> out_;
+    std::optional<std::string> shard_;
     bool by_step_ = false;
     bool json_ = false;
     bool no_hints_ = false;

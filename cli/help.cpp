@@ -195,6 +195,19 @@ due within --slack (default 5ms, or 1us for exhaustive). Each connection stays f
 
 docs/search.md describes each strategy and what it covers.)";
 
+const std::string_view after_merge =
+    R"(Give every shard the same 'run' or 'explore' command, with its own --shard I/N. Each writes a
+journal, and the same command continues it after a kill. A shard exits with 0 when it is done,
+whatever it found. 'merge' prints what one machine would have printed, and has its exit code. It
+needs the same build of the program, and the story files under the same paths.
+
+Examples:
+  redeliver run standard --seeds 100000 --shard 1/2 --out shards
+  redeliver run standard --seeds 100000 --shard 2/2 --out shards
+  redeliver merge shards --out findings
+
+docs/campaigns.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.)";
+
 const std::string_view after_report =
     R"(Writes the trial as a trace, DIR/trace.jsonl, and generates every format from it. Also writes
 DIR/case.json, which you can pass to replay and explain.

@@ -5,6 +5,9 @@
 /// What `--help` teaches, below what CLI11 says about each option.
 namespace redeliver::cli::help {
 
+inline constexpr const char* shard =
+    "run part I of N into a journal in --out, or continue it; see 'merge'";
+
 extern const std::string_view program;
 extern const std::string_view after_program;
 extern const std::string_view after_list;
@@ -14,6 +17,7 @@ extern const std::string_view after_sweep;
 extern const std::string_view after_replay;
 extern const std::string_view after_explain;
 extern const std::string_view after_explore;
+extern const std::string_view after_merge;
 extern const std::string_view after_report;
 extern const std::string_view after_bench;
 extern const std::string_view after_serve;

@@ -15,8 +15,10 @@
 #include "cli/inputs.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
+#include "cli/shard.h"
 #include "cli/written.h"
 #include "explore/search/campaign.h"
+#include "explore/search/seed_counts.h"
 #include "reports/campaign/bug_bench.h"
 #include "reports/campaign/load_text.h"
 #include "reports/campaign/story_lines.h"
@@ -60,7 +62,9 @@ public:
     ExitCode run() {
         check_seeds();
         if (options_.folder) try_folder(*options_.folder);
+        if (options_.merge) options_.merge->check(stories_);
         warn_of_hours();
+        if (options_.shard) return run_shard(*options_.shard, options_.folder.value());
         if (talks()) say(lines_.heading());
         for (const Selected& story : stories_)
             if (!Interruption::has_come()) run(story);
@@ -75,6 +79,42 @@ public:
     }
 
 private:
+    ExitCode run_shard(const JournalHeader& shard, const std::string& folder) {
+        JournalFile file(folder, with_stories(shard, stories_));
+        tell_of_journal(file, streams_);
+        std::uint64_t trials = 0;
+        std::vector<std::string> broken;
+        for (std::size_t index = 0; index < stories_.size() && !Interruption::has_come(); ++index) {
+            const Selected& story = stories_[index];
+            if (is_spared(story)) continue;
+            ShardJournal journal(file, index);
+            progress_.begin(story.scenario.name);
+            try {
+                const auto counts = run_seeds(story.scenario, campaign_options(story, &journal));
+                progress_.end(counts.seeds);
+                trials += counts.seeds;
+                for (const scenarios::PromiseResult& promise : counts.promises)
+                    if (promise.expected == scenarios::Expected::holds && promise.violated > 0)
+                        broken.push_back(
+                            fmt::format("{} in {}", promise.name, story.scenario.name));
+            } catch (const sim::PlanError& error) {
+                throw UsageError(fmt::format("{}: {}", story.argument, refusal_of(error)));
+            }
+        }
+        return finish_shard(file, trials, broken, streams_);
+    }
+
+    std::uint64_t shards() const { return options_.shard ? options_.shard->shards : 1; }
+
+    /// Whoever says how many seeds there are to be has them.
+    bool is_spared(const Selected& story) const {
+        return !story.seed && !options_.seeds && spares_trials(story.scenario, seeds_of(story));
+    }
+
+    static std::string refusal_of(const sim::PlanError& error) {
+        return fmt::format("fault {} of its plan: {}", error.fault() + 1, error.what());
+    }
+
     std::vector<Scenario> scenarios() const {
         std::vector<Scenario> all;
         for (const Selected& story : stories_) all.push_back(story.scenario);
@@ -94,7 +134,7 @@ private:
     std::uint64_t all_trials() const {
         std::uint64_t trials = 0;
         for (const Selected& story : stories_) trials += seeds_of(story);
-        return trials;
+        return (trials + shards() - 1) / shards();
     }
 
     void check_seeds() const {
@@ -108,13 +148,15 @@ private:
     /// Whoever typed a zero too many, or has too few workers, should not find out tomorrow.
     void warn_of_hours() {
         for (const Selected& story : stories_) warn_of_overload(story.scenario, streams_);
+        if (options_.merge) return;
         constexpr double long_wait = 600;
         double seconds = 0;
         for (const Selected& story : stories_)
-            if (options_.seeds || story.seed || !spares_trials(story.scenario, seeds_of(story)))
+            if (!is_spared(story))
                 seconds +=
                     seconds_for(story.scenario, seeds_of(story)) /
                     static_cast<double>(std::min<std::uint64_t>(options_.jobs, seeds_of(story)));
+        seconds /= static_cast<double>(shards());
         if (seconds < long_wait) return;
         streams_.err.print(fmt::format(
             "redeliver: {} will take about {}; Ctrl-C stops it and prints the results so far\n",
@@ -155,25 +197,40 @@ private:
         return unproven;
     }
 
+    scenarios::CampaignOptions campaign_options(const Selected& story,
+                                                scenarios::Journal* journal) {
+        return {.first_seed = story.seed.value_or(options_.first_seed),
+                .seeds = seeds_of(story),
+                .jobs = options_.jobs,
+                .progress = [this](std::uint64_t done) { progress_.update(done); },
+                .attend = [this](const scenarios::Whereabouts& trial) { attend(trial); },
+                .journal = journal};
+    }
+
+    StoryResult merged(const Selected& story) {
+        Merge::Story journal(*options_.merge, static_cast<std::uint64_t>(&story - stories_.data()));
+        StoryResult result = run_story(story.scenario, campaign_options(story, &journal));
+        // Fewer seeds would be judged as an interrupted run, which may pass.
+        if (result.seeds != seeds_of(story))
+            throw UsageError(fmt::format("{}: found {} seeds in the journals, expected {}",
+                                         story.argument, result.seeds, seeds_of(story)));
+        result.seconds = 0;  // No speed is shown for trials that ran elsewhere.
+        return result;
+    }
+
     StoryResult campaign(const Selected& story) {
-        // Whoever says how many seeds there are to be has them.
-        if (!story.seed && !options_.seeds && spares_trials(story.scenario, seeds_of(story)))
+        if (is_spared(story))
             return untried(story, scenarios::Surprise::overloaded,
                            reports::load_text(load_of(story.scenario)));
-        const scenarios::CampaignOptions campaign{
-            .first_seed = story.seed.value_or(options_.first_seed),
-            .seeds = seeds_of(story),
-            .jobs = options_.jobs,
-            .progress = [this](std::uint64_t done) { progress_.update(done); },
-            .attend = [this](const scenarios::Whereabouts& trial) { attend(trial); }};
         try {
-            StoryResult result = run_story(story.scenario, campaign);
+            StoryResult result = options_.merge
+                                     ? merged(story)
+                                     : run_story(story.scenario, campaign_options(story, nullptr));
             // One trial is judged as `replay` does: what takes many to be shown is not missing.
             if (story.seed) std::erase_if(result.surprises, takes_many_trials);
             return result;
         } catch (const sim::PlanError& error) {  // The other stories are judged all the same.
-            const std::string why =
-                fmt::format("fault {} of its plan: {}", error.fault() + 1, error.what());
+            const std::string why = refusal_of(error);
             refused_.push_back(fmt::format("{}: {}", story.argument, why));
             return untried(story, scenarios::Surprise::no_fault_struck, why);
         }
@@ -241,6 +298,7 @@ private:
         reports::Suite suite{.stories = tell_all(text), .totals = {}, .command = streams_.typed};
         totals_.seconds =
             std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
+        if (options_.merge) totals_.seconds += options_.merge->seconds();
         suite.totals = totals_;
         const bool is_text = options_.format == Format::text;
         if (talks() && !totals_.as_expected()) text.insert(0, "\n");

@@ -7,6 +7,7 @@
 
 #include "cli/exit_code.h"
 #include "cli/format.h"
+#include "cli/merge.h"
 #include "cli/output.h"
 #include "explore/explain/explain.h"
 #include "reports/text/look.h"
@@ -34,6 +35,10 @@ struct RunOptions {
     scenarios::Hints hints = scenarios::Hints::given;
     /// With a folder only: whether the planted bugs are hunted as well.
     enum class Bugs : std::uint8_t { left_alone, hunted } bugs = Bugs::left_alone;
+    /// Runs only this shard, into a journal in `folder`.
+    std::optional<JournalHeader> shard = {};
+    /// Takes the trials from the journals of all shards, and runs none.
+    const Merge* merge = nullptr;
 };
 
 /// Where a command talks to.

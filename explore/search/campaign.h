@@ -14,6 +14,9 @@
 
 namespace redeliver::scenarios {
 
+class Journal;
+class JournalEntry;
+
 struct CampaignOptions {
     std::uint64_t first_seed = 1;
     std::uint64_t seeds = 200;
@@ -23,6 +26,8 @@ struct CampaignOptions {
     /// Told of every trial, from the thread that runs it. When it throws Interrupted, the campaign
     /// ends with the seeds that are done, and only what those show is a surprise.
     Attendant attend = {};
+    /// Says which seeds are done and which to run. Without one, all are run.
+    Journal* journal = nullptr;
 };
 
 /// What the seeds of a story did to one promise.
@@ -91,6 +96,8 @@ struct StoryResult {
     std::vector<SurpriseReport> surprises;
     std::vector<CheckLine> checks = {};  ///< Of the first seed, or of one that fails them.
     double seconds = 0;                  ///< Of this machine, for display only.
+    /// There were too many behaviours to count them exactly: see Behaviours.
+    bool behaviours_are_estimated = false;
 
     bool as_expected() const { return surprises.empty(); }
     /// Whether one of the surprises is.

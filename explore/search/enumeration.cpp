@@ -84,6 +84,7 @@ public:
 
     const Scenario& scenario() const override { return base_.scenario(); }
     bool adapts() const override { return scope_.singles_tried < singles_.size(); }
+    bool needs_results() const override { return options_.faults == 2 && adapts(); }
     Level level() const override { return Level::verdicts; }
     Scope scope() const override { return scope_; }
     std::optional<std::uint64_t> base_behaviour() const override {

@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <numeric>
-#include <unordered_set>
 #include <utility>
 
+#include "explore/search/attempt_counts.h"
+#include "explore/search/journal.h"
 #include "explore/trial/thread_pool.h"
 #include "explore/trial/trial_series.h"
-#include "properties/checking/property.h"
-#include "sim/choices.h"
 #include "sim/ensure.h"
 
 namespace redeliver::scenarios {
@@ -18,40 +17,55 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+struct Batch {
+    std::vector<Attempt> attempts = {};
+    std::uint64_t before = 0;  ///< The number of earlier attempts.
+    std::uint64_t block = 0;
+    /// False if it is in a journal or another shard's, and runs only for the strategy to learn.
+    bool counts = true;
+};
+
+bool is_among(const std::optional<Finding>& finding, std::uint64_t before, std::uint64_t attempts) {
+    return finding && finding->attempt > before && finding->attempt <= before + attempts;
+}
+
 /// One exploration, from the first attempt to the last.
 class Explorer {
 public:
     Explorer(const Scenario& story, Strategy& strategy, const ExplorationOptions& options)
-        : strategy_(strategy),
+        : story_(story),
+          strategy_(strategy),
           options_(options),
           series_(system_of(story).runs_in_threads() ? options.jobs : 1),
-          pool_(static_cast<std::uint32_t>(series_.size())) {
-        for (const properties::PromiseInfo& promise : system_of(story).promises())
-            sum_.promises.push_back(
-                {.name = promise.name, .expected = expected_of(story, promise.name), .first = {}});
-        for (const properties::RarePathInfo& path : system_of(story).rare_paths())
-            sum_.reached.push_back({.name = path.name});
-        for (const auto& what : strategy.drawable()) sum_.hits[what] = {};
-        sum_.operations = system_of(story).operations(story);
+          pool_(static_cast<std::uint32_t>(series_.size())),
+          sum_(story, strategy),
+          unwritten_(story, strategy) {
+        if (options.journal == nullptr) return;
+        options.journal->read([this](JournalEntry& entry) { sum_.pass(entry); });
+        next_to_count_ = options.journal->next_block();
+        stride_ = options.journal->stride();
     }
 
     Exploration run() {
         try {
-            while (!is_spent() && run_batch()) {}
+            while (!is_out_of_time() && run_batch()) {}
         } catch (const Interrupted&) {}  // The batches before that one count.
         count_last_batch();
-        sum_.scope = strategy_.scope();
+        write_journal();
+        Exploration result = sum_.finish();
+        result.scope = strategy_.scope();
         // A strategy is at its end when all is taken, which an interruption may have left untried.
-        if (sum_.tried < taken_ && sum_.scope.end == Scope::End::reached)
-            sum_.scope.end = Scope::End::ahead;
-        sum_.seconds = elapsed();
-        return std::move(sum_);
+        if (result.tried < taken_ && result.scope.end == Scope::End::reached)
+            result.scope.end = Scope::End::ahead;
+        result.seconds = elapsed();
+        return result;
     }
 
 private:
     /// False when the strategy has no more.
     bool run_batch() {
-        std::vector<Attempt> batch = ahead_.empty() ? next_batch() : std::exchange(ahead_, {});
+        Batch taken = ahead_.attempts.empty() ? next_batch() : std::exchange(ahead_, {});
+        const std::vector<Attempt>& batch = taken.attempts;
         if (batch.empty()) return false;
         const std::vector<std::size_t> order = order_of(batch);
         const Level level = strategy_.level();
@@ -69,7 +83,7 @@ private:
         results_ = std::move(results);
         for (std::size_t index = 0; index < batch.size(); ++index)
             strategy_.learn(batch[index], results_[index]);
-        uncounted_ = std::move(batch);
+        if (taken.counts) uncounted_ = std::move(taken);
         if (options_.progress) options_.progress(tried());
         return true;
     }
@@ -91,94 +105,97 @@ private:
     }
 
     void count_last_batch() {
-        for (std::size_t index = 0; index < uncounted_.size(); ++index)
-            count(uncounted_[index], results_[index]);
-        uncounted_.clear();
+        const Batch batch = std::exchange(uncounted_, {});
+        AttemptCounts& into = options_.journal ? unwritten_ : sum_;
+        for (std::size_t index = 0; index < batch.attempts.size(); ++index)
+            into.count(batch.before + index + 1, batch.attempts[index], results_[index],
+                       strategy_.base_behaviour());
         results_.clear();
+        if (batch.attempts.empty() || options_.journal == nullptr) return;
+        unwritten_end_ = batch.block + stride_;
+        if (options_.journal->is_due()) write_journal();
     }
 
-    std::uint64_t tried() const { return sum_.tried + uncounted_.size(); }
+    std::uint64_t tried() const {
+        return sum_.counts.tried + unwritten_.counts.tried + uncounted_.attempts.size();
+    }
 
     double elapsed() const { return std::chrono::duration<double>(Clock::now() - began_).count(); }
 
-    bool is_spent() const {
-        if (options_.trials && tried() >= *options_.trials) return true;
+    bool is_out_of_time() const {
         return options_.seconds && elapsed() >= static_cast<double>(*options_.seconds);
     }
 
-    std::vector<Attempt> next_batch() {
-        std::vector<Attempt> batch;
-        std::uint64_t room = attempts_per_batch;
-        if (options_.trials) room = std::min(room, *options_.trials - taken_);
-        batch.reserve(room);
-        while (batch.size() < room) {
-            auto attempt = strategy_.next();
-            if (!attempt) break;
-            batch.push_back(*std::move(attempt));
-        }
-        taken_ += batch.size();
-        return batch;
-    }
-
-    void count(const Attempt& attempt, const TrialResult& result) {
-        ++sum_.tried;
-        sum_.fingerprint += sim::mix(sum_.tried, result.fingerprint);
-        if (behaviours_.insert(result.behaviour).second) sum_.new_behaviours.push_back(sum_.tried);
-        if (is_cut_short(result)) ++sum_.inconclusive;
-        bool broke = false;
-        for (std::size_t index = 0; index < sum_.promises.size(); ++index)
-            broke |= count(sum_.promises[index], attempt, result.verdicts[index].verdict);
-        for (std::size_t index = 0; index < sum_.reached.size(); ++index)
-            if (result.reached[index].count > 0) ++sum_.reached[index].count;
-        count_hits(attempt, result);
-        if (attempt.tried) count(sum_.tallies[*attempt.tried], attempt, result, broke);
-    }
-
-    void count_hits(const Attempt& attempt, const TrialResult& result) {
-        for (std::uint32_t fault = 0; fault < attempt.kinds.size(); ++fault) {
-            if (!attempt.kinds[fault]) continue;
-            const auto* const step = std::get_if<sim::AtStep>(&attempt.plan.faults[fault].when);
-            Hits& hits =
-                sum_.hits[{*attempt.kinds[fault], step != nullptr ? Phase{step->point} : Phase{}}];
-            ++hits.drawn;
-            if (std::ranges::count(result.inert_faults, fault) == 0) ++hits.struck;
-            if (std::ranges::count(result.effective_faults, fault) > 0) ++hits.effective;
+    /// The next batch that has to run. Every shard cuts the attempts into the same batches.
+    Batch next_batch() {
+        while (true) {
+            std::uint64_t room = attempts_per_batch;
+            if (options_.trials) room = std::min(room, *options_.trials - taken_);
+            Batch batch{.before = taken_, .block = blocks_, .counts = blocks_ == next_to_count_};
+            if (!batch.counts && room > 0 && !has_finding_in(room) && strategy_.skip(room)) {
+                taken_ += room;
+                ++blocks_;
+                continue;
+            }
+            batch.attempts.reserve(room);
+            while (batch.attempts.size() < room) {
+                auto attempt = strategy_.next();
+                if (!attempt) break;
+                batch.attempts.push_back(*std::move(attempt));
+            }
+            if (batch.attempts.empty()) return batch;
+            taken_ += batch.attempts.size();
+            ++blocks_;
+            if (batch.counts) {
+                next_to_count_ += stride_;
+                return batch;
+            }
+            restore_findings(batch);
+            if (strategy_.needs_results()) return batch;
+            for (const Attempt& attempt : batch.attempts) strategy_.learn(attempt, {});
         }
     }
 
-    /// True when a promise that was to hold is broken.
-    bool count(ExploredPromise& promise, const Attempt& attempt,
-               const properties::Verdict& verdict) {
-        promise.excused += verdict.excused;
-        switch (verdict.holds) {
-        case properties::Holds::holds: ++promise.held; break;
-        case properties::Holds::vacuous: ++promise.vacuous; break;
-        case properties::Holds::inconclusive: ++promise.inconclusive; break;
-        case properties::Holds::violated:
-            ++promise.violated;
-            if (!promise.first) promise.first = Finding{sum_.tried, attempt.seed, attempt.plan};
-            return promise.expected == Expected::holds;
-        }
-        return false;
+    /// Gives findings from the journal their plans, which it does not store.
+    void restore_findings(const Batch& batch) {
+        for (ExploredPromise& promise : sum_.counts.promises)
+            if (is_among(promise.first, batch.before, batch.attempts.size())) {
+                const Attempt& attempt = batch.attempts[promise.first->attempt - batch.before - 1];
+                promise.first = Finding{promise.first->attempt, attempt.seed, attempt.plan};
+            }
     }
 
-    void count(Tally& tally, const Attempt& attempt, const TrialResult& result, bool broke) {
-        const auto last = static_cast<std::uint32_t>(attempt.plan.faults.size() - 1);
-        ++tally.tried;
-        if (std::ranges::count(result.inert_faults, last) == 0) ++tally.struck;
-        if (result.behaviour != strategy_.base_behaviour()) ++tally.changed;
-        if (broke) ++tally.broke;
+    bool has_finding_in(std::uint64_t attempts) const {
+        return std::ranges::any_of(sum_.counts.promises, [&](const ExploredPromise& promise) {
+            return is_among(promise.first, taken_, attempts);
+        });
     }
 
+    void write_journal() {
+        if (unwritten_.counts.tried == 0) return;
+        unwritten_.behaviours.thin_to(sum_.behaviours.weight());
+        JournalEntry entry;
+        unwritten_.pass(entry);
+        unwritten_ = AttemptCounts(story_, strategy_);
+        JournalEntry written(entry.numbers());
+        sum_.pass(written);
+        options_.journal->append(entry, unwritten_end_);
+    }
+
+    const Scenario& story_;
     Strategy& strategy_;
     const ExplorationOptions& options_;
     std::vector<std::optional<TrialSeries>> series_;  // For each thread.
     ThreadPool pool_;
-    Exploration sum_;
-    std::unordered_set<std::uint64_t> behaviours_;
-    std::uint64_t taken_ = 0;         // Attempts, from the strategy.
-    std::vector<Attempt> ahead_;      // The next batch, where it was taken while this one ran.
-    std::vector<Attempt> uncounted_;  // The last batch: it is counted while the next one runs.
+    AttemptCounts sum_;
+    AttemptCounts unwritten_;          // What the journal still lacks,
+    std::uint64_t unwritten_end_ = 0;  // and this shard's next block after it.
+    std::uint64_t taken_ = 0;          // Attempts, from the strategy.
+    std::uint64_t blocks_ = 0;         // The same in batches.
+    std::uint64_t next_to_count_ = 0;
+    std::uint64_t stride_ = 1;
+    Batch ahead_;      // The next batch, where it was taken while this one ran.
+    Batch uncounted_;  // The last batch: it is counted while the next one runs.
     std::vector<TrialResult> results_;
     Clock::time_point began_ = Clock::now();
 };
@@ -187,7 +204,8 @@ private:
 
 std::uint64_t Exploration::new_of_late() const {
     const std::uint64_t from = tried - tried / 10;
-    return static_cast<std::uint64_t>(new_behaviours.end() -
+    return behaviour_weight *
+           static_cast<std::uint64_t>(new_behaviours.end() -
                                       std::ranges::upper_bound(new_behaviours, from));
 }
 

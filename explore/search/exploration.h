@@ -23,6 +23,8 @@ struct ExplorationOptions {
     /// Told of every trial, from the thread that runs it. When it throws Interrupted, the
     /// exploration ends with the batches that are done.
     Attendant attend = {};
+    /// Says which batches are done and which to run. Without one, all are run.
+    Journal* journal = nullptr;
 };
 
 /// An attempt worth keeping, with its number, counted from 1.
@@ -67,6 +69,8 @@ struct Exploration {
     std::uint64_t fingerprint = 0;
     /// Attempts whose behaviour no earlier one had shown, in ascending order.
     std::vector<std::uint64_t> new_behaviours;
+    /// How many behaviours each of these stands for: 1, unless they are a sample (see Behaviours).
+    std::uint64_t behaviour_weight = 1;
     std::vector<ExploredPromise> promises;  ///< In the order of properties::promises().
     std::vector<ReachedPath> reached;       ///< Number of attempts that reached each rare path.
     std::map<Tried, Tally> tallies;
@@ -76,6 +80,7 @@ struct Exploration {
     Scope scope;
     double seconds = 0;  ///< Of this machine, for display only.
 
+    std::uint64_t distinct_behaviours() const { return new_behaviours.size() * behaviour_weight; }
     /// New behaviours among the last tenth of the attempts.
     std::uint64_t new_of_late() const;
 };

@@ -40,6 +40,11 @@ public:
     const Scenario& scenario() const override { return base_.scenario(); }
     Scope scope() const override { return scope_; }
     void learn(const Attempt&, const TrialResult&) override {}
+    bool needs_results() const override { return false; }
+    bool skip(std::uint64_t attempts) override {
+        next_ += attempts;
+        return true;
+    }
     std::optional<std::uint64_t> base_behaviour() const override {
         return base_.result().behaviour;
     }

@@ -23,6 +23,11 @@ public:
     const Scenario& scenario() const override { return scenario_; }
     Scope scope() const override { return {}; }
     void learn(const Attempt&, const TrialResult&) override {}
+    bool needs_results() const override { return false; }
+    bool skip(std::uint64_t attempts) override {
+        next_ += attempts;
+        return true;
+    }
 
     std::optional<Attempt> next() override {
         const std::uint64_t seed = next_++;

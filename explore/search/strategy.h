@@ -112,6 +112,11 @@ public:
     /// False once nothing that it learns changes what it tries: then the next batch may be taken
     /// before it has learnt from this one.
     virtual bool adapts() const { return true; }
+    /// False if `learn` does not read the next results. Attempts that another shard runs are then
+    /// passed to it with an empty one.
+    virtual bool needs_results() const { return true; }
+    /// Leaves out the next attempts without making them. Returns false if it cannot.
+    virtual bool skip(std::uint64_t /*attempts*/) { return false; }
     virtual Scope scope() const = 0;
     /// Kinds of fault and phases that it can draw, where it draws as stories say.
     virtual std::set<std::pair<FaultKind, Phase>> drawable() const { return {}; }

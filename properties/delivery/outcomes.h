@@ -12,25 +12,25 @@ namespace redeliver::properties {
 /// there are take little room and sums are the same in any order.
 class Waits {
 public:
+    struct Answered {
+        sim::Duration waited;
+        std::uint64_t messages;
+    };
+
     void add(sim::Duration waited);
-    void add_unanswered() { ++unanswered_; }
+    void add_unanswered(std::uint64_t messages = 1) { unanswered_ += messages; }
+    void count(sim::Duration rounded, std::uint64_t messages);
     void add(const Waits& others);
     /// Answered or not.
     std::uint64_t messages() const;
     std::uint64_t unanswered() const { return unanswered_; }
+    const std::vector<Answered>& answered() const { return answered_; }
 
     /// What so many percent of the messages waited at most. Nothing when that includes one that was
     /// never answered, or when there were no messages.
     std::optional<sim::Duration> percentile(std::uint32_t percent) const;
 
 private:
-    struct Answered {
-        sim::Duration waited;
-        std::uint64_t messages;
-    };
-
-    void count(sim::Duration rounded, std::uint64_t messages);
-
     std::vector<Answered> answered_;  // The shortest wait first.
     std::uint64_t unanswered_ = 0;
 };

@@ -109,9 +109,10 @@ std::string exploration_document(const Explored& explored,
                      {"tried", result.tried},
                      {"inconclusive", result.inconclusive},
                      {"fingerprint", fingerprint_text(result.fingerprint)},
-                     {"distinct_behaviours", result.new_behaviours.size()},
+                     {"distinct_behaviours", result.distinct_behaviours()},
                      {"new_behaviours_in_last_tenth", result.new_of_late()},
                      {"scope", scope_json(result.scope)}};
+    if (result.behaviour_weight > 1) document.add("behaviours_are_estimated", true);
     if (result.scope.priorities.depth > 0)
         document.add("priorities", priorities_json(result.scope.priorities));
     if (result.scope.orders.slack.count() > 0) document.add("orders", orders_json(result.scope));

@@ -110,7 +110,8 @@ std::string exploration_page(const Explored& explored,
         .about = explored.story.story,
         .facts = {{"strategy", std::string(explored.strategy)},
                   {"attempts", grouped(result.tried)},
-                  {"behaviours", grouped(result.new_behaviours.size())},
+                  {"behaviours", (result.behaviour_weight > 1 ? "about " : "") +
+                                     grouped(result.distinct_behaviours())},
                   {"seconds", fmt::format("{:.1f}", result.seconds)},
                   {"fingerprint", fingerprint_text(result.fingerprint)}},
         .command = std::string(command)};

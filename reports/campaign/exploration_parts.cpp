@@ -213,7 +213,8 @@ Fact paths_fact(const Exploration& result) {
 }
 
 Fact behaviours_fact(const Exploration& result) {
-    std::string text = fmt::format("{} distinct", grouped(result.new_behaviours.size()));
+    std::string text = fmt::format("{}{} distinct", result.behaviour_weight > 1 ? "about " : "",
+                                   grouped(result.distinct_behaviours()));
     const std::string last = counted(result.tried / 10, "attempt");
     const std::uint64_t late = result.new_of_late();
     if (result.scope.end == Scope::End::reached) {

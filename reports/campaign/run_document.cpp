@@ -63,19 +63,21 @@ Json story_json(const StoryReport& report) {
     Json surprises = Json::list();
     for (const SurpriseReport& surprise : result.surprises)
         surprises.add(surprise_json(surprise, result));
-    return {{"name", result.name},
-            {"first_seed", result.first_seed},
-            {"seeds", result.seeds},
-            {"as_expected", result.as_expected()},
-            {"fingerprint", fingerprint_text(result.fingerprint)},
-            {"distinct_behaviours", result.distinct_behaviours},
-            {"promises", json_list(result.promises, promise_json)},
-            {"reached", json_list(result.reached, reached_json)},
-            {"outcomes", outcomes_json(result.outcomes)},
-            {"faults", {{"planned", result.faults}, {"struck", result.faults_struck}}},
-            {"unwritten", guards_json(report.guards)},
-            {"surprises", surprises},
-            {"findings", json_list(report.findings, finding_json)}};
+    Json story = {{"name", result.name},
+                  {"first_seed", result.first_seed},
+                  {"seeds", result.seeds},
+                  {"as_expected", result.as_expected()},
+                  {"fingerprint", fingerprint_text(result.fingerprint)},
+                  {"distinct_behaviours", result.distinct_behaviours},
+                  {"promises", json_list(result.promises, promise_json)},
+                  {"reached", json_list(result.reached, reached_json)},
+                  {"outcomes", outcomes_json(result.outcomes)},
+                  {"faults", {{"planned", result.faults}, {"struck", result.faults_struck}}},
+                  {"unwritten", guards_json(report.guards)},
+                  {"surprises", surprises},
+                  {"findings", json_list(report.findings, finding_json)}};
+    if (result.behaviours_are_estimated) story.add("behaviours_are_estimated", true);
+    return story;
 }
 
 }  // namespace

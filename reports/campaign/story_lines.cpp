@@ -72,7 +72,8 @@ StoryCells cells_of(const Scenario& story, const StoryResult& result) {
             .redone = grouped(outcomes.worked_twice),
             .half = is_known ? wait_text(outcomes.waits.percentile(50)) : "-",
             .most = is_known ? wait_text(outcomes.waits.percentile(99)) : "-",
-            .behaviours = grouped(result.distinct_behaviours),
+            .behaviours =
+                (result.behaviours_are_estimated ? "~" : "") + grouped(result.distinct_behaviours),
             .rate = rate_text(result),
             .paths = paths_text(story, result),
             .outcome = result.as_expected() ? expected_text(result) : surprises_text(result)};

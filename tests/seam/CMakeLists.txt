@@ -7,7 +7,7 @@ embed_files(toy FUNCTION embedded_toy_stories FOLDER toy/stories FILES
     majority-acknowledges.json)
 add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.py $<TARGET_FILE:toy>)
 
-foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams)
+foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns)
     string(TOLOWER ${system} name)
     add_test(NAME Seam.${system}
         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:redeliver>)

@@ -1,0 +1,93 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bridge/system/descriptor.h"
+#include "explore/search/journal.h"
+
+namespace redeliver::cli {
+
+inline constexpr std::uint64_t most_shards = 10'000;
+
+/// Which shard of which campaign a journal belongs to.
+struct JournalHeader {
+    std::uint64_t shard = 1;
+    std::uint64_t shards = 1;
+    std::string build = {};
+    /// The command that runs the whole campaign on one machine, without the program's name.
+    std::vector<std::string> arguments = {};
+    /// A checksum of the stories with their settings.
+    std::string stories = {};
+
+    /// Why this is not the same campaign as `other`, or nothing if it is.
+    std::optional<std::string> difference(const JournalHeader& other,
+                                          const std::string& other_name) const;
+    std::string command() const;
+};
+
+/// The file of one shard: a header, then one line for each entry, then a line that ends it.
+///
+/// Each line has a checksum of itself and of all before it. Whatever follows the last good line was
+/// torn by a kill or damaged later, and counts as not done.
+class JournalFile {
+public:
+    /// Opens a journal to read it. Throws UsageError.
+    explicit JournalFile(std::filesystem::path path);
+    /// Creates the journal of a shard in `folder`, or continues it. Throws UsageError if it is of
+    /// another campaign or in use, and OutputError.
+    JournalFile(const std::filesystem::path& folder, const JournalHeader& header);
+
+    static bool has_journal_name(const std::filesystem::path& path);
+
+    const std::filesystem::path& path() const { return path_; }
+    const JournalHeader& header() const { return header_; }
+    bool is_complete() const { return is_complete_; }
+    bool has_entries() const { return !stories_.empty(); }
+    /// How long the shard has run for all its entries.
+    double seconds() const { return static_cast<double>(milliseconds_) / 1000; }
+
+    /// Stories are numbered from 0, in the order in which they run.
+    std::optional<std::uint64_t> next_block(std::uint64_t story) const;
+    void read(std::uint64_t story, const std::function<void(scenarios::JournalEntry&)>& add) const;
+
+    bool is_due() const;
+    void append(std::uint64_t story, const scenarios::JournalEntry& entry,
+                std::uint64_t next_block);
+    void complete();
+
+private:
+    using Clock = std::chrono::steady_clock;
+    struct StoryLines {
+        std::uint64_t offset = 0;
+        std::uint64_t lines = 0;
+        std::uint64_t next_block = 0;
+    };
+
+    /// Returns false if the file lacks a whole first line.
+    bool scan();
+    void write(const std::string& line);
+    void write_checked(const std::string& text);
+
+    std::filesystem::path path_;
+    JournalHeader header_;
+    bridge::Descriptor file_;
+    std::map<std::uint64_t, StoryLines> stories_;
+    std::uint64_t good_bytes_ = 0;
+    std::uint64_t checksum_ = 0;
+    std::uint64_t milliseconds_ = 0;
+    bool is_complete_ = false;
+    Clock::time_point opened_ = Clock::now();
+    Clock::time_point written_ = opened_;
+};
+
+/// CRC-32 of `text`, continued from `before`.
+std::uint64_t checksum_of(std::string_view text, std::uint64_t before);
+
+}  // namespace redeliver::cli

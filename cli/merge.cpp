@@ -1,0 +1,116 @@
+#include "cli/merge.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+
+#include "cli/errors.h"
+#include "cli/shard.h"
+#include "scenarios/build_info.h"
+#include "sim/ensure.h"
+
+namespace redeliver::cli {
+
+namespace {
+
+/// Also in subfolders, because CI systems download each job's files into a folder of their own.
+std::vector<std::filesystem::path> journals_at(const std::string& place) {
+    namespace fs = std::filesystem;
+    std::vector<fs::path> found;
+    try {
+        if (fs::is_regular_file(place)) return {place};
+        for (const fs::directory_entry& entry : fs::recursive_directory_iterator(place))
+            if (entry.is_regular_file() && JournalFile::has_journal_name(entry.path()))
+                found.push_back(entry.path());
+    } catch (const fs::filesystem_error& error) {
+        throw UsageError(fmt::format("cannot read {}: {}", place, error.code().message()));
+    }
+    if (found.empty())
+        throw UsageError(place + ": found no journal; give the --out folder of a run with --shard");
+    std::ranges::sort(found);
+    return found;
+}
+
+/// `2/8, 5/8`. A long list is cut short, so that the message stays one readable line.
+std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t of) {
+    constexpr std::size_t most_named = 20;
+    std::string text;
+    for (std::size_t index = 0; index < std::min(shards.size(), most_named); ++index)
+        text += fmt::format("{}{}/{}", index == 0 ? "" : ", ", shards[index], of);
+    if (shards.size() > most_named) text += fmt::format(" and {} more", shards.size() - most_named);
+    return text;
+}
+
+}  // namespace
+
+Merge::Merge(const MergeOptions& options) {
+    for (const std::string& place : options.places)
+        for (std::filesystem::path& path : journals_at(place)) files_.emplace_back(std::move(path));
+    check_shards();
+    words_ = header().arguments;
+    // A journal is a file from elsewhere: it must not start another command, or choose a folder.
+    const bool is_campaign = !words_.empty() && (words_[0] == "run" || words_[0] == "explore");
+    if (!is_campaign || words_ != campaign_arguments(words_))
+        throw UsageError(fmt::format("{}: found the command `{}`, which no shard can have run",
+                                     files_.front().path().string(), header().command()));
+    if (options.format == Format::json) words_.insert(words_.begin() + 1, "--json");
+    if (options.folder) words_.insert(words_.begin() + 1, {"--out", *options.folder});
+}
+
+void Merge::check_shards() const {
+    const std::string first = files_.front().path().string();
+    const std::uint64_t shards = header().shards;
+    std::map<std::uint64_t, const JournalFile*> by_shard;
+    for (const JournalFile& file : files_) {
+        if (const auto why = file.header().difference(header(), first))
+            throw UsageError(fmt::format("{} {}", file.path().string(), *why));
+        const auto [place, is_new] = by_shard.emplace(file.header().shard, &file);
+        if (!is_new)
+            throw UsageError(fmt::format("shard {}/{} is there twice: {} and {}", place->first,
+                                         shards, place->second->path().string(),
+                                         file.path().string()));
+    }
+    if (header().build != scenarios::build_text())
+        throw UsageError(fmt::format("{} is of redeliver {}, but this is {}; merge with that build",
+                                     first, header().build, scenarios::build_text()));
+    std::vector<std::uint64_t> missing;
+    std::vector<std::uint64_t> unfinished;
+    for (std::uint64_t shard = 1; shard <= shards; ++shard) {
+        const auto found = by_shard.find(shard);
+        if (found == by_shard.end())
+            missing.push_back(shard);
+        else if (!found->second->is_complete())
+            unfinished.push_back(shard);
+    }
+    std::string why;
+    if (!missing.empty()) why += fmt::format("missing shards: {}; ", shard_names(missing, shards));
+    if (!unfinished.empty())
+        why += fmt::format("unfinished or damaged shards: {}; ", shard_names(unfinished, shards));
+    if (!why.empty())
+        throw UsageError(fmt::format("{}run `{} --shard I/{} --out DIR` for each", why,
+                                     header().command(), shards));
+}
+
+void Merge::check(std::span<const Selected> stories) const {
+    if (with_stories(header(), stories).stories == header().stories) return;
+    throw UsageError(fmt::format("the story or system of `{}` has changed since {} was written",
+                                 header().command(), files_.front().path().string()));
+}
+
+double Merge::seconds() const {
+    double sum = 0;
+    for (const JournalFile& file : files_) sum += file.seconds();
+    return sum;
+}
+
+void Merge::Story::read(const std::function<void(scenarios::JournalEntry&)>& add) {
+    for (const JournalFile& file : merge_.files_) file.read(story_, add);
+}
+
+void Merge::Story::append(const scenarios::JournalEntry& /*entry*/, std::uint64_t /*next_block*/) {
+    sim::ensure(false, "a merge counts no trials of its own");
+}
+
+}  // namespace redeliver::cli

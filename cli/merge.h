@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cli/format.h"
+#include "cli/inputs.h"
+#include "cli/journal_file.h"
+#include "explore/search/journal.h"
+
+namespace redeliver::cli {
+
+struct MergeOptions {
+    std::vector<std::string> places;
+    Format format = Format::text;
+    std::optional<std::string> folder;
+};
+
+/// The journals of all shards of one campaign. `redeliver merge` runs that campaign's command on
+/// them: it finds every trial done, and goes on to the verdict and the explanations.
+class Merge {
+public:
+    /// Finds the journals. Throws UsageError, naming each shard that is missing, repeated,
+    /// unfinished or of another campaign.
+    explicit Merge(const MergeOptions& options);
+
+    const JournalHeader& header() const { return files_.front().header(); }
+    /// The campaign's command, with the options of `merge`.
+    const std::vector<std::string>& words() const { return words_; }
+    /// Throws UsageError if these are not the stories that the shards ran.
+    void check(std::span<const Selected> stories) const;
+    /// The time of all shards together.
+    double seconds() const;
+
+    /// The entries of one story in all journals.
+    class Story final : public scenarios::Journal {
+    public:
+        Story(const Merge& merge, std::uint64_t story) : merge_(merge), story_(story) {}
+
+        std::uint64_t next_block() const override { return no_block; }
+        std::uint64_t stride() const override { return 1; }
+        void read(const std::function<void(scenarios::JournalEntry&)>& add) override;
+        bool is_due() const override { return false; }
+        void append(const scenarios::JournalEntry& entry, std::uint64_t next_block) override;
+
+    private:
+        const Merge& merge_;
+        std::uint64_t story_;
+    };
+
+private:
+    void check_shards() const;
+
+    std::vector<JournalFile> files_;
+    std::vector<std::string> words_;
+};
+
+}  // namespace redeliver::cli

@@ -1,0 +1,96 @@
+#include "cli/shard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "cli/errors.h"
+#include "cli/interruption.h"
+#include "cli/numbers.h"
+#include "cli/program.h"
+#include "cli/run.h"
+#include "explore/search/campaign.h"
+#include "reports/text/words.h"
+#include "scenarios/build_info.h"
+#include "scenarios/format/codec.h"
+#include "scenarios/json/printable.h"
+
+namespace redeliver::cli {
+
+JournalHeader parse_shard(const std::string& text, const std::vector<std::string>& words) {
+    const std::size_t slash = text.find('/');
+    JournalHeader header{.arguments = campaign_arguments(words)};
+    try {
+        const std::string shards = slash == std::string::npos ? "" : text.substr(slash + 1);
+        header.shards = parse_number("--shard", shards, {1, most_shards});
+        header.shard = parse_number("--shard", text.substr(0, slash), {1, header.shards});
+    } catch (const UsageError&) {
+        throw UsageError(fmt::format(
+            "--shard: found '{}', allowed is I/N with I from 1 to N and N up to {}, such as 2/8",
+            scenarios::printable(text, 40), most_shards));
+    }
+    return header;
+}
+
+std::vector<std::string> campaign_arguments(const std::vector<std::string>& words) {
+    constexpr auto with_value = std::to_array<std::string_view>({"--shard", "--out", "--jobs"});
+    std::vector<std::string> kept;
+    for (std::size_t index = 0; index < words.size(); ++index) {
+        const std::string& word = words[index];
+        const std::string name = word.substr(0, word.find('='));
+        if (std::ranges::count(with_value, name) == 0)
+            kept.push_back(word);
+        else if (name == word)
+            ++index;
+    }
+    return kept;
+}
+
+JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories) {
+    std::uint64_t checksum = 0;
+    for (const Selected& story : stories) {
+        std::string text = write_scenario(story.scenario) + std::to_string(story.seed.value_or(0));
+        // The build names redeliver's commit. Only a trial shows that the user's code has changed.
+        if (!scenarios::user_systems().empty())
+            text += std::to_string(run_story(story.scenario, {.seeds = 1}).fingerprint);
+        checksum = checksum_of(text, checksum);
+    }
+    header.build = scenarios::build_text();
+    header.stories = fmt::format("{:08x}", checksum);
+    return header;
+}
+
+std::uint64_t ShardJournal::next_block() const {
+    const JournalHeader& header = file_.header();
+    // Each story begins at the next shard, or the first shard would get all the short stories.
+    const std::uint64_t first =
+        (header.shard - 1 + header.shards - story_ % header.shards) % header.shards;
+    return file_.next_block(story_).value_or(first);
+}
+
+void tell_of_journal(const JournalFile& file, Streams& streams) {
+    if (!file.has_entries() || file.is_complete()) return;
+    streams.err.print(
+        fmt::format("redeliver: continuing {}\n", scenarios::printable(file.path().string())));
+    streams.err.flush();
+}
+
+ExitCode finish_shard(JournalFile& file, std::uint64_t trials,
+                      const std::vector<std::string>& broken, Streams& streams) {
+    const bool is_interrupted = Interruption::has_come();
+    if (!is_interrupted) file.complete();
+    std::string text =
+        fmt::format("shard {}/{} {} {}: {}\n", file.header().shard, file.header().shards,
+                    is_interrupted ? "is interrupted after" : "is done with",
+                    reports::counted(trials, "trial"), scenarios::printable(file.path().string()));
+    for (const std::string& promise : broken) text += fmt::format("broken      {}\n", promise);
+    text += is_interrupted
+                ? "The same command continues it.\n"
+                : fmt::format("The verdict needs all shards: {} merge {}\n", program_name(),
+                              reports::shell_word(file.path().parent_path().string()));
+    streams.out.print(text);
+    return is_interrupted ? Interruption::exit_code() : ExitCode::as_expected;
+}
+
+}  // namespace redeliver::cli

@@ -1,0 +1,137 @@
+#include "explore/search/attempt_counts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "explore/search/journal.h"
+#include "properties/checking/property.h"
+#include "sim/choices.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+/// Returns true if a promise that was to hold is broken.
+bool count_verdict(ExploredPromise& promise, std::uint64_t number, const Attempt& attempt,
+                   const properties::Verdict& verdict) {
+    promise.excused += verdict.excused;
+    switch (verdict.holds) {
+    case properties::Holds::holds: ++promise.held; break;
+    case properties::Holds::vacuous: ++promise.vacuous; break;
+    case properties::Holds::inconclusive: ++promise.inconclusive; break;
+    case properties::Holds::violated:
+        ++promise.violated;
+        if (!promise.first) promise.first = Finding{number, attempt.seed, attempt.plan};
+        return promise.expected == Expected::holds;
+    }
+    return false;
+}
+
+void count_hits(Exploration& counts, const Attempt& attempt, const TrialResult& result) {
+    for (std::uint32_t fault = 0; fault < attempt.kinds.size(); ++fault) {
+        const std::optional<FaultKind> kind = attempt.kinds[fault];
+        if (!kind) continue;
+        const auto* const step = std::get_if<sim::AtStep>(&attempt.plan.faults[fault].when);
+        Hits& hits = counts.hits[{*kind, step != nullptr ? Phase{step->point} : Phase{}}];
+        ++hits.drawn;
+        if (std::ranges::count(result.inert_faults, fault) == 0) ++hits.struck;
+        if (std::ranges::count(result.effective_faults, fault) > 0) ++hits.effective;
+    }
+}
+
+/// Passes a value by its position in a table, so that only known values can be read.
+template <class Table, class Value, class Projection = std::identity>
+Value pass_one_of(JournalEntry& entry, const Table& table, Value value, Projection project = {}) {
+    const auto position = std::ranges::find(table, value, project) - table.begin();
+    const std::uint64_t passed = entry.pass(static_cast<std::uint64_t>(position));
+    if (passed >= table.size()) throw BadJournalEntry();
+    return std::invoke(project, table[passed]);
+}
+
+/// `pass_row` gets the key of each row to write, or any key if it has to read one.
+template <class Map, class PassRow>
+void pass_rows(JournalEntry& entry, const Map& map, PassRow pass_row) {
+    const std::uint64_t rows = entry.pass(map.size());
+    if (entry.is_read())
+        for (std::uint64_t row = 0; row < rows; ++row) pass_row(typename Map::key_type{});
+    else
+        for (const auto& row : map) pass_row(row.first);
+}
+
+}  // namespace
+
+AttemptCounts::AttemptCounts(const Scenario& story, const Strategy& strategy) {
+    for (const properties::PromiseInfo& promise : system_of(story).promises())
+        counts.promises.push_back(
+            {.name = promise.name, .expected = expected_of(story, promise.name), .first = {}});
+    for (const properties::RarePathInfo& path : system_of(story).rare_paths())
+        counts.reached.push_back({.name = path.name});
+    for (const auto& what : strategy.drawable()) counts.hits[what] = {};
+    counts.operations = system_of(story).operations(story);
+}
+
+void AttemptCounts::count(std::uint64_t number, const Attempt& attempt, const TrialResult& result,
+                          std::optional<std::uint64_t> base_behaviour) {
+    ++counts.tried;
+    counts.fingerprint += sim::mix(number, result.fingerprint);
+    behaviours.add(result.behaviour, number);
+    if (is_cut_short(result)) ++counts.inconclusive;
+    bool broke = false;
+    for (std::size_t index = 0; index < counts.promises.size(); ++index)
+        broke |=
+            count_verdict(counts.promises[index], number, attempt, result.verdicts[index].verdict);
+    for (std::size_t index = 0; index < counts.reached.size(); ++index)
+        if (result.reached[index].count > 0) ++counts.reached[index].count;
+    count_hits(counts, attempt, result);
+    if (!attempt.tried) return;
+    Tally& tally = counts.tallies[*attempt.tried];
+    const auto last = static_cast<std::uint32_t>(attempt.plan.faults.size() - 1);
+    ++tally.tried;
+    if (std::ranges::count(result.inert_faults, last) == 0) ++tally.struck;
+    if (result.behaviour != base_behaviour) ++tally.changed;
+    if (broke) ++tally.broke;
+}
+
+void AttemptCounts::pass(JournalEntry& entry) {
+    for (std::uint64_t* const count : {&counts.tried, &counts.inconclusive, &counts.fingerprint})
+        entry.sum(*count);
+    for (ExploredPromise& promise : counts.promises) {
+        for (std::uint64_t* const count : {&promise.held, &promise.violated, &promise.vacuous,
+                                           &promise.inconclusive, &promise.excused})
+            entry.sum(*count);
+        std::optional<std::uint64_t> first;
+        if (promise.first) first = promise.first->attempt;
+        entry.least(first);
+        if (first && (!promise.first || promise.first->attempt != *first))
+            promise.first = Finding{.attempt = *first, .plan = {}};
+    }
+    for (ReachedPath& path : counts.reached) entry.sum(path.count);
+    pass_rows(entry, counts.tallies, [&](Tried tried) {
+        const std::uint64_t operation = entry.pass(tried.operation);
+        const Phase point = pass_one_of(entry, all_phases(), Phase{tried.point});
+        if (operation >= counts.operations.size() || !point) throw BadJournalEntry();
+        Tally& tally = counts.tallies[{
+            static_cast<sim::OperationKind>(operation), *point,
+            pass_one_of(entry, fault_variants(), tried.variant, &VariantInfo::variant)}];
+        for (std::uint64_t* const count :
+             {&tally.tried, &tally.struck, &tally.changed, &tally.broke})
+            entry.sum(*count);
+    });
+    pass_rows(entry, counts.hits, [&](const std::pair<FaultKind, Phase>& what) {
+        const FaultKind kind = pass_one_of(entry, fault_kinds(), what.first, &FaultInfo::kind);
+        Hits& hits = counts.hits[{kind, pass_one_of(entry, all_phases(), what.second)}];
+        for (std::uint64_t* const count : {&hits.drawn, &hits.struck, &hits.effective})
+            entry.sum(*count);
+    });
+    entry.sum(behaviours);
+}
+
+Exploration AttemptCounts::finish() {
+    for (const auto& [behaviour, attempt] : behaviours.first_trials())
+        counts.new_behaviours.push_back(attempt);
+    std::ranges::sort(counts.new_behaviours);
+    counts.behaviour_weight = behaviours.weight();
+    return std::move(counts);
+}
+
+}  // namespace redeliver::scenarios
