@@ -58,8 +58,8 @@ def parse_inputs(description: str | None) -> Inputs:
     for file in (inputs.program, inputs.notices):
         if not file.is_file():
             fail(f"{file} is not a file")
-    if not inputs.examples.is_dir():
-        fail(f"{inputs.examples} is not a folder")
+    if not (inputs.examples / "quickstart").is_dir():
+        fail(f"{inputs.examples} is not a folder of examples: it has no quickstart/")
     check_program(inputs.program, inputs.machine)
     try:
         inputs.out.mkdir(parents=True, exist_ok=True)

@@ -40,7 +40,6 @@ def main() -> None:
         root = Path(temporary, "package")
         copy_sources(HERE / "package", root)
         copy_sources(inputs.examples, root / "examples")
-        copy_sources(HERE / "quickstart", root / "examples/quickstart")
         copy_program(inputs.program, root / "bin/redeliver")
         shutil.copyfile(inputs.notices, root / "NOTICES")
         (root / "package.json").write_text(json.dumps(manifest, indent=2) + "\n")

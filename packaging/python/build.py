@@ -60,7 +60,6 @@ def main() -> None:
         root = Path(temporary, name)
         copy_sources(HERE / "redeliver", root / "redeliver")
         copy_sources(inputs.examples, root / "redeliver/examples")
-        copy_sources(HERE / "quickstart", root / "redeliver/examples/quickstart")
         # pip installs this file as it is, so no wrapper stands between a signal and the program.
         copy_program(inputs.program, root / f"{name}.data/scripts/redeliver")
         write_metadata(inputs, root / f"{name}.dist-info")

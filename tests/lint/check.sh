@@ -97,7 +97,7 @@ done
 mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
 mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{lint,released,speed}/'*.py' ':!tests/released/*/*')
 mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
-mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests')
+mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart')
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
 mapfile -t shell < <(new_shell_scripts)
 
@@ -107,9 +107,12 @@ installed "$here/requirements.txt" install_python_tools
 judge clang-tidy "$bin/python" "$here/tidy.py" "$bin/clang-tidy" "$tools/passed" -- "${cpp[@]}"
 judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}"
 judge "ruff format" "$bin/ruff" format --quiet --diff --config "$here/ruff.toml" -- "${python[@]}"
-# The starters of exercises import the client that lies beside them.
-MYPYPATH=scenarios/exercises judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
+# The starters of exercises import the client that lies beside them. Package builders import from
+# packaging/, and the example test imports the wheel's helper.
+MYPYPATH=scenarios/exercises:packaging:packaging/python \
+    judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
 judge eslint "$node/eslint" --config "$tools/eslint.config.mjs" -- "${javascript[@]}"
 judge tsc check_types_of_javascript -- "${typed_javascript[@]}"
+judge "tsc, npm package" "$node/tsc" --project -- "$here/tsconfig.npm.json"
 judge shellcheck "$bin/shellcheck" --external-sources -- "${shell[@]}"
 exit "$failed"

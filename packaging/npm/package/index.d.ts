@@ -1,0 +1,29 @@
+export interface CheckOptions {
+    /** The working directory of the run. */
+    cwd?: string;
+    /** Variables to add to the environment of the run. */
+    env?: Record<string, string>;
+    /** Each call writes its results into a new folder inside this one. The default is `out`. */
+    out?: string;
+}
+
+/** The worker did not pass. The message has the findings, or the reason why there is no result. */
+export class WorkerTestError extends Error {
+    constructor(message: string, exitCode: number, folder: string);
+    /** The exit code of `redeliver test`, or 128 plus the number of the signal that ended it. */
+    readonly exitCode: number;
+    /** The output folder of this run. */
+    readonly folder: string;
+}
+
+/** The path of the program that was installed with this package. */
+export const programPath: string;
+
+/**
+ * Runs `redeliver test` with these arguments, and throws WorkerTestError unless the worker passes.
+ * The call is synchronous, so there is no `await` to forget.
+ *
+ * @example
+ * test("worker", () => checkWorker(["--effects-in", "paid:{}", "--", "node", "worker.js"]));
+ */
+export function checkWorker(args: readonly string[], options?: CheckOptions): void;

@@ -1,0 +1,193 @@
+// Tests the installed npm package. check.sh runs this file in a project outside the source tree.
+
+import assert from "node:assert/strict";
+import {spawn, spawnSync} from "node:child_process";
+import {once} from "node:events";
+import fs from "node:fs";
+import path from "node:path";
+import {test} from "node:test";
+import {setTimeout as sleep} from "node:timers/promises";
+import {checkWorker, programPath, WorkerTestError} from "redeliver";
+
+const slow = {skip: Boolean(process.env.SHORT)};
+const worker = path.resolve("node_modules/redeliver/examples/quickstart/worker.mjs");
+const quick = ["--only", "killed-after", "--messages", "1", "--workers", "1"];
+const correct = [...quick, "--", "node", worker];
+const faulty = [...quick, "--first", "--", "node", worker, "wrong"];
+const endless = ["--random", "10000", "--jobs", "1", "--", "node", worker];
+// With this variable, a nested node:test would report to this one and exit with 0.
+const env = {...process.env, NODE_TEST_CONTEXT: undefined, NO_COLOR: "1"};
+
+const importHelper = 'import {checkWorker} from "redeliver";';
+const runners = {
+    "node:test": {
+        file: "node.test.mjs",
+        header: `import {test} from "node:test"; ${importHelper}`,
+        command: ["--test"],
+    },
+    Jest: {
+        file: "jest.test.js",
+        header: 'const {checkWorker} = require("redeliver");',
+        command: ["node_modules/.bin/jest"],
+    },
+    Vitest: {
+        file: "vitest.test.mjs",
+        header: `import {test} from "vitest"; ${importHelper}`,
+        command: ["node_modules/.bin/vitest", "run"],
+    },
+};
+
+function node(...args) {
+    const run = spawnSync(process.execPath, args, {env, encoding: "utf8"});
+    return {status: run.status, output: run.stdout + run.stderr};
+}
+
+function runUnder(name, args, ...options) {
+    const {file, header, command} = runners[name];
+    fs.writeFileSync(file, `${header}\ntest("worker", () => checkWorker(${JSON.stringify(args)}));\n`);
+    return node(...command, ...options, file);
+}
+
+function failureOf(args, options) {
+    try {
+        checkWorker(args, options);
+    } catch (error) {
+        assert.ok(error instanceof WorkerTestError, error);
+        return error;
+    }
+    assert.fail("the worker passed");
+}
+
+// The processes of this project's worker, and of the redeliver that runs it.
+function processes() {
+    return fs.readdirSync("/proc").filter(Number).flatMap((pid) => {
+        try {
+            const args = fs.readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
+            const parent = fs.readFileSync(`/proc/${pid}/status`, "utf8").match(/PPid:\t(\d+)/)[1];
+            return args.includes(worker) ? [{pid: Number(pid), parent: Number(parent), args}] : [];
+        } catch {
+            return []; // The process has just ended.
+        }
+    });
+}
+
+async function waitUntil(condition, seconds) {
+    const deadline = Date.now() + seconds * 1000;
+    while (!condition()) {
+        assert.ok(Date.now() < deadline, `timed out: ${condition}`);
+        await sleep(50);
+    }
+}
+
+const noWorkerIsLeft = () => waitUntil(() => processes().length === 0, 8);
+
+async function startEndlessRun(t) {
+    fs.writeFileSync("endless.mjs", `${importHelper} checkWorker(${JSON.stringify(endless)});`);
+    const runner = spawn(process.execPath, ["endless.mjs"], {env});
+    t.after(() => runner.kill("SIGKILL"));
+    await waitUntil(() => processes().some(({args}) => args[1] === worker), 30);
+    return runner;
+}
+
+for (const name of Object.keys(runners)) {
+    const options = name === "node:test" ? {} : slow;
+
+    test(`${name}: a faulty worker fails with the finding and its page`, options, () => {
+        const {status, output} = runUnder(name, faulty);
+        assert.equal(status, 1, output);
+        assert.match(output, /TWICE +o-\d+: its worker is killed after INCR/);
+        assert.match(fs.readFileSync(output.match(/page +(\/.*html)/)[1], "utf8"), /<html/);
+    });
+
+    test(`${name}: a correct worker passes`, options, () => {
+        const {status, output} = runUnder(name, correct, ...(name === "Vitest" ? ["--testTimeout=0"] : []));
+        assert.equal(status, 0, output);
+    });
+
+    test(`${name}: an inconclusive run fails, also after the default timeout of 5 s`, slow, async () => {
+        const {status, output} = runUnder(name, ["--seconds", "6", ...endless]);
+        assert.equal(status, 1, output);
+        assert.match(output, /inconclusive \(exit code 2\)[^]*--seconds ran out/);
+        await noWorkerIsLeft();
+    });
+}
+
+test("Jest lets a correct worker run past its timeout, and Vitest fails the test", slow, () => {
+    assert.equal(runUnder("Jest", correct, "--testTimeout=50").status, 0);
+    assert.match(runUnder("Vitest", correct, "--testTimeout=50").output, /Test timed out/);
+});
+
+test("a run without faults fails", () => {
+    assert.match(failureOf(["--only", "failed", "--", "node", worker]).message, /no fault was injected/);
+});
+
+test("bad usage fails with the reason, and each call has its own folder", () => {
+    const folders = new Set();
+    for (const [args, exitCode, reason] of [
+        [["--no-such-option", "--", "true"], 64, "--no-such-option"],
+        [["--help"], 0, "no passing report"],
+        [["--", "node", "-e", "require('no-such-client')"], 64, "Cannot find module 'no-such-client'"],
+        [["--", "$(touch injected); 'x'"], 64, "cannot start $(touch injected); 'x'"],
+    ]) {
+        const error = failureOf(args);
+        assert.equal(error.exitCode, exitCode);
+        assert.ok(error.message.includes(reason), error.message);
+        assert.equal(fs.realpathSync(`${error.folder}/.next-numbers`), path.resolve("out/.next-numbers"));
+        folders.add(error.folder);
+    }
+    assert.equal(folders.size, 4);
+    assert.ok(!fs.existsSync("injected"));
+    assert.throws(() => checkWorker("-- node worker.js"), /array of strings/);
+    assert.throws(() => checkWorker(correct, {workers: 1}), /unknown option 'workers'/);
+});
+
+test("cwd, env and out reach the run", slow, () => {
+    const args = ["--", "node", "-p", "process.env.COLOUR + ' in ' + path.basename(process.cwd())"];
+    const error = failureOf(args, {cwd: "node_modules", env: {COLOUR: "red"}, out: "results"});
+    assert.match(error.message, /red in node_modules/);
+    assert.equal(path.dirname(error.folder), path.resolve("results"));
+});
+
+test("the program on the path is the program itself", () => {
+    assert.equal(fs.realpathSync("node_modules/.bin/redeliver"), programPath);
+    assert.equal(spawnSync("node_modules/.bin/redeliver", ["--no-such-option"]).status, 64);
+});
+
+test("a killed runner leaves no worker", slow, async (t) => {
+    (await startEndlessRun(t)).kill("SIGKILL");
+    await noWorkerIsLeft();
+});
+
+for (const [signal, number] of [["SIGTERM", 15], ["SIGKILL", 9]]) {
+    test(`${signal} for redeliver fails the test`, slow, async (t) => {
+        const runner = await startEndlessRun(t);
+        let output = "";
+        runner.stderr.on("data", (data) => (output += data));
+        const supervisor = processes().find(({parent}) => parent === runner.pid);
+        process.kill(processes().find(({parent}) => parent === supervisor.pid).pid, signal);
+        assert.deepEqual(await once(runner, "close"), [1, null]);
+        assert.ok(output.includes(`ended by signal ${number} (exit code ${128 + number})`), output);
+        await noWorkerIsLeft();
+    });
+}
+
+test("the example test passes", slow, () => {
+    fs.cpSync(path.dirname(worker), "quickstart", {recursive: true});
+    const {status, output} = node("--test", "quickstart/worker.test.mjs");
+    assert.equal(status, 0, output);
+});
+
+test("tsc accepts a use from ESM and CommonJS, and refuses a wrong type", slow, () => {
+    const source = `import {checkWorker, programPath, WorkerTestError} from "redeliver";
+        try {
+            checkWorker(["--", programPath], {cwd: ".", env: {A: "b"}, out: "found"});
+        } catch (error) {
+            if (error instanceof WorkerTestError) error.folder.repeat(error.exitCode);
+        }
+        // @ts-expect-error
+        checkWorker("-- node worker.js");`;
+    for (const file of ["use.mts", "use.cts"]) fs.writeFileSync(file, source);
+    const {status, output} = node(
+        "node_modules/.bin/tsc", "--noEmit", "--strict", "--module", "nodenext", "use.mts", "use.cts");
+    assert.equal(status, 0, output);
+});

@@ -1,0 +1,70 @@
+"""Validates the jobs in examples/ci, and runs their shell lines in a project made of the example workers.
+
+Nothing here runs GitHub's actions or GitLab's images.
+"""
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import redeliver
+from ruamel.yaml import YAML
+
+EXAMPLES = Path(os.environ["CI_EXAMPLES"])
+
+
+def load(name):
+    return YAML(typ="safe").load(EXAMPLES / name)
+
+
+@pytest.mark.parametrize(
+    ("name", "schema"), [("github.yml", "github-workflows"), ("gitlab.yml", "gitlab-ci")]
+)
+def test_the_job_matches_the_public_schema(name, schema):
+    checker = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.{schema}"]
+    subprocess.run([*checker, EXAMPLES / name], check=True)
+
+
+@pytest.fixture(params=["correct", "faulty"])
+def is_faulty(request, tmp_path, monkeypatch):
+    """Sets up the project that the jobs expect, with a new virtual environment on the PATH."""
+    monkeypatch.chdir(tmp_path)
+    source = (Path(redeliver.__file__).parent / "examples/quickstart/worker.py").read_text()
+    if request.param == "faulty":
+        source = source.replace("if IS_IDEMPOTENT:", "if False:")
+    Path("worker.py").write_text(source)
+    Path("requirements.txt").write_text("redis==8.2.1\n")
+    Path("vendor").mkdir()
+    for wheel in Path(os.environ["PACKAGE_FOLDER"]).glob("*.whl"):
+        shutil.copy(wheel, "vendor")
+    subprocess.run([sys.executable, "-m", "venv", "venv"], check=True)
+    monkeypatch.setenv("PATH", f"{tmp_path}/venv/bin:{os.environ['PATH']}")
+    monkeypatch.setenv("GITHUB_STEP_SUMMARY", str(tmp_path / "step-summary.md"))
+    return request.param == "faulty"
+
+
+def run_shell(script):
+    return subprocess.run(["bash", "-e", "-c", script]).returncode
+
+
+def check_results(folder, junit, is_faulty):
+    assert ("<failure" in Path(junit).read_text()) == is_faulty
+    assert Path(folder, "report.html").is_file()
+    assert any(Path(folder).glob("twice-*/report.html")) == is_faulty
+
+
+def test_the_github_job(is_faulty):
+    steps = load("github.yml")["jobs"]["worker"]["steps"]
+    assert [run_shell(step["run"]) for step in steps if "run" in step] == [0, int(is_faulty), 0]
+    assert ("TWICE" in Path("step-summary.md").read_text()) == is_faulty
+    folder = steps[-1]["with"]["path"]
+    check_results(folder, Path(folder, "junit.xml"), is_faulty)
+
+
+def test_the_gitlab_job(is_faulty):
+    job = load("gitlab.yml")["test-worker"]
+    assert run_shell("\n".join(job["script"])) == int(is_faulty)
+    check_results(job["artifacts"]["paths"][0], job["artifacts"]["reports"]["junit"], is_faulty)
