@@ -25,6 +25,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86
     add_compile_options($<$<CONFIG:Release>:-mstringop-strategy=libcall>)
 endif()
 
+# On aarch64, char is unsigned and the compiler fuses a multiplication with an addition, which rounds
+# differently. Either could change a fingerprint or a reported figure, so both follow x86_64.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    add_compile_options(-fsigned-char -ffp-contract=off $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
+endif()
+
 # Messages that name a source file name it from the root, wherever the clone and the build lie. The
 # second spelling is what ccache makes of the first.
 cmake_path(RELATIVE_PATH PROJECT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_BINARY_DIR}
