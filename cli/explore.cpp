@@ -353,6 +353,8 @@ ExitCode explore(const ExploreOptions& options, Streams& streams) {
     try {
         return options.is_by_step ? explore_by_step(options, streams)
                                   : Explore(options, streams).run();
+    } catch (const scenarios::BadJournalEntry&) {
+        throw UsageError(options.story + ": the journals do not hold all trials of this command");
     } catch (const sim::PlanError& error) {
         throw UsageError(fmt::format("{}: fault {} of a plan: {}", options.story, error.fault() + 1,
                                      error.what()));

@@ -8,7 +8,6 @@
 
 #include "cli/errors.h"
 #include "cli/shard.h"
-#include "scenarios/build_info.h"
 #include "sim/ensure.h"
 
 namespace redeliver::cli {
@@ -72,9 +71,9 @@ void Merge::check_shards() const {
                                          shards, place->second->path().string(),
                                          file.path().string()));
     }
-    if (header().build != scenarios::build_text())
+    if (const std::string build = journal_build(); header().build != build)
         throw UsageError(fmt::format("{} is of redeliver {}, but this is {}; merge with that build",
-                                     first, header().build, scenarios::build_text()));
+                                     first, header().build, build));
     std::vector<std::uint64_t> missing;
     std::vector<std::uint64_t> unfinished;
     for (std::uint64_t shard = 1; shard <= shards; ++shard) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fstream>
 
 #include "cli/errors.h"
 #include "cli/interruption.h"
@@ -47,16 +48,31 @@ std::vector<std::string> campaign_arguments(const std::vector<std::string>& word
     return kept;
 }
 
+std::string journal_build() {
+    const std::string_view commit = scenarios::build_info().commit;
+    if (scenarios::user_systems().empty() && commit != "unknown" && !commit.ends_with("-dirty"))
+        return scenarios::build_text();
+    std::ifstream program("/proc/self/exe", std::ios::binary);
+    if (!program)
+        throw UsageError("cannot read /proc/self/exe, which tells one build from another");
+    std::uint64_t checksum = 0;
+    std::string block(std::size_t{1} << 16, '\0');
+    while (program.read(block.data(), std::ssize(block)).gcount() > 0)
+        checksum =
+            checksum_of({block.data(), static_cast<std::size_t>(program.gcount())}, checksum);
+    return fmt::format("{} (program {:08x})", scenarios::build_text(), checksum);
+}
+
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories) {
     std::uint64_t checksum = 0;
     for (const Selected& story : stories) {
         std::string text = write_scenario(story.scenario) + std::to_string(story.seed.value_or(0));
-        // The build names redeliver's commit. Only a trial shows that the user's code has changed.
+        // The user's code may be in a shared library, which the checksum of the program misses.
         if (!scenarios::user_systems().empty())
             text += std::to_string(run_story(story.scenario, {.seeds = 1}).fingerprint);
         checksum = checksum_of(text, checksum);
     }
-    header.build = scenarios::build_text();
+    header.build = journal_build();
     header.stories = fmt::format("{:08x}", checksum);
     return header;
 }
@@ -70,9 +86,10 @@ std::uint64_t ShardJournal::next_block() const {
 }
 
 void tell_of_journal(const JournalFile& file, Streams& streams) {
-    if (!file.has_entries() || file.is_complete()) return;
-    streams.err.print(
-        fmt::format("redeliver: continuing {}\n", scenarios::printable(file.path().string())));
+    if (!file.has_entries()) return;
+    const std::string path = scenarios::printable(file.path().string());
+    streams.err.print(file.is_complete() ? fmt::format("redeliver: {} is complete already\n", path)
+                                         : fmt::format("redeliver: continuing {}\n", path));
     streams.err.flush();
 }
 

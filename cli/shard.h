@@ -21,6 +21,9 @@ JournalHeader parse_shard(const std::string& text, const std::vector<std::string
 /// `words` without the options that differ from shard to shard and do not change a result.
 std::vector<std::string> campaign_arguments(const std::vector<std::string>& words);
 
+/// The version and commit. Where these do not say what code runs, also a checksum of the program.
+std::string journal_build();
+
 /// `header` with this build and these stories.
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories);
 
@@ -44,7 +47,7 @@ private:
     std::uint64_t story_;
 };
 
-/// Says that the shard continues an earlier run, if it does.
+/// Says that the shard continues an earlier run, or has nothing left to do.
 void tell_of_journal(const JournalFile& file, Streams& streams);
 
 /// Completes the journal unless a signal has come, and says how far the shard is. `broken` has the

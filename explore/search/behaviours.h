@@ -13,8 +13,8 @@ namespace redeliver::scenarios {
 /// the trials, so the counts of threads and shards add up to that of one loop.
 class Behaviours {
 public:
-    /// The standard error of an estimate is then at most 0.14 %.
-    static constexpr std::size_t usual_limit = std::size_t{1} << 20;
+    /// The standard error of an estimate is then at most 0.1 %.
+    static constexpr std::size_t usual_limit = std::size_t{1} << 21;
 
     explicit Behaviours(std::size_t limit = usual_limit) : limit_(limit) {}
 

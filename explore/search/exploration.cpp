@@ -41,7 +41,7 @@ public:
           sum_(story, strategy),
           unwritten_(story, strategy) {
         if (options.journal == nullptr) return;
-        options.journal->read([this](JournalEntry& entry) { sum_.pass(entry); });
+        options.journal->read([this](JournalEntry& entry) { add_to_sum(entry); });
         next_to_count_ = options.journal->next_block();
         stride_ = options.journal->stride();
     }
@@ -49,6 +49,9 @@ public:
     Exploration run() {
         try {
             while (!is_out_of_time() && run_batch()) {}
+            // Fewer attempts than the command asks for might pass.
+            if (options_.journal && options_.journal->is_merge() && tried() != taken_)
+                throw BadJournalEntry();
         } catch (const Interrupted&) {}  // The batches before that one count.
         count_last_batch();
         write_journal();
@@ -171,14 +174,18 @@ private:
         });
     }
 
+    void add_to_sum(JournalEntry& entry) {
+        sum_.pass(entry);
+        if (!options_.journal->is_merge()) sum_.behaviours = Behaviours();
+    }
+
     void write_journal() {
         if (unwritten_.counts.tried == 0) return;
-        unwritten_.behaviours.thin_to(sum_.behaviours.weight());
         JournalEntry entry;
         unwritten_.pass(entry);
         unwritten_ = AttemptCounts(story_, strategy_);
         JournalEntry written(entry.numbers());
-        sum_.pass(written);
+        add_to_sum(written);
         options_.journal->append(entry, unwritten_end_);
     }
 

@@ -57,6 +57,8 @@ public:
 
     virtual std::uint64_t next_block() const = 0;
     virtual std::uint64_t stride() const = 0;
+    /// Only a merge counts distinct behaviours. A shard forgets them, so its memory does not grow.
+    bool is_merge() const { return next_block() == no_block; }
     virtual void read(const std::function<void(JournalEntry&)>& add) = 0;
     /// Whether it is time to append. Not every block gets an entry, so that the file stays small.
     virtual bool is_due() const = 0;

@@ -66,6 +66,7 @@ public:
         journal->read([this](JournalEntry& entry) {
             SeedCounts recorded(scenario_);
             recorded.pass(entry);
+            if (!journal_->is_merge()) recorded.behaviours = Behaviours();
             sum_.add(recorded);
         });
     }
@@ -94,10 +95,10 @@ public:
 private:
     void write() {
         if (unwritten_.seeds == 0) return;
-        sum_.add(unwritten_);
-        unwritten_.behaviours.thin_to(sum_.behaviours.weight());
         JournalEntry entry;
         unwritten_.pass(entry);
+        unwritten_.behaviours = Behaviours();
+        sum_.add(unwritten_);
         unwritten_ = SeedCounts(scenario_);
         journal_->append(entry, next_block_);
     }

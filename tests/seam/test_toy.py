@@ -1,9 +1,11 @@
 """A broker and a system that the project does not know go through every command."""
 
 import json
+import shutil
+import subprocess
 import unittest
 
-from program import ProgramTest
+from program import PROGRAM, ProgramTest
 
 MISTAKE = "leader-acknowledges"
 REPAIR = "majority-acknowledges"
@@ -26,6 +28,19 @@ class Toy(ProgramTest):
         self.assertEqual([each["name"] for each in one], ["toy", MISTAKE, REPAIR])
         two = self.json(0, "run", "--jobs", "2")["stories"]
         self.assertEqual([each["fingerprint"] for each in one], [each["fingerprint"] for each in two])
+
+    def test_shards_merge_only_with_the_program_that_ran_them(self):
+        for shard in ("1/2", "2/2"):
+            self.call(0, "run", MISTAKE, "--shard", shard, "--out", "shards")
+        self.assertEqual(self.json(0, "merge", "shards"), self.json(0, "run", MISTAKE))
+        rebuilt = shutil.copy(PROGRAM, self.folder / "rebuilt")
+        with rebuilt.open("ab") as file:
+            file.write(b"other code")
+        done = subprocess.run(
+            [rebuilt, "merge", "shards"], cwd=self.folder, capture_output=True, text=True, check=False
+        )
+        self.assertEqual(done.returncode, 64)
+        self.assertIn("merge with that build", done.stderr)
 
     def test_run_checks_the_total_and_the_twin(self):
         self.assertIn("found 3", self.call(1, "run", REPAIR, "--set", "expect.totals.payments=4"))
