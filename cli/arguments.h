@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/bench.h"
+#include "cli/command_info.h"
 #include "cli/explain.h"
 #include "cli/explore.h"
 #include "cli/grade.h"
@@ -26,7 +27,11 @@ namespace redeliver::cli {
 struct VersionOptions {
     Format format = Format::text;
 };
-/// Somebody asked for help: print it.
+struct ShellFilesOptions {
+    ProgramInfo program;
+    std::string folder;
+};
+/// The help, a completion script or the completions of a word: print it.
 struct HelpWanted {
     std::string text;
 };
@@ -39,7 +44,7 @@ using Command =
     std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
                  ExplainOptions, ExploreOptions, MergeOptions, ReportOptions, BenchOptions,
                  ServeOptions, SweepOptions, TestOptions, LessonOptions, CourseOptions,
-                 GradeOptions, VersionOptions, HelpWanted, NothingWanted>;
+                 GradeOptions, VersionOptions, ShellFilesOptions, HelpWanted, NothingWanted>;
 
 /// What the arguments ask for. Throws UsageError.
 Command parse_arguments(int argc, const char* const* argv);

@@ -12,6 +12,7 @@
 #include "cli/errors.h"
 #include "cli/interruption.h"
 #include "cli/output.h"
+#include "cli/shell/scripts.h"
 #include "cli/terminal.h"
 #include "explore/trial/trial.h"
 #include "reports/text/words.h"
@@ -65,6 +66,10 @@ struct CarryOut {
     ExitCode operator()(const GradeOptions& options) const { return grade(options, streams); }
     ExitCode operator()(const VersionOptions& options) const {
         return version(options.format, streams.out);
+    }
+    ExitCode operator()(const ShellFilesOptions& options) const {
+        shell::write_shell_files(options.program, options.folder);
+        return ExitCode::as_expected;
     }
     ExitCode operator()(const HelpWanted& wanted) const {
         streams.out.print(wanted.text);

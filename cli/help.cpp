@@ -4,7 +4,7 @@ namespace redeliver::cli::help {
 
 const std::string_view program =
     "redeliver tests whether queue workers lose a message, or process it twice, under faults.\n"
-    "It tests your real worker, or simulates gateways, a Redis stream, workers and a database.\n"
+    "It tests your real worker, or simulates whole systems with brokers, workers and databases.\n"
     "\n"
     "A story is a scenario file, a trial is one simulation of it, and a promise is a property\n"
     "that must hold. The same story and seed always give the same trial.";
@@ -15,7 +15,7 @@ const std::string_view after_program = R"(Begin with:
   redeliver course --out course
       write the course on at-least-once delivery, course/index.html
   redeliver list
-      list the included stories
+      list the included systems and their stories
   redeliver run
       run them all, and explain each unexpected result
   redeliver replay crash-before-xack --seed 7
@@ -36,6 +36,8 @@ const std::string_view after_program = R"(Begin with:
       try every kind of fault at every step of the protocol, one at a time
   redeliver sweep standard --vary worker.idle_threshold=30s..10m
       compare the values of a setting
+  redeliver merge shards
+      combine a search that 'run' or 'explore' split over machines with --shard I/N --out shards
   redeliver serve --port 6380
       run the broker for a real client: redis-cli -p 6380 XADD chat '*' user ada
 
@@ -51,7 +53,8 @@ Read on: docs/start.md explains the timeline and how to write your own story.
 Run 'redeliver <command> --help' for help with a command.)";
 
 const std::string_view after_list = R"(Examples:
-  redeliver list                the stories that come with redeliver
+  redeliver list                the included systems, and some stories of each
+  redeliver list orders         all stories of one system
   redeliver list --promises     the promises that a story can expect to hold or to break
   redeliver list --paths        the rare paths (coverage points) that a story can require
   redeliver list --faults       the kinds of random fault that a story can use
@@ -80,6 +83,8 @@ Examples:
       run all included stories, except the benchmark 'long'
   redeliver run crash-before-xack mine/story.json --seeds 1000
       run two stories with the seeds 1 to 1,000
+  redeliver run orders
+      run all stories of one system; 'redeliver list' shows the systems
   redeliver run stories/ findings/standard/31/case.json
       run every story in a folder, and the trial that a case file stores
   redeliver run standard --set worker.idle_threshold=5s --out findings
@@ -99,20 +104,22 @@ Files in the --out folder:
 
 Ctrl-C stops the run and prints the results so far. A second Ctrl-C exits at once.
 
-Columns: the number of seeds; the messages that were lost, answered twice and processed again; the
-median and 99th percentile of the time to a reply; the outcome.)";
+Columns: the number of seeds; the messages that were lost, that took effect twice, and that were
+processed again; the median and 99th percentile of the time until a message takes effect; the
+outcome. The effect depends on the system: a reply, a charge or a finished job.)";
 
 const std::string_view after_sweep =
     R"(Runs the same seeds with every combination of the values, and prints a row for each.
 
 Columns, and their names in conditions:
   lost, twice, redone      lost, answered_twice, worked_twice: numbers of messages, over all seeds
-  p50, p99                 wait_p50, wait_p99: the median and 99th percentile of the time to a
-                           reply; an unanswered message counts as an infinite wait
+  p50, p99                 wait_p50, wait_p99: the median and 99th percentile of the time until a
+                           message takes effect; a lost message counts as an infinite wait
   recovery                 recovery: how long the messages of a crashed worker wait until work on
                            them resumes (99th percentile)
-  backlog                  backlog: the peak number of unread or unacknowledged entries
-  stream                   stream_length: the peak length of the stream
+  backlog                  backlog: the peak number of unread or unacknowledged messages
+  stream                   stream_length: the peak length of the longest stream, topic or
+                           queue, including acknowledged messages
   drain                    drain: the time from the last new message until the backlog is gone
 
 If the backlog reaches 10 messages, a plot below the table shows it over time (the lag).
@@ -129,6 +136,8 @@ Examples:
       try six combinations; swept/sweep.svg shows the cost of faster recovery
   redeliver sweep mine.json --vary worker.idle_threshold=30s..10m --want 'answered_twice=0, wait_p99<2m'
       recommend a value that meets both conditions
+  redeliver sweep delays-under-crashes --vary mechanism=redis,table --per-message requests
+      compare two designs; 'redeliver list delays --settings' shows the settings of this system
 
 Exit codes: 0 done, and a combination meets the conditions, if any; 1 no combination meets them.
 Ctrl-C stops the sweep and keeps the results so far.)";
@@ -339,5 +348,14 @@ Exit codes: 0 every planned fault fired and nothing broke; 1 a violation was con
 2 inconclusive, because something essential was not tested; 64 the command cannot be tested.
 
 The manual is docs/real-workers.md.)";
+
+const std::string_view after_completion =
+    R"text(Tab then completes commands, options, files, and the names of stories, settings and faults. The
+script asks the program for them, so it needs no update when you upgrade.
+
+Add the line for your shell to its start-up file. In zsh, put it after compinit:
+  ~/.bashrc                   eval "$({0} completion bash)"
+  ~/.zshrc                    eval "$({0} completion zsh)"
+  ~/.config/fish/config.fish  {0} completion fish | source)text";
 
 }  // namespace redeliver::cli::help

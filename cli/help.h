@@ -22,5 +22,7 @@ extern const std::string_view after_report;
 extern const std::string_view after_bench;
 extern const std::string_view after_serve;
 extern const std::string_view after_test;
+/// `{0}` stands for the name of the program.
+extern const std::string_view after_completion;
 
 }  // namespace redeliver::cli::help

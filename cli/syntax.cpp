@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <filesystem>
 #include <functional>
 
 #include "cli/errors.h"
@@ -54,6 +55,23 @@ std::string extras_text(const CLI::App& command) {
         message = extras_text(used.empty() ? program : *used.front());
     std::ranges::replace(message, '\n', ' ');
     throw UsageError(fmt::format("{} (see {}{} --help)", message, program_name(), command));
+}
+
+OptionInfo option_info(const CLI::App& command, const CLI::Option& option) {
+    OptionInfo info{.name = option.get_name(),
+                    .placeholder = option.get_expected_max() == 0 ? "" : option.get_type_name(),
+                    .description = option.get_description(),
+                    .is_required = option.get_required(),
+                    .is_repeatable = option.get_expected_max() > 1,
+                    .delimiter = option.get_delimiter()};
+    // CLI11 orders these two sets by address, which can differ from run to run.
+    for (const CLI::Option* const other : command.get_options()) {
+        if (std::ranges::count(option.get_needs(), other) > 0)
+            info.needs.push_back(other->get_name());
+        if (std::ranges::count(option.get_excludes(), other) > 0)
+            info.excludes.push_back(other->get_name());
+    }
+    return info;
 }
 
 }  // namespace
@@ -134,6 +152,25 @@ Syntax ProgramSyntax::command(const char* name, const char* says) {
 }
 
 std::string ProgramSyntax::help() const { return program_->help(); }
+
+ProgramInfo ProgramSyntax::info() const {
+    const CLI::App& program = *program_;
+    ProgramInfo info{.name = std::filesystem::path(program.get_name()).filename().string(),
+                     .purpose = program.get_description(),
+                     .details = program.get_footer()};
+    const auto is_shown = [](const CLI::App* command) { return !command->get_group().empty(); };
+    for (const CLI::App* const command : program.get_subcommands(is_shown)) {
+        CommandInfo each{.name = command->get_name(),
+                         .summary = command->get_description(),
+                         .details = command->get_footer()};
+        for (const CLI::Option* const option : command->get_options())
+            if (option != command->get_help_ptr())
+                (option->get_positional() ? each.arguments : each.options)
+                    .push_back(option_info(*command, *option));
+        info.commands.push_back(std::move(each));
+    }
+    return info;
+}
 
 std::optional<std::string> ProgramSyntax::parse(std::vector<std::string> words) {
     std::ranges::reverse(words);  // As CLI11 wants them.

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/command_info.h"
+
 /// What can be typed, and how it reads in the help. CLI11 does the work behind this, in syntax.cpp
 /// alone: it takes longer to compile than everything else here together.
 namespace CLI {
@@ -68,6 +70,7 @@ public:
     Syntax command(const char* name, const char* says);
 
     std::string help() const;
+    ProgramInfo info() const;
     /// Fills the variables. Where help is asked for, that is the answer. Throws UsageError.
     std::optional<std::string> parse(std::vector<std::string> words);
 

@@ -13,6 +13,11 @@ foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns)
         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:redeliver>)
 endforeach()
 
+foreach(program IN ITEMS redeliver toy)
+    add_test(NAME Seam.ShellFiles.${program}
+        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shell_files.py $<TARGET_FILE:${program}>)
+endforeach()
+
 # Systems that once got wrong verdicts.
 add_executable(wrong_verdicts verdicts/systems.cpp)
 target_link_libraries(wrong_verdicts PRIVATE redeliver::own)

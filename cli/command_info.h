@@ -1,0 +1,35 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+/// The option definitions as plain data. Man pages and completions are generated from it.
+namespace redeliver::cli {
+
+struct OptionInfo {
+    std::string name = {};         ///< `--out`, or a name without dashes for an argument.
+    std::string placeholder = {};  ///< `DIR`. Empty for a flag.
+    std::string description = {};
+    bool is_required = false;
+    bool is_repeatable = false;
+    char delimiter = 0;  ///< Separates several values in one word, unless it is 0.
+    std::vector<std::string> needs = {};
+    std::vector<std::string> excludes = {};
+};
+
+struct CommandInfo {
+    std::string name = {};
+    std::string summary = {};
+    std::string details = {};  ///< What the help prints below the options.
+    std::vector<OptionInfo> arguments = {};
+    std::vector<OptionInfo> options = {};
+};
+
+struct ProgramInfo {
+    std::string name = {};  ///< Without a folder.
+    std::string purpose = {};
+    std::string details = {};
+    std::vector<CommandInfo> commands = {};  ///< Without the hidden ones.
+};
+
+}  // namespace redeliver::cli
