@@ -25,8 +25,10 @@ def python_with_wheel() -> str:
     # A virtual environment or pyenv hides Debian's python3-wheel.
     for python in filter(shutil.which, (sys.executable, "/usr/bin/python3")):
         if subprocess.run([python, "-m", "wheel", "version"], capture_output=True).returncode == 0:
-            return python
-    fail("the Python package 'wheel' is missing; install it with: apt-get install python3-wheel")
+            break
+    else:
+        fail("the Python package 'wheel' is missing; install it with: apt-get install python3-wheel")
+    return python
 
 
 def write_metadata(inputs: Inputs, folder: Path) -> None:
