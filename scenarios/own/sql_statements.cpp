@@ -4,11 +4,13 @@
 #include <array>
 #include <charconv>
 #include <chrono>
+#include <limits>
 #include <optional>
 #include <stdexcept>
 #include <utility>
 
 #include "scenarios/own/sql.h"
+#include "scenarios/own/sql_terms.h"
 #include "scenarios/own/sql_words.h"
 #include "sim/time.h"
 
@@ -41,6 +43,9 @@ std::optional<sim::Duration> interval_in(std::string_view text) {
     if (text.ends_with('s')) text.remove_suffix(1);
     const auto unit = std::ranges::find(interval_units, text, &IntervalUnit::name);
     if (unit == interval_units.end()) return {};
+    // The smallest duration is out of range too, because it cannot be negated.
+    const std::int64_t most = sim::Duration::max() / unit->length;
+    if (amount > most || amount < -most) return {};
     return amount * unit->length;
 }
 
@@ -128,6 +133,14 @@ private:
         return *id;
     }
 
+    /// A statement may write each column only once.
+    database::ColumnId add_new_column(std::vector<database::ColumnId>& written) {
+        const SqlWords::Word found = words_.next();
+        const database::ColumnId id = read_column();
+        if (std::ranges::count(written, id) > 0) words_.refuse(found, "each column once");
+        return written.emplace_back(id);
+    }
+
     std::vector<database::ColumnId> read_columns() {
         std::vector<database::ColumnId> columns;
         do columns.push_back(read_column());
@@ -139,8 +152,7 @@ private:
 
     /// What is compared with, or written to, this column, as the term of this place in a clause.
     database::Term read_term(database::ColumnId id, Binding::Clause clause, std::size_t place) {
-        if (words_.skip({"now", "(", ")"}) || words_.skip("current_timestamp"))
-            return database::now(read_offset());
+        if (skip_now(words_, table().columns[index(id)])) return database::now(read_offset());
         if (words_.next().kind == SqlWords::Kind::parameter)
             bindings_.push_back({.clause = clause,
                                  .term = place,
@@ -154,15 +166,17 @@ private:
     }
 
     /// `attempts = attempts + 1`, or any other term.
-    database::Assignment read_assignment(std::size_t place) {
-        const database::ColumnId id = read_column();
+    database::Assignment read_assignment(database::ColumnId id, std::size_t place) {
         words_.expect("=");
         const database::Column& column = table().columns[index(id)];
         if (column.type != database::Type::integer || !words_.skip(column.name))
             return {id, read_term(id, Binding::Clause::set, place)};
         const bool adds = words_.skip("+");
         if (!adds) words_.expect("-");
+        const SqlWords::Word found = words_.next();
         const std::int64_t amount = read_number();
+        if (!adds && amount == std::numeric_limits<std::int64_t>::min())
+            words_.refuse(found, "a number that can be negated");
         return {id, database::plus(adds ? amount : -amount)};
     }
 
@@ -180,6 +194,8 @@ private:
     database::Value read_constant(const database::Column& column) {
         const bool is_negative = words_.skip("-");
         const SqlWords::Word found = words_.take();
+        if (is_negative && found.kind != SqlWords::Kind::number)
+            words_.refuse(found, "a number after '-'");
         switch (found.kind) {
         case SqlWords::Kind::number: return fitting((is_negative ? "-" : "") + found.text, column);
         case SqlWords::Kind::text: return fitting(found.text, column);
@@ -187,7 +203,7 @@ private:
         default: break;
         }
         if (found.text == "null") return nullptr;
-        if (found.text == "true" || found.text == "false") return found.text == "true" ? 1 : 0;
+        if (found.text == "true" || found.text == "false") return boolean_for(found.text, column);
         words_.refuse(found, "a number, a text, $1, now() or null");
     }
 
@@ -255,7 +271,8 @@ private:
             insert.row.push_back(each.usual.value_or(nullptr));
         std::vector<database::ColumnId> columns;
         if (words_.skip("(")) {
-            columns = read_columns();
+            do add_new_column(columns);
+            while (words_.skip(","));
             words_.expect(")");
         } else {
             for (std::size_t column = 0; column < table().columns.size(); ++column)
@@ -340,7 +357,8 @@ private:
     database::Update read_update() {
         database::Update update{.table = read_table(), .where = {}, .set = {}};
         words_.expect("set");
-        do update.set.push_back(read_assignment(update.set.size()));
+        std::vector<database::ColumnId> columns;
+        do update.set.push_back(read_assignment(add_new_column(columns), update.set.size()));
         while (words_.skip(","));
         update.where = read_where();
         return update;

@@ -7,6 +7,7 @@
 
 #include "scenarios/json/printable.h"
 #include "scenarios/own/sql.h"
+#include "scenarios/own/sql_terms.h"
 #include "scenarios/own/sql_words.h"
 #include "sim/ensure.h"
 
@@ -119,12 +120,11 @@ private:
     }
 
     database::Term read_default(const database::Column& column) {
-        if (words_.skip({"now", "(", ")"}) || words_.skip("current_timestamp"))
-            return database::now();
+        if (skip_now(words_, column)) return database::now();
         const SqlWords::Word found = words_.take();
         if (found.kind == SqlWords::Kind::text || found.kind == SqlWords::Kind::number)
             return fitting(found.text, column);
-        if (found.text == "true" || found.text == "false") return found.text == "true" ? 1 : 0;
+        if (found.text == "true" || found.text == "false") return boolean_for(found.text, column);
         if (found.text == "null") return nullptr;
         words_.refuse(found, "now(), a number or a text");
     }

@@ -96,6 +96,7 @@ TEST(Sql, WhatIsNotKnownIsRefusedAndNotTakenForSomethingElse) {
                 HasSubstr("allowed is 'nothing'"));
     EXPECT_THAT(refusal("insert into outbox values ('o-1', 1) on conflict (number) do nothing"),
                 HasSubstr("the columns of the table's key"));
+    EXPECT_THAT(refusal("update orders set customer = -$1", {7}), HasSubstr("a number after '-'"));
     EXPECT_THAT(refusal("select 'o-1"), HasSubstr("without an end"));
     EXPECT_THAT(refusal("update orders set state = $1", {std::string(21, 'x')}),
                 HasSubstr("found a text of 21 letters for state, which takes 20"));
