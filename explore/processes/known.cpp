@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/nearest.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::processes {
 namespace {
@@ -32,8 +33,8 @@ auto take(std::string_view& line, const Infos& infos, Name name, const scenarios
         }
         valid.push_back(each);
     }
-    throw scenarios::BadInput(
-        place, fmt::format("found '{}'{}", line, scenarios::json::advice(line, valid)));
+    throw scenarios::BadInput(place, fmt::format("found '{}'{}", scenarios::printable(line, 200),
+                                                 scenarios::json::advice(line, valid)));
 }
 
 }  // namespace
@@ -55,8 +56,8 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version"; line.starts_with(version)) {
         const std::string_view number = trimmed(line.substr(version.size()));
         if (number != "1" && number != "2")
-            throw scenarios::BadInput(place,
-                                      fmt::format("found version '{}', expected 1 or 2", number));
+            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 or 2",
+                                                         scenarios::printable(number, 60)));
         knows_new_kinds_ = number == "2";
         return;
     }
