@@ -1,0 +1,53 @@
+# The program `fuzz`, which tests/fuzz/run.sh builds with Clang. This is a project of its own: to keep
+# the build short, it compiles only the parsers, and links all other code from the release build.
+cmake_minimum_required(VERSION 3.25)
+project(redeliver_fuzz LANGUAGES CXX)
+
+cmake_path(SET root NORMALIZE ${PROJECT_SOURCE_DIR}/../../)
+set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_EXTENSIONS OFF)
+find_program(CMAKE_CXX_COMPILER_LAUNCHER ccache)
+include_directories(${root})
+add_compile_definitions(_GLIBCXX_ASSERTIONS FMT_SHARED)
+# As in the preset `sanitize`, some checks are left out: they are slow to compile, and the address
+# sanitizer finds the same bugs.
+add_compile_options(-g1 -ffile-prefix-map=${root}= -fsanitize=address,undefined -fno-sanitize-recover=all
+    -fno-sanitize=null,alignment,object-size,pointer-overflow,vptr,function)
+
+# instrument(NAME PATTERN...) compiles these sources as one, with the counters that guide libFuzzer.
+function(instrument name)
+    list(TRANSFORM ARGN PREPEND ${root})
+    file(GLOB sources CONFIGURE_DEPENDS ${ARGN})
+    add_library(${name} OBJECT ${sources})
+    set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+    # The stack's depth depends on address randomisation, so runs with one seed would differ.
+    target_compile_options(${name} PRIVATE -O1 -fsanitize=fuzzer-no-link -fno-sanitize-coverage=stack-depth)
+    set(instrumented ${instrumented} $<TARGET_OBJECTS:${name}> PARENT_SCOPE)
+endfunction()
+
+instrument(amqp model/rabbitmq/wire/*.cpp)
+instrument(csv scenarios/tables/*.cpp)
+instrument(format scenarios/format/*.cpp)
+instrument(http model/http/request_reader.cpp)
+instrument(json scenarios/json/*.cpp)
+instrument(kafka model/kafka/wire/*.cpp)
+instrument(postgres bridge/postgres/postgres_*.cpp)
+instrument(resp model/redis/resp/*.cpp)
+instrument(resp_steps model/redis/wire/*.cpp)
+instrument(sql scenarios/own/sql_*.cpp)
+instrument(sqs model/sqs/wire/*.cpp)
+instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/older_traces.cpp)
+instrument(workers explore/processes/case.cpp explore/processes/decoding.cpp explore/processes/known.cpp
+    explore/processes/statements.cpp)
+
+file(GLOB_RECURSE release_libraries ${root}build/release/libredeliver_*.a)
+list(JOIN release_libraries , release_libraries)
+
+add_executable(fuzz conversation.cpp file_targets.cpp main.cpp wire_targets.cpp)
+target_compile_options(fuzz PRIVATE -O1 -Wall -Wextra -Wshadow -Wconversion)
+set_target_properties(fuzz PROPERTIES UNITY_BUILD ON)
+target_sources(fuzz PRIVATE ${instrumented})
+# The release libraries have the parsers too. The linker takes the first definition, which is ours.
+target_link_options(fuzz PRIVATE -fsanitize=fuzzer,address,undefined
+    LINKER:--allow-multiple-definition)
+target_link_libraries(fuzz PRIVATE $<LINK_GROUP:RESCAN,${release_libraries}> boost_context fmt lz4 snappy z zstd)

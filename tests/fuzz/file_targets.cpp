@@ -1,0 +1,148 @@
+// The targets for what users write, and for files that the program writes and reads again.
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+#include <typeinfo>
+
+#include "explore/processes/case.h"
+#include "explore/processes/known.h"
+#include "explore/processes/statements.h"
+#include "model/database/statements/sql.h"
+#include "model/database/statements/statement_check.h"
+#include "reports/exports/exports.h"
+#include "reports/trace/trace.h"
+#include "scenarios/format/codec.h"
+#include "scenarios/own/sql.h"
+#include "scenarios/tables/column.h"
+#include "tests/fuzz/target.h"
+
+namespace redeliver::fuzz {
+namespace {
+
+/// Nothing if the reader refuses the input.
+template <typename Read>
+auto unless_refused(const Read& read) -> std::optional<decltype(read())> {
+    try {
+        return read();
+    } catch (const scenarios::BadInput& refusal) {
+        require(std::ranges::none_of(std::string_view(refusal.what()),
+                                     [](unsigned char c) { return c < ' '; }),
+                "a refusal is one line without control characters");
+        return {};
+    }
+}
+
+template <typename Read, typename Write>
+auto round_trip(std::string_view input, const Read& read, const Write& write) {
+    auto value = unless_refused([&] { return read(input); });
+    if (value) {
+        const std::string written = write(*value);
+        require(write(read(written)) == written, "what was written is read as the same value");
+    }
+    return value;
+}
+
+bool fuzz_story(std::string_view input) {
+    const auto any_table = [](const std::string&) { return "seconds\n1\n2.5\n"; };
+    const auto read = [&](std::string_view text) {
+        return scenarios::read_scenario(text, "story.json", any_table);
+    };
+    return round_trip(input, read, scenarios::write_scenario).has_value();
+}
+
+bool fuzz_case(std::string_view input) {
+    const auto read = [](std::string_view text) { return scenarios::read_case(text, "case.json"); };
+    return round_trip(input, read, scenarios::write_case).has_value();
+}
+
+/// The two kinds of file that `redeliver test` writes: cases and `--accept` files.
+bool fuzz_worker_case(std::string_view input) {
+    const auto read = [](std::string_view text) { return processes::read_case(text, "case.json"); };
+    const auto read_accepted = [](std::string_view text) {
+        return processes::KnownBreaches(text, "accept.txt");
+    };
+    const auto write_accepted = [](const processes::KnownBreaches& known) { return known.text(); };
+    return round_trip(input, read, processes::write_case) ||
+           round_trip(input, read_accepted, write_accepted);
+}
+
+bool fuzz_trace(std::string_view input) {
+    const auto read = [](std::string_view text) {
+        return reports::read_trace(text, "trace.jsonl");
+    };
+    const auto trace = round_trip(input, read, reports::write_trace);
+    if (!trace) return false;
+    // The exports trust the reader to have checked the references between steps, nodes and rows.
+    for (const reports::Export& format : reports::exports()) format.render(*trace);
+    return true;
+}
+
+/// The first line is the story's choice of a column and a unit: `duration,ms`.
+bool fuzz_csv(std::string_view input) {
+    namespace tables = scenarios::tables;
+    const std::string choice(input.substr(0, input.find('\n')));
+    const std::size_t comma = std::min(choice.find(','), choice.size());
+    const tables::Column column{choice.substr(0, comma),
+                                choice.substr(std::min(comma + 1, choice.size()))};
+    const std::string text(input.substr(std::min(choice.size() + 1, input.size())));
+    const std::string file = "table.csv";
+    // Far below the program's limit, so that a column of counts does not slow the fuzzer down.
+    constexpr std::size_t most_rows = 10'000;
+    const auto lengths =
+        unless_refused([&] { return lengths_in(tables::Csv(text, file), column, file); });
+    const auto instants = unless_refused(
+        [&] { return instants_in(tables::Csv(text, file, most_rows), column, file, most_rows); });
+    const auto is_negative = [](sim::Duration each) { return each.count() < 0; };
+    if (lengths) require(std::ranges::none_of(*lengths, is_negative), "no length is negative");
+    if (instants)
+        require(std::ranges::is_sorted(*instants) && std::ranges::none_of(*instants, is_negative),
+                "instants ascend from the first");
+    return lengths || instants;
+}
+
+constexpr std::string_view default_tables = R"(
+    CREATE TABLE orders (
+        id text PRIMARY KEY, customer bigint NOT NULL, state varchar(20) DEFAULT 'new',
+        attempts integer DEFAULT 0, changed_at timestamptz DEFAULT now(), note text);
+    CREATE TABLE outbox (order_id text, number int, UNIQUE (order_id, number)))";
+
+/// One statement. CREATE statements and an empty line before it replace the default tables.
+bool fuzz_sql(std::string_view input) try {
+    processes::statement_name(input);
+    processes::is_query(input);
+    const std::size_t gap = input.find("\n\n");
+    const bool has_tables = gap != std::string_view::npos;
+    const std::string_view statement = has_tables ? input.substr(gap) : input;
+    static const own::Tables defaults = own::read_tables(default_tables);
+    const own::Tables tables = has_tables ? own::read_tables(input.substr(0, gap)) : defaults;
+    const std::array<model::database::Value, 5> parameters = {"o-1", 7, "12", nullptr, "1 day"};
+    own::parameter_count(statement);
+    own::Query query = own::read_query(tables, statement, parameters);
+    ensure_fits(tables.schema, query.statement);
+    const std::string written = sql(tables.schema, query.statement);
+    if (query.bindings) own::rebind(query, tables, parameters);
+    require(sql(tables.schema, query.statement) == written,
+            "binding the same parameters again changes nothing");
+    return true;
+} catch (const std::logic_error& error) {
+    // Its subclasses, such as std::out_of_range, are bugs.
+    if (typeid(error) != typeid(std::logic_error) ||
+        !std::string_view(error.what()).starts_with("SQL: "))
+        throw;
+    return false;
+}
+
+}  // namespace
+
+std::vector<Target> file_targets() {
+    return {{"sql", Input::text, fuzz_sql},
+            {"csv", Input::text, fuzz_csv},
+            {"story", Input::text, fuzz_story},
+            {"case", Input::text, fuzz_case},
+            {"worker-case", Input::text, fuzz_worker_case},
+            {"trace", Input::text, fuzz_trace}};
+}
+
+}  // namespace redeliver::fuzz

@@ -1,0 +1,163 @@
+// The targets for what real workers and their database send. None of them opens a socket.
+
+#include "bridge/http/schema_registry.h"
+#include "bridge/http/stub.h"
+#include "bridge/postgres/postgres_answers.h"
+#include "bridge/postgres/postgres_reader.h"
+#include "model/kafka/wire/batch.h"
+#include "model/kafka/wire/bytes.h"
+#include "model/kafka/wire/protocol.h"
+#include "model/rabbitmq/wire/protocol.h"
+#include "model/redis/wire/built_in_backend.h"
+#include "model/redis/wire/protocol.h"
+#include "model/sqs/wire/protocol.h"
+#include "tests/fuzz/conversation.h"
+#include "tests/fuzz/target.h"
+
+namespace redeliver::fuzz {
+namespace {
+
+namespace kafka = model::kafka::wire;
+
+/// Overwrites four bytes, most significant first.
+void set_number(std::string& bytes, std::size_t at, std::size_t number) {
+    for (std::size_t index = 0; index < 4; ++index)
+        bytes[at + index] = static_cast<char>(number >> (24 - 8 * index));
+}
+
+// Positions in the header of a record batch.
+constexpr std::size_t batch_length_at = 8;
+constexpr std::size_t batch_epoch_at = 12;
+constexpr std::size_t batch_format_at = 16;
+constexpr std::size_t batch_checksum_at = 17;
+constexpr std::size_t batch_attributes_at = 21;
+
+void repair_checksum(std::string& bytes, std::size_t batch, std::size_t size) {
+    const std::string checked =
+        bytes.substr(batch + batch_attributes_at, size - batch_attributes_at);
+    set_number(bytes, batch + batch_checksum_at, kafka::crc32c(checked));
+}
+
+void repair_kafka_frame(std::string& frame) {
+    if (frame.size() < 6) return;
+    set_number(frame, 0, frame.size() - 4);
+    const bool is_produce = frame[4] == 0 && frame[5] == 0;
+    for (std::size_t at = 0; is_produce && at + batch_attributes_at <= frame.size(); ++at) {
+        if (frame[at + batch_format_at] != 2 ||
+            !frame.substr(at, 8).ends_with(std::string(8, '\0')))
+            continue;
+        const auto size =
+            batch_epoch_at +
+            static_cast<std::uint32_t>(
+                kafka::ByteReader(std::string_view(frame).substr(at + batch_length_at)).integer(4));
+        if (size >= batch_attributes_at && size <= frame.size() - at)
+            repair_checksum(frame, at, size);
+    }
+}
+
+void repair_amqp_frame(std::string& frame) {
+    if (frame.size() < 8 || frame.starts_with("AMQP")) return;
+    set_number(frame, 3, frame.size() - 8);
+    frame.back() = '\xce';
+}
+
+void repair_postgres_message(std::string& message) {
+    if (message.size() < 5) return;
+    // Start-up messages have no type, so they begin with the high byte of their length.
+    const std::size_t at = message.front() == 0 ? 0 : 1;
+    set_number(message, at, message.size() - at);
+}
+
+void repair_content_length(std::string& request) {
+    constexpr std::string_view field = "Content-Length: ";
+    const std::size_t end = request.find("\r\n\r\n");
+    const std::size_t found = request.find(field);
+    if (end == std::string::npos || found > end) return;
+    const std::size_t value = found + field.size();
+    request.replace(value, request.find('\r', value) - value,
+                    std::to_string(request.size() - end - 4));
+}
+
+bool fuzz_resp(std::string_view input) {
+    model::redis::wire::RedisProtocol redis(model::redis::wire::built_in_backend(), {});
+    return converse(redis, input, nullptr);
+}
+
+bool fuzz_kafka(std::string_view input) {
+    return converse(*kafka::kafka_protocol({{"orders", 2}}), input, repair_kafka_frame);
+}
+
+bool fuzz_kafka_batch(std::string_view input) {
+    std::string bytes(input);
+    if (bytes.size() >= batch_attributes_at) {
+        set_number(bytes, batch_length_at, bytes.size() - batch_epoch_at);
+        repair_checksum(bytes, 0, bytes.size());
+    }
+    kafka::WireBatch batch;
+    try {
+        batch = kafka::read_batch(bytes);
+    } catch (const kafka::Malformed&) {
+        return false;
+    }
+    require(kafka::read_batch(kafka::write_batch(batch)).records == batch.records,
+            "a batch keeps its records when it is written and read again");
+    return true;
+}
+
+/// The first client's number chooses between `redeliver test` and `redeliver serve`.
+bool is_for_test(std::string_view input) { return input.size() < 4 || input[3] % 2 == 0; }
+
+bool fuzz_amqp(std::string_view input) {
+    const auto broker = model::rabbitmq::wire::rabbitmq_protocol(
+        {.queues = {"orders"}, .is_test = is_for_test(input)});
+    return converse(*broker, input, repair_amqp_frame);
+}
+
+bool fuzz_sqs(std::string_view input) {
+    const auto broker =
+        model::sqs::wire::sqs_protocol({.queues = {"orders"}, .is_test = is_for_test(input)});
+    return converse(*broker, input, repair_content_length);
+}
+
+bool fuzz_http(std::string_view input) {
+    converse(*bridge::schema_registry(), input, repair_content_length);
+    return converse(*bridge::http_stub(), input, repair_content_length);
+}
+
+/// Both directions of one connection through the proxy. Client 1 is the database server.
+bool fuzz_postgres(std::string_view input) try {
+    bridge::PostgresReader reader;
+    bridge::PostgresAnswers answers;
+    bool has_result = false;
+    for (const Turn& turn : turns_in(input)) {
+        const std::string message = frame_of(turn, repair_postgres_message);
+        const std::size_t half = message.size() / 2;
+        for (const std::string& part : {message.substr(0, half), message.substr(half)}) {
+            if (turn.client == 1) {
+                answers.feed(part);
+                if (answers.is_complete()) has_result |= !answers.take_result().content.empty();
+                continue;
+            }
+            reader.feed(part);
+            while (const auto batch = reader.next()) answers.expect(batch->bytes);
+            reader.take_greeting();
+        }
+    }
+    return has_result;
+} catch (const model::ProtocolViolation&) {
+    return false;
+}
+
+}  // namespace
+
+std::vector<Target> wire_targets() {
+    return {{"resp", Input::text, fuzz_resp},
+            {"kafka", Input::binary, fuzz_kafka},
+            {"kafka-batch", Input::binary, fuzz_kafka_batch},
+            {"amqp", Input::binary, fuzz_amqp},
+            {"sqs", Input::text, fuzz_sqs},
+            {"http", Input::text, fuzz_http},
+            {"postgres", Input::binary, fuzz_postgres}};
+}
+
+}  // namespace redeliver::fuzz
