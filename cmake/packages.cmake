@@ -1,9 +1,11 @@
-# What `./dev package` gives away: an archive and a Debian package with one program that needs nothing
-# else on a Linux of the same processor. Both are made by cpack, from cmake/package/kinds.cmake.
+# The program of the packages: it needs nothing else on a Linux with the same processor.
+# packaging/build.sh packs it.
 
 add_executable(redeliver_static EXCLUDE_FROM_ALL cli/main.cpp cmake/package/fmt.cpp)
 target_include_directories(redeliver_static PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_options(redeliver_static PRIVATE -static -s)
+# packaging/notices.py reads from the dependency file which libraries are linked in.
+target_link_options(redeliver_static PRIVATE -static -s
+    LINKER:--dependency-file=${PROJECT_BINARY_DIR}/redeliver_static.inputs)
 
 # The layers by their files: as targets they would bring the shared libraries that they are used with.
 set(archives)
@@ -31,24 +33,3 @@ if(REDELIVER_PROFILE)
     endforeach()
     target_link_options(redeliver_static PRIVATE ${${REDELIVER_PROFILE}} -fno-pic)
 endif()
-
-# install_packaged(<component> <folder of the program> <folder of what there is to read>)
-function(install_packaged component programs texts)
-    install(PROGRAMS $<TARGET_FILE:redeliver_static> RENAME redeliver DESTINATION ${programs}
-        COMPONENT ${component} EXCLUDE_FROM_ALL)
-    install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/cmake/package/mine.json
-        DESTINATION ${texts} COMPONENT ${component} EXCLUDE_FROM_ALL)
-    install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${texts}
-        COMPONENT ${component} EXCLUDE_FROM_ALL)
-endfunction()
-install_packaged(archive . .)
-install_packaged(debian bin share/doc/redeliver)
-
-set(CPACK_PACKAGE_CONTACT "the developers of redeliver")
-string(TOLOWER "${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR}" machine)
-set(CPACK_PACKAGE_FILE_NAME ${PROJECT_NAME}-${PROJECT_VERSION}-${machine})
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-set(CPACK_PROJECT_CONFIG_FILE ${PROJECT_SOURCE_DIR}/cmake/package/kinds.cmake)
-set(CPACK_GENERATOR TGZ DEB)
-include(CPack)

@@ -1,64 +1,64 @@
 #!/usr/bin/env bash
-# Uses both packages of `./dev package` as a machine does that never saw the clone: in a root folder that
-# holds nothing else, so that a program that needs a shared library does not even start there.
+# The short test of the packages, which CI runs after `./dev package --quick`. It needs root.
+# tests/packages/judge.sh is the long test.
 #
 #   tests/package_runs.sh [PACKAGE_FOLDER]
 set -euo pipefail
 packages=$(realpath "${1:-${BASH_SOURCE[0]%/*}/../build/package}")
+# shellcheck source=tests/packages/clean_root.sh
+source "${BASH_SOURCE[0]%/*}/packages/clean_root.sh"
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# These take as long as all the rest, so they run beside it.
+{
+    "$clone/tests/packages/python/check.sh" "$packages" --short &&
+        "$clone/tests/packages/npm/check.sh" "$packages" --short
+} >"$work/helpers.log" 2>&1 &
+helpers=$!
 
-fail() {
-    echo "$0: $*" >&2
-    exit 1
-}
+echo "=== $archive.tar.gz"
+tar --extract --file "$packages/$archive.tar.gz" --directory "$work"
+# This root has no C library, so only a static program starts in it.
+quietly chroot "$work/$archive" /redeliver run /mine.json
+check_notices "$work/$archive/NOTICES"
 
-# only_file PATTERN: what it matches, which has to be one file.
-only_file() {
-    local found
-    mapfile -t found < <(compgen -G "$packages/$1")
-    [[ ${#found[@]} == 1 ]] || fail "$packages holds ${#found[@]} files like $1, not one"
-    echo "${found[0]}"
-}
+echo "=== $deb"
+new_root python
+quietly as_root dpkg --install "/packages/$deb"
+check_notices "$root/usr/share/doc/redeliver/copyright"
+for file in man/man1/redeliver{,-test}.1.gz bash-completion/completions/redeliver \
+    zsh/vendor-completions/_redeliver fish/vendor_completions.d/redeliver.fish redeliver/docs/install.md; do
+    [[ -s $root/usr/share/$file ]] || fail "$deb does not install /usr/share/$file"
+done
+use_package /usr/bin /usr/share/redeliver/examples
+quietly as_root dpkg --purge redeliver
+left=$(find "$root/usr" -iname '*redeliver*')
+[[ -z $left ]] || fail "removing $deb leaves $left"
 
-# A user without root gets one in a namespace of their own.
-become_root=()
-[[ $(id -u) == 0 ]] || become_root=(unshare --map-root-user)
+echo "=== $dev_deb"
+dpkg-deb --contents "$packages/$dev_deb" >"$work/contents"
+for file in include/redeliver/redeliver.h libredeliver_own.a cmake/redeliver/redeliverConfig.cmake; do
+    grep --quiet "/$file\$" "$work/contents" || fail "$dev_deb has no $file"
+done
 
-# use ROOT PROGRAM STORY: both as they are called inside of ROOT.
-use() {
-    inside() { env --ignore-environment "${become_root[@]}" "$(command -v chroot)" "$root" "$@"; }
-    local root=$1 program=$2 story=$3 said status=0
-    said=$(inside "$program" --version)
-    [[ $said == "redeliver $version "* ]] || fail "the package of $version says: $said"
-
-    inside "$program" run "$story"
-    # Without any guard the second worker answers again.
-    said=$(inside "$program" run "$story" --out /found --set worker.short_circuit=always_work \
-        --set worker.status_changes=unconditional --set database.unique_reply=absent) || status=$?
-    [[ $status == 1 ]] || fail "a broken promise ends with $status: $said"
-    said=$(inside "$program" replay /found/mine/1/case.json) || status=$?
-    [[ $status == 1 && $said == *"same fingerprint as recorded"* ]] ||
-        fail "the replay of its case ends with $status: ${said##*$'\n'}"
-}
-
-archive=$(only_file 'redeliver-*-linux-*.tar.gz')
-version=${archive##*/redeliver-}
-version=${version%%-*}
-echo "=== $archive"
-tar -xzf "$archive" -C "$work"
-mv "$work/$(basename "$archive" .tar.gz)" "$work/archive"
-use "$work/archive" /redeliver /mine.json
-
-if command -v dpkg >/dev/null; then
-    package=$(only_file 'redeliver_*.deb')
-    echo "=== $package"
-    mkdir -p "$work"/debian/var/lib/dpkg/{info,updates}
-    touch "$work/debian/var/lib/dpkg/status"
-    manage() { "${become_root[@]}" dpkg --root="$work/debian" --log=/dev/null "$@" >/dev/null; }
-    manage --install "$package"
-    use "$work/debian" /usr/bin/redeliver /usr/share/doc/redeliver/mine.json
-    manage --purge redeliver
-    [[ ! -e $work/debian/usr ]] || fail "removed, it leaves $(find "$work/debian/usr" -type f | head -3)"
+echo "=== a library without a notice is refused"
+mkdir -p "$work/build/packaging" "$work/vendor"
+touch "$work/build/main.cpp" "$work/vendor/unknown.h"
+# notices.py takes everything in its own clone for ours, and $work is in the clone.
+cp "$clone/packaging/notices.py" "$work/build/packaging"
+cat >"$work/build/build.ninja" <<'NINJA'
+rule compile
+  command = c++ -MD -MF main.d -include ../vendor/unknown.h -c $in -o $out
+  depfile = main.d
+  deps = gcc
+rule link
+  command = c++ -shared -Wl,--dependency-file=$out.inputs $in -o $out
+build main.o: compile main.cpp
+build redeliver_static: link main.o
+NINJA
+quietly ninja -C "$work/build"
+if said=$("$work/build/packaging/notices.py" "$work/build" 2>&1) || [[ $said != *"no notice for "*/unknown.h* ]]; then
+    fail "notices.py does not refuse a header that belongs to no package: ${said:0:200}"
 fi
+
+echo "=== the wheel and the npm package"
+wait "$helpers" || fail "the test of a helper failed:"$'\n'"$(<"$work/helpers.log")"

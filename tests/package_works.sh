@@ -31,7 +31,7 @@ done
     ./payments list --settings)
 
 # The same sources in a project that has this one as a part of it, as FetchContent gives it. Building all
-# libraries once more would show what the installed ones do, so only the sources are compiled.
+# libraries once more takes minutes, so only the sources are compiled. packages/fetch_content.sh builds them.
 cat >"$work/payments/CMakeLists.txt" <<PROJECT
 cmake_minimum_required(VERSION 3.25)
 project(shop LANGUAGES CXX)

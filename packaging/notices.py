@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""Prints the notices of every library in the static program, from Debian's copyright files.
+
+There is no list of libraries to keep up to date. The linker records the files that it read, and Ninja the
+headers that the compiler read. Each of those that is not ours must belong to a package with a copyright file.
+"""
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+from typing import NoReturn
+
+SOURCE = Path(__file__).resolve().parent.parent
+TARGET = "redeliver_static"
+COMMON_LICENCES = Path("/usr/share/common-licenses")
+INTRODUCTION = """\
+redeliver contains code from the libraries below. These notices are the copyright files of their Debian 12
+packages, and they apply to those libraries only. To get a library's source, run `apt-get source PACKAGE`.
+"""
+KAFKA = """\
+The names, types and versions of the fields of Kafka's protocol are generated from the message definitions of
+Apache Kafka, Copyright The Apache Software Foundation. They are licensed under the Apache License 2.0; see
+/usr/share/common-licenses/Apache-2.0 below.
+"""
+
+
+def fail(message: str) -> NoReturn:
+    sys.exit(f"{sys.argv[0]}: {message}")
+
+
+def output_of(*command: str | Path) -> str:
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+
+def inputs_of(build: Path) -> set[Path]:
+    """The headers and libraries that went into the program."""
+    linked = build / f"{TARGET}.inputs"
+    if not linked.is_file():
+        fail(f"{linked} is missing; build the target {TARGET} first")
+    libraries = re.findall(r"^(\S.*):$", linked.read_text(), re.MULTILINE)
+    inputs = output_of("ninja", "-C", build, "-t", "inputs", TARGET).splitlines()
+    objects = [name for name in inputs if name.endswith((".o", ".gch"))]
+    headers = re.findall(r"^    (.+)$", output_of("ninja", "-C", build, "-t", "deps", *objects), re.MULTILINE)
+    if not (objects and headers and libraries):
+        fail(f"{build} has no record of the inputs of {TARGET}; build that target first")
+    # Link-time optimisation passes temporary objects to the linker.
+    names = {*headers, *(name for name in libraries if (build / name).exists())}
+    return {Path(os.path.realpath(build / name)) for name in names}
+
+
+def packages_of(files: Iterable[Path]) -> dict[Path, str]:
+    """The installed package that owns each file, for those that have one."""
+    wanted = set(files)
+    owners = {}
+    # One query for all files takes a second. `dpkg-query --search` reads its whole database for each file.
+    for line in output_of("dpkg-query", "--show", "--showformat=${Package}\n${db-fsys:Files}").splitlines():
+        if not line.startswith(" "):
+            package = line
+        # dpkg lists some files under /lib, which is a link to /usr/lib.
+        elif (file := Path(re.sub(r"^ (/usr)?", "/usr", line))) in wanted:
+            owners[file] = package
+    return owners
+
+
+def copyright_files(build: Path, sysroot: Path | None) -> dict[str, Path]:
+    # Libraries that were extracted for another processor have no dpkg database. The same package for this
+    # machine has the same files, except for the name of the multiarch folder.
+    multiarch = f"/{os.uname().machine}-linux-gnu/"
+    root_of: dict[Path, Path] = {}
+    for file in inputs_of(build):
+        if sysroot and file.is_relative_to(sysroot):
+            root_of[Path(re.sub(r"/\w+-linux-gnu/", multiarch, f"/{file.relative_to(sysroot)}"))] = sysroot
+        elif not file.is_relative_to(SOURCE) and not file.is_relative_to(build):
+            root_of[file] = Path("/")
+    owners = packages_of(root_of)
+    if unowned := sorted(root_of.keys() - owners.keys()):
+        fail(f"no notice for {unowned[0]}: it belongs to no Debian package; build with Debian's libraries")
+    return {name: root_of[file] / "usr/share/doc" / name / "copyright" for file, name in owners.items()}
+
+
+def section(title: str, text: str) -> str:
+    return f"\n{'=' * 80}\n{title}\n{'=' * 80}\n\n{text}"
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=Path, help=f"the folder in which {TARGET} was built")
+    parser.add_argument("--sysroot", type=Path, help="the extracted libraries of a cross build")
+    options = parser.parse_args()
+    files = copyright_files(options.build.resolve(), options.sysroot and options.sysroot.resolve())
+
+    # The packages of one source share their copyright file.
+    packages_by_text: dict[str, list[str]] = {}
+    for package, file in sorted(files.items()):
+        if not file.is_file():
+            fail(f"no notice for {package}: {file} is missing; reinstall the package")
+        packages_by_text.setdefault(file.read_text(errors="replace"), []).append(package)
+    notices = "".join(section(f"Packages: {' '.join(each)}", text) for text, each in packages_by_text.items())
+    notices += section("Apache Kafka", KAFKA)
+
+    # Copyright files only refer to the common licences, which other systems do not have.
+    cited = set(re.findall(r"common-licenses/([\w.-]*\w)", notices))
+    for licence in sorted(COMMON_LICENCES.iterdir()):
+        if licence.name in cited:
+            notices += section(str(licence), licence.read_text())
+    sys.stdout.buffer.write((INTRODUCTION + notices).encode())
+
+
+if __name__ == "__main__":
+    main()
