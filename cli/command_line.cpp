@@ -42,6 +42,12 @@ struct CarryOut {
     ExitCode operator()(const ExploreOptions& options) const { return explore(options, streams); }
     ExitCode operator()(const MergeOptions& options) const {
         const Merge merge(options);
+        // The folder may hold an earlier campaign than the one that its owner has in mind.
+        streams.err.print(scenarios::printable("redeliver: merging " +
+                                               reports::counted(merge.header().shards, "shard") +
+                                               " of `" + merge.header().command() + "`") +
+                          "\n");
+        streams.err.flush();
         Command command = parse_arguments(merge.words());
         // Pages name the command that makes them again, on one machine.
         streams.typed = JournalHeader{.arguments = merge.words()}.command();

@@ -51,6 +51,9 @@ std::string header_line(const JournalHeader& header) {
 }
 
 JournalHeader read_header(const std::string& line, const std::string& path) {
+    if (line.find(R"("journal")") == std::string::npos)
+        throw UsageError(path +
+                         ": this is no journal; give the --out folder of a run with --shard");
     const scenarios::json::Value document = scenarios::json::parse(line, path);
     const auto member = [&](std::string_view key) -> const scenarios::json::Value& {
         if (const auto* const found = document.find(key)) return *found;
@@ -126,6 +129,9 @@ JournalFile::JournalFile(std::filesystem::path path) : path_(std::move(path)) {
 
 JournalFile::JournalFile(const std::filesystem::path& folder, const JournalHeader& header)
     : path_(folder / fmt::format("shard-{}-of-{}.journal", header.shard, header.shards)) {
+    const std::string line = header_line(header);
+    // What cannot be read back must fail now, and not when the shards are merged.
+    read_header(line, "the command line");
     try_folder(folder);
     const std::string name = path_.string();
     file_ =
@@ -145,9 +151,6 @@ JournalFile::JournalFile(const std::filesystem::path& folder, const JournalHeade
         throw OutputError("cannot write " + name, errno);
     if (exists) return;
     header_ = header;
-    const std::string line = header_line(header);
-    // What cannot be read back must fail now, and not when the shards are merged.
-    read_header(line, name);
     checksum_ = checksum_of(line, 0);
     write(line);
 }

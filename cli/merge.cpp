@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 
 #include "cli/errors.h"
 #include "cli/shard.h"
@@ -45,8 +46,11 @@ std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t 
 }  // namespace
 
 Merge::Merge(const MergeOptions& options) {
+    std::set<std::filesystem::path> seen;
     for (const std::string& place : options.places)
-        for (std::filesystem::path& path : journals_at(place)) files_.emplace_back(std::move(path));
+        for (std::filesystem::path& path : journals_at(place))
+            if (seen.insert(std::filesystem::canonical(path)).second)
+                files_.emplace_back(std::move(path));
     check_shards();
     words_ = header().arguments;
     // A journal is a file from elsewhere: it must not start another command, or choose a folder.

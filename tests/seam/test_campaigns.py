@@ -15,7 +15,7 @@ BROKEN = ("ack-after-work", "--set", "worker.acknowledge=before_work", "--explai
 
 
 def without_times(text):
-    return re.sub(r"in [\d.]+ s", "", text)
+    return re.sub(r"in [\d.]+ s|redeliver: merging 3 shards of .*\n", "", text)
 
 
 class Campaigns(ProgramTest):
@@ -28,13 +28,19 @@ class Campaigns(ProgramTest):
         self.assertEqual(self.call(code, "merge", "shards", "--json"), self.call(code, *command, "--json"))
 
     def test_run_of_several_stories(self):
-        self.assert_merges_to_the_same(0, "run", "crash-before-xack", "manual-ack", "auto-ack", "--seeds", "130")
+        self.assert_merges_to_the_same(
+            0, "run", "crash-before-xack", "manual-ack", "auto-ack", "--seeds", "130"
+        )
 
     def test_run_that_fails(self):
         command = ("run", *BROKEN, "--seeds", "130", "--from", "7")
         self.assert_merges_to_the_same(1, *command)
-        self.assertEqual(without_times(self.call(1, "merge", "shards")), without_times(self.call(1, *command)))
-        self.assertIn("broken      exactly_one_reply", self.call(0, *command, "--shard", "1/3", "--out", "shards"))
+        self.assertEqual(
+            without_times(self.call(1, "merge", "shards")), without_times(self.call(1, *command))
+        )
+        self.assertIn(
+            "broken      exactly_one_reply", self.call(0, *command, "--shard", "1/3", "--out", "shards")
+        )
 
     def test_single_faults_with_their_findings_and_cases(self):
         command = ("explore", "auto-ack", "--only", "crash", "--only", "lose_reply", "--only", "lose_request")
@@ -101,11 +107,14 @@ class Campaigns(ProgramTest):
         )
         self.call(0, "run", "manual-ack", "--seeds", "2", "--shard", "1/3", "--out", "c")
         self.assertIn(
-            "c/shard-1-of-3.journal is of `redeliver run manual-ack --seeds 2`", self.call(64, "merge", "a", "c")
+            "c/shard-1-of-3.journal is of `redeliver run manual-ack --seeds 2`",
+            self.call(64, "merge", "a", "c"),
         )
         self.call(0, "run", "manual-ack", "--shard", "1/2", "--out", "d")
         self.assertIn("d/shard-1-of-2.journal is one of 2 shards", self.call(64, "merge", "a", "d"))
-        self.assertIn("choose another --out", self.call(64, "run", "auto-ack", "--shard", "2/3", "--out", "a"))
+        self.assertIn(
+            "choose another --out", self.call(64, "run", "auto-ack", "--shard", "2/3", "--out", "a")
+        )
 
     def test_a_story_that_changed_is_refused(self):
         self.shards(("run", self.story({"kind": "jobs"}), "--seeds", "1"), 1)
@@ -130,7 +139,9 @@ class Campaigns(ProgramTest):
         for shard in ("0/2", "3/2", "2", "a/b", "1/10001"):
             self.assertIn("allowed is I/N", self.call(64, "run", "--shard", shard, "--out", "a"))
         for more in (("--strategy", "mutate"), ("--seconds", "5")):
-            self.assertIn("--shard", self.call(64, "explore", "standard", *more, "--shard", "1/2", "--out", "a"))
+            self.assertIn(
+                "--shard", self.call(64, "explore", "standard", *more, "--shard", "1/2", "--out", "a")
+            )
 
 
 if __name__ == "__main__":
