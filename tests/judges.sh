@@ -13,12 +13,14 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 readonly redeliver=$PWD/build/release/redeliver record=tests/judged.txt
-readonly all=(redis postgresql kafka queues rocketmq pages exports advice arena audit bugs backend workers)
+readonly all=(redis postgresql kafka queues rocketmq pages exports advice arena audit bugs backend workers campaigns
+    packages)
 
 # How long each takes on two cores that nobody else uses, rounded up.
 declare -rA minutes=([exports]=1 [backend]=1 [workers]=90 [advice]=10 [bugs]=6 [arena]=8 [pages]=15 [audit]=15 [postgresql]=25
-    [redis]=25 [kafka]=25 [queues]=8 [rocketmq]=3)
-readonly quick_first=(exports backend rocketmq advice bugs arena queues kafka pages audit postgresql redis workers)
+    [redis]=25 [kafka]=25 [queues]=8 [rocketmq]=3 [campaigns]=2 [packages]=30)
+readonly quick_first=(exports backend campaigns rocketmq advice bugs arena queues kafka pages audit postgresql redis
+    packages workers)
 
 # The simulator, and the chat back end: systems that somebody writes in C++ change nothing about it.
 readonly simulator="sim model properties explore scenarios/catalog scenarios/chat scenarios/format
@@ -41,6 +43,9 @@ declare -rA folders=(
     [arena]="$simulator $systems tests/arena.sh"
     [audit]="$simulator tests/audit"
     [bugs]="$simulator tests/results"
+    [campaigns]="cli/shard.cpp cli/merge.cpp cli/journal_file.cpp explore/search examples/campaigns
+        tests/campaigns"
+    [packages]="cmake packaging examples/quickstart tests/packages tests/package_runs.sh"
     [backend]="bridge explore/processes examples/chat-backend tests/chat_backend.sh"
     [workers]="model/protocol.h model/redis/wire model/kafka/wire model/rabbitmq/wire model/sqs/wire
         bridge explore/processes examples/workers
@@ -73,6 +78,9 @@ queues() {
 }
 # The tests compare the model with the outcomes that this has recorded, so it needs no short form.
 rocketmq() { [[ ${1-} == --short ]] || tests/rocketmq/check.sh "$redeliver"; }
+campaigns() { tests/campaigns/check.sh "$redeliver" "$@"; }
+# CI tests the quick packages in a stage of its own, so this needs no short form.
+packages() { [[ ${1-} == --short ]] || tests/packages/judge.sh; }
 pages() { tests/page/check.sh "$redeliver" "$@"; }
 exports() { tests/exports/check.sh "$redeliver" "$@"; }
 advice() { python3 tests/advice/advice.py "$redeliver" "$@"; }
