@@ -17,7 +17,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 cp "$here"/test_*.py "$here/pytest.ini" .
 python3 -m venv venv
-install() { venv/bin/pip install --quiet --disable-pip-version-check --no-compile "$@"; }
+install() { venv/bin/pip install --quiet --disable-pip-version-check "$@"; }
 install --requirement "$here/requirements.txt" "${wheels[0]}"
 
 # The environment is not activated: the helper must find the program without the PATH.
