@@ -21,6 +21,7 @@ class MessageParts {
 public:
     explicit MessageParts(std::string_view bytes) : rest_(bytes) {}
 
+    bool is_at_end() const { return rest_.empty(); }
     std::uint64_t number(std::size_t size) {
         std::uint64_t value = 0;
         for (const char c : bytes(size)) value = value << 8U | static_cast<unsigned char>(c);
@@ -145,10 +146,12 @@ void PostgresReader::bind(std::string_view body) {
     MessageParts parts(body);
     const std::string portal = parts.text();
     Bound bound{.sql = statements_[parts.text()], .values = {}};
-    std::vector<bool> are_binary(parts.number(2));
-    for (std::size_t i = 0; i < are_binary.size(); ++i) are_binary[i] = parts.number(2) == 1;
+    // A malformed message may announce more than it holds. What is missing must not take memory.
+    std::vector<bool> are_binary;
+    for (std::uint64_t left = parts.number(2); left > 0 && !parts.is_at_end(); --left)
+        are_binary.push_back(parts.number(2) == 1);
     const std::uint64_t values = parts.number(2);
-    for (std::uint64_t i = 0; i < values; ++i) {
+    for (std::uint64_t i = 0; i < values && !parts.is_at_end(); ++i) {
         const auto size = static_cast<std::uint32_t>(parts.number(4));
         if (size == UINT32_MAX) continue;  // Is null.
         // One form stands for all.
