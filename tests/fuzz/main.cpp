@@ -84,8 +84,8 @@ void write_edge_number(std::span<std::uint8_t> bytes, std::minstd_rand& random) 
 
 }  // namespace
 
-// NOLINTBEGIN(readability-identifier-naming, readability-non-const-parameter): libFuzzer's
-// interface.
+// libFuzzer dictates these names and signatures.
+// NOLINTBEGIN(readability-identifier-naming, readability-non-const-parameter, misc-const-*)
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
     std::vector<Target> targets = wire_targets();
     std::ranges::copy(file_targets(), std::back_inserter(targets));
@@ -109,8 +109,13 @@ extern "C" const char* __asan_default_options() {
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-    if (chosen.run({reinterpret_cast<const char*>(data), size})) ++accepted;
-    return 0;
+    const std::string_view input(reinterpret_cast<const char*>(data), size);
+    if (chosen.run(input)) {
+        ++accepted;
+        return 0;
+    }
+    // -1 keeps an input out of the corpus. Refused inputs would soon outnumber the valid ones.
+    return std::hash<std::string_view>{}(input) % 64 == 0 ? 0 : -1;
 }
 
 extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t size,
@@ -124,4 +129,4 @@ extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t s
     char* const text = reinterpret_cast<char*>(data);
     return with_token_replaced({text, size}, random).copy(text, max_size);
 }
-// NOLINTEND(readability-identifier-naming, readability-non-const-parameter)
+// NOLINTEND(readability-identifier-naming, readability-non-const-parameter, misc-const-*)
