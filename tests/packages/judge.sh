@@ -36,8 +36,8 @@ test_archive() {
 # Follows docs/install.md on a Debian that has no Python yet.
 test_wheel() {
     new_root bare
-    # The root has no configuration for pip, so this machine downloads the workers' clients.
-    quietly python3 -m venv "$work/pip"
+    # The root has no configuration for pip, so Debian's Python on this machine downloads the clients.
+    quietly /usr/bin/python3 -m venv "$work/pip"
     quietly "$work/pip/bin/pip" download --dest "$root/packages/clients" \
         --constraint <(sed 's/\[.*\]//' "$clone/tests/workers/requirements.txt") redis confluent-kafka
     local began=$SECONDS status=0
