@@ -102,6 +102,12 @@ test_aarch64() {
     printf '#!/usr/bin/env bash\nexec qemu-aarch64 %q "$@"\n' "$arm/redeliver" >"$arm/emulated"
     chmod +x "$arm/emulated"
     "$clone/tests/fingerprints_agree.sh" --seeds 2 "$work/$archive/redeliver" "$arm/emulated"
+    # The clocks that it preloads may need nothing but the C library, which can be run as a program.
+    local library libc=/usr/aarch64-linux-gnu
+    for library in "$clone"/build/aarch64/bridge/libredeliver_{worker,server}_clock_library.so; do
+        [[ -e $library ]] || fail "$library is missing; run ./dev package first"
+        quietly qemu-aarch64 -L $libc -E LD_BIND_NOW=1 -E LD_PRELOAD="$library" $libc/lib/libc.so.6
+    done
 }
 
 test_fetch_content() { quietly "$clone/tests/packages/fetch_content.sh"; }
