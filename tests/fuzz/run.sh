@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the fuzzers in build/fuzzers, and runs them. It needs Clang 16 and a current release build, which
-# `./dev fuzz` provides.
+# Builds the fuzzers in build/fuzzers, and runs them. They link the release build, so that must be current:
+# `./dev run` builds it.
 #
 #   tests/fuzz/run.sh [--seconds N] [--jobs N] [TARGET...]
 #
@@ -11,8 +11,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 readonly here=tests/fuzz build=build/fuzzers redeliver=build/release/redeliver
 
 # How many inputs each target tries without --seconds, including its seeds. Each takes a few seconds.
-declare -rA runs=([resp]=2000 [kafka]=1000 [kafka-batch]=20000 [amqp]=2000 [sqs]=1000 [http]=2000
-    [postgres]=10000 [sql]=10000 [csv]=10000 [story]=2000 [case]=500 [worker-case]=10000 [trace]=300)
+declare -rA runs=([resp]=2000 [kafka]=1000 [kafka-batch]=20000 [amqp]=2000 [sqs]=1500 [http]=2000
+    [postgres]=5000 [sql]=10000 [csv]=10000 [story]=3000 [case]=1500 [worker-case]=10000 [trace]=1000)
 mapfile -t all < <(printf '%s\n' "${!runs[@]}" | sort)
 
 usage() {
@@ -36,7 +36,14 @@ while [[ $# -gt 0 ]]; do
     shift
 done
 [[ ${#targets[@]} -gt 0 ]] || targets=("${all[@]}")
-[[ -x $redeliver ]] || usage "there is no release build; run ./dev fuzz"
+[[ -x $redeliver ]] || usage "there is no release build; run ./dev run first"
+
+readonly packages=(clang-16 libclang-rt-16-dev python3)
+if command -v dpkg-query >/dev/null && ! dpkg-query --status "${packages[@]}" >/dev/null 2>&1; then
+    [[ $EUID == 0 ]] || usage "some packages are missing; install them with: sudo apt-get install ${packages[*]}"
+    apt-get update >/dev/null
+    DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "${packages[@]}" >/dev/null
+fi
 
 # Writes short traces of several systems, so that the seeds follow the format when it changes.
 write_traces() {
