@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Builds the fuzzers in build/fuzzers, and runs them. They link the release build, so that must be current:
-# `./dev run` builds it.
+# Builds the fuzzers in build/fuzzers, and runs them. They link the release build, which `./dev run` sets up.
 #
 #   tests/fuzz/run.sh [--seconds N] [--jobs N] [TARGET...]
 #
@@ -108,7 +107,9 @@ fuzz() {
 
 mkdir -p "$build/findings"
 {
-    { [[ -e $build/build.ninja ]] || cmake -S "$here" -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16; } &&
+    # Libraries that were compiled with older headers would crash the fuzzers.
+    ninja -C build/release -j "$jobs" redeliver &&
+        { [[ -e $build/build.ninja ]] || cmake -S "$here" -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16; } &&
         ninja -C "$build" -j "$jobs"
 } >"$build/build.log" 2>&1 || { cat "$build/build.log" >&2 && exit 1; }
 write_traces
