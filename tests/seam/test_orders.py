@@ -25,6 +25,12 @@ class Orders(ProgramTest):
         )
         self.assertIn("as expected", self.call(0, "run", story, "--no-hints"))
 
+    def test_a_record_that_a_replaced_leader_commits_counts_as_published(self):
+        # The consumer commits once such a leader has acknowledged its copy, before the successor has
+        # taken over (1791) or after (42329).
+        for seed in ("1791", "42329"):
+            self.assertIn("as expected", self.call(0, "replay", "orders-under-all-faults", "--seed", seed))
+
     def test_a_trial_waits_for_consumers_that_have_not_subscribed_yet(self):
         crash = {"at": "1us", "target": "coordinator", "crash": {}}
         self.survives({"commit": "in_transaction"}, crash)

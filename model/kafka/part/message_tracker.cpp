@@ -16,6 +16,12 @@ auto first_after(const std::deque<RecordBatch>& batches, Offset offset) {
     return std::ranges::upper_bound(batches, offset, {}, &RecordBatch::end_offset);
 }
 
+bool has_batch(const Log& log, const RecordBatch& batch) {
+    const auto found = log.find(batch.base_offset);
+    return found != log.batches().end() && found->base_offset == batch.base_offset &&
+           found->records == batch.records;
+}
+
 }  // namespace
 
 MessageTracker::MessageTracker(Cluster& cluster)
@@ -60,15 +66,14 @@ std::uint64_t MessageTracker::settle(sim::NodeId actor, sim::NodeId broker,
 void MessageTracker::leader_advanced(sim::NodeId broker, TopicPartition partition,
                                      const Replica& replica) {
     const Epoch epoch = replica.state().leader_epoch;
-    // A leader that was replaced without knowing it decides nothing.
-    if (!replica.is_leader() ||
-        epoch != cluster_.controller().view()->metadata.partition(partition).leader_epoch)
-        return;
+    if (!replica.is_leader()) return;
     const Log& log = replica.log();
     if (epoch == 0 && log.end_offset() == 0) return;
     Partition& known = at(partition);
-    if (std::exchange(known.leader_epoch, epoch) != epoch)
+    if (epoch > known.leader_epoch) {
+        known.leader_epoch = epoch;
         drop_what_is_missing(broker, partition, log);
+    }
     if (log.last_stable_offset() <= known.readable_end) return;
 
     cluster_.note_change();
@@ -76,6 +81,18 @@ void MessageTracker::leader_advanced(sim::NodeId broker, TopicPartition partitio
         replica.read(std::max(known.readable_end, log.start_offset()),
                      std::numeric_limits<std::int32_t>::max(), Isolation::read_committed);
     if (stable.error != Error::none) return;
+    // A replaced leader commits and acknowledges records for as long as its followers' fetches
+    // reach it. Once a successor has taken over, such records count only if that has them too.
+    const auto continues = [&](BrokerId other) {
+        const Replica* const next = cluster_.broker(other).replica(partition);
+        return next != nullptr && next->is_leader() &&
+               next->state().leader_epoch >= known.leader_epoch &&
+               std::ranges::all_of(stable.batches, [&](const RecordBatch& batch) {
+                   return has_batch(next->log(), batch);
+               });
+    };
+    if (epoch < known.leader_epoch && std::ranges::none_of(replica.state().replicas, continues))
+        return;
     const Holds holds = cluster_.options().topics[partition.topic].holds;
     for (const RecordBatch& batch : stable.batches) {
         if (batch.marker || is_aborted(batch, stable.aborted)) continue;
@@ -95,10 +112,7 @@ void MessageTracker::drop_what_is_missing(sim::NodeId broker, TopicPartition par
                                           const Log& log) {
     Partition& known = at(partition);
     const auto is_in_log = [&](const RecordBatch& batch) {
-        const auto found = log.find(batch.base_offset);
-        return batch.end_offset() <= log.start_offset() ||
-               (found != log.batches().end() && found->base_offset == batch.base_offset &&
-                found->records == batch.records);
+        return batch.end_offset() <= log.start_offset() || has_batch(log, batch);
     };
     auto kept = known.readable.end();
     while (kept != known.readable.begin() && !is_in_log(*std::prev(kept))) --kept;
