@@ -209,7 +209,7 @@ TestArguments::TestArguments(Syntax command) {
                    "--publish)");
     command.option("--horizon", "TIME", horizon_,
                    "how much time is skipped before a message counts as lost or stuck (default 2h, "
-                   "or 15m for Kafka consumers)");
+                   "or 15m on Kafka and RabbitMQ)");
     command.flag("--real-time", real_time_,
                  "leave the workers' clocks alone, and wait for their timers");
     const Option jobs = command.option(

@@ -163,11 +163,12 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     check_settlement(result.baseline, gaps);
     if (usage.commits_by_timer &&
         plan_singles(result.baseline.points, {Fault::killed_late}, plan.expected).empty())
-        gaps.push_back({Gap::Kind::settlement,
-                        "the loss of a message by auto-commit, because offsets are committed by a "
-                        "timer and the work has no request that redeliver could hold: let it call "
-                        "the HTTP stub, or use --postgres",
-                        true});
+        gaps.push_back(
+            {Gap::Kind::settlement,
+             "the loss of a message by auto-commit cannot be tested, because offsets are committed "
+             "by a timer and the work has no request that redeliver could hold: let it call "
+             "the HTTP stub, or use --postgres",
+             true});
     if (setup.postgres) check_database(result.baseline.points, usage, gaps);
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});

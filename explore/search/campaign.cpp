@@ -94,7 +94,8 @@ std::string absent_text(const Scenario& scenario) {
 void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     if (std::ranges::count(share.pinned_struck, 0u) == 0) return;
     Scenario longer = scenario;
-    longer.faults.until = faults_until(scenario) + quiet_of(scenario);
+    longer.faults.until =
+        faults_until(scenario) + quiet_of(scenario) + system_of(scenario).work_delay(scenario);
     TrialRunner runner;
     const Plan plan = plan_of(runner, longer, story.first_seed);
     const TrialResult result = runner.run(longer, plan, story.first_seed, Level::ledger);
@@ -126,15 +127,15 @@ void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share
             story.surprises.push_back(
                 {Surprise::path_unreached, path, fmt::format("in {} seeds", story.seeds), {}});
     }
-    if (story.faults > 0 && story.faults_struck == 0)
+    const std::size_t before_pinned = story.surprises.size();
+    check_pinned(story, scenario, share);
+    if (story.faults > 0 && story.faults_struck == 0 && story.surprises.size() == before_pinned)
         story.surprises.push_back({Surprise::no_fault_struck,
                                    scenario.name,
                                    fmt::format("{} planned in {} {}", story.faults, story.seeds,
                                                story.seeds == 1 ? "seed" : "seeds") +
                                        absent_text(scenario),
                                    {}});
-    else
-        check_pinned(story, scenario, share);
     if (share.inconclusive_seed)
         story.surprises.push_back({Surprise::trial_inconclusive, scenario.name,
                                    "a trial ended in a step or time cap", share.inconclusive_seed});

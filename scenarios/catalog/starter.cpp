@@ -189,7 +189,8 @@ constexpr std::array workload_in_code = {
 std::string setting_lines(const Setting& setting) {
     std::string says = meaning_of(setting);
     says += fmt::format("{}Allowed: {}.", says.empty() ? "" : " ", setting.allowed);
-    if (!setting.mistakes.empty())
+    // A system lists all words as mistakes to keep a choice, such as the broker, out of advice.
+    if (!setting.mistakes.empty() && setting.mistakes.size() != setting.words.size())
         says += fmt::format(" Known to be unsafe: {}.", fmt::join(setting.mistakes, ", "));
     const bool is_number = setting.words.empty() && setting.allowed.starts_with("a number");
     return comment(says, 4) +

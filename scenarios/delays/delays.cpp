@@ -119,6 +119,8 @@ Delays::Delays() {
     if (settings_.mechanism != "wheel")
         actors("worker", settings_.workers, [this](int) { mechanism_->work(); });
     wait_for(settings_.work_time);
+    delays_work_by(std::max(settings_.cancel_after, settings_.remind_after) +
+                   settings_.max_lateness);
     world().recorder().add_sink(*this, sim::kinds_of<sim::Sent>);
 
     using Finding = std::optional<std::string>;

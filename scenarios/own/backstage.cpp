@@ -152,6 +152,12 @@ Refusal Backstage::refusal(std::string_view setting, std::string_view why) const
     return {setting, refused.value_in(scenario_.settings), why};
 }
 
+void Backstage::delays_work_by(Duration time) {
+    if (being_made != this)
+        throw std::logic_error("call delays_work_by() in the system's constructor");
+    declared_.work_delay = time;
+}
+
 void Backstage::wait_for(Duration time) {
     if (being_made != this) throw std::logic_error("call wait_for() in the system's constructor");
     declared_.longest_wait = std::max(declared_.longest_wait, time);

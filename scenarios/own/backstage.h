@@ -36,6 +36,7 @@ struct Declared {
     std::vector<properties::RarePathInfo> paths;
     std::vector<std::string> operations;
     Duration longest_wait{};  ///< See System::wait_for.
+    Duration work_delay{};    ///< See System::delays_work_by.
 };
 
 /// What became of a row of the database.
@@ -101,6 +102,7 @@ public:
     const std::string* value_of(std::string_view setting) const;
     Refusal refusal(std::string_view setting, std::string_view why) const;
     void wait_for(Duration time);
+    void delays_work_by(Duration time);
     /// `says` is all that is in it, where that is known.
     void add_message(const std::string& about, std::function<void()> send, std::string says = {});
     void add_workload(std::string prefix, std::string sender, std::function<void()> body);

@@ -113,6 +113,8 @@ const Declared& OwnKind::declared(const std::map<std::string, std::string>& sett
     Scenario scenario;
     scenario.kind = this;
     scenario.settings = settings;
+    // The default depends on what is being declared here.
+    scenario.faults.until = Duration{};
     const scenarios::Plan nothing{.messages = {}, .faults = {}};
     sim::StackPool stacks;
     const Backstage backstage(make_, scenario, nothing, 1, stacks, {}, nullptr);

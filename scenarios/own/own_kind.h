@@ -73,6 +73,9 @@ public:
     QuietLimits quiet_limits(const scenarios::Scenario& scenario) const;
     /// Runs the system once without faults, for a threshold may be a constant in its code.
     scenarios::Thresholds thresholds(const scenarios::Scenario& scenario) const override;
+    Duration work_delay(const scenarios::Scenario& scenario) const override {
+        return declared(scenario.settings).work_delay;
+    }
     void fields(scenarios::json::Fields& in, scenarios::Scenario& scenario) const override;
     const std::vector<scenarios::Setting>& settings(const scenarios::Scenario&) const override {
         return settings_;

@@ -57,6 +57,8 @@ std::string System::setting(std::string_view name, std::string_view usual,
 
 void System::wait_for(Duration time) { backstage_.wait_for(time); }
 
+void System::delays_work_by(Duration time) { backstage_.delays_work_by(time); }
+
 void System::refuse(std::string_view setting, const std::string& why) {
     throw own::Backstage::current().refusal(setting, why);
 }

@@ -255,6 +255,9 @@ protected:
     /// The system may make no progress for so long while a broker still has a backlog, as during a
     /// retry delay. A trial with an empty backlog does not wait for it.
     void wait_for(Duration time);
+    /// Work on a message may begin so long after it arrives. Unless a story sets `faults.until`,
+    /// faults go on for that much longer, or they would all be over before the work.
+    void delays_work_by(Duration time);
 
     // ------------------------------------------------------------------ what comes in
 

@@ -45,6 +45,7 @@ namespace {
     for (const Message& message : workload.messages)
         last = std::max(last, message.at.time_since_epoch());
     if (workload.arrivals.are_given()) last = std::max(last, end_of(workload.arrivals));
+    last += system_of(scenario).work_delay(scenario);
     for (const sim::Fault& fault : scenario.faults.pinned) {
         const auto* const instant = std::get_if<sim::AtInstant>(&fault.when);
         const Duration begins = instant == nullptr ? Duration{} : instant->at.time_since_epoch();

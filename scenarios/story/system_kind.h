@@ -214,6 +214,8 @@ public:
     /// The operations that its actors can perform, by number.
     virtual std::vector<std::string> operations(const Scenario& scenario) const = 0;
     virtual Thresholds thresholds(const Scenario& scenario) const = 0;
+    /// How long after its arrival a message may still have to wait before it is due.
+    virtual Duration work_delay(const Scenario&) const { return {}; }
 
     /// Reads or writes its settings.
     virtual void fields(json::Fields& in, Scenario& scenario) const = 0;

@@ -111,6 +111,19 @@ class Delays(ProgramTest):
         tables = self.call(0, "replay", "crash-empties-the-wheel", "--seed", "1", "--at", str(due))
         self.assertNotIn("47: task-1", tables)
 
+    def test_faults_go_on_until_the_tasks_are_due(self):
+        self.call(0, "init", "delays", "mine.json")
+        self.assertNotIn("unsafe: rocketmq_levels", (self.folder / "mine.json").read_text())
+        crash = {"operation": "ZREM", "subject": "task-1", "point": "after_apply", "crash": {"restart_after": "1s"}}
+        story = self.story(
+            {"kind": "delays", "mechanism": "redis", "claim": "zrem", "poll_period": "1m"},
+            workload={"runs": 1},
+            faults={"pinned": [crash]},
+            seeds=1,
+        )
+        self.assertIn("done_at_least_once broke", self.call(1, "run", story, "--explain-seconds", "0"))
+        self.assertIn("comes too late", self.call(2, "run", story, "--set", "faults.until=46m"))
+
     def test_sweep_divides_a_total_by_the_messages(self):
         sweep = ["sweep", "wheel-rebuilt-from-database", "--vary", "work_time=10ms,1s", "--per-message"]
         rows = self.json(0, *sweep, "late_ms")["rows"]
