@@ -115,7 +115,7 @@ class Toy(ProgramTest):
     def test_it_can_be_a_second_built_in_system(self):
         overview = self.call(0, "--built-in", "list")
         self.assertRegex(overview, r"(?m)^chat .*(\n.*)*\ntoy ")
-        self.assertLess(overview.count("\n"), 24)
+        self.assertLessEqual(overview.count("\n"), 4 * overview.count(" stories: "))
         self.assertNotIn("crash-before-xack", self.call(0, "--built-in", "list", "toy"))
         self.assertEqual(len(self.json(0, "--built-in", "run", "toy")["stories"]), 3)
         self.call(0, "--built-in", "run", "crash-before-xack", MISTAKE)
