@@ -12,7 +12,7 @@
 #include "cli/errors.h"
 #include "cli/interruption.h"
 #include "cli/output.h"
-#include "cli/shell/scripts.h"
+#include "cli/shell_files.h"
 #include "cli/terminal.h"
 #include "explore/trial/trial.h"
 #include "reports/text/words.h"

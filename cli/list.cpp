@@ -109,7 +109,7 @@ std::string sentence_of(const scenarios::Scenario& story) {
 
 /// Too many stories for one screen: a few names of each system, and how to see the rest.
 std::string overview_text(const Systems& systems, const reports::Look& look) {
-    constexpr std::size_t examples = 6;
+    constexpr std::size_t examples = 3;
     std::vector<std::string> sentences;
     std::vector<std::string_view> labels;
     for (const auto* const system : systems) {

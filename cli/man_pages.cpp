@@ -1,4 +1,4 @@
-#include "cli/shell/man_pages.h"
+#include "cli/man_pages.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/shell/scripts.h"
+#include "cli/shell_files.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 
 #include "cli/errors.h"
 #include "cli/files.h"
-#include "cli/shell/man_pages.h"
+#include "cli/man_pages.h"
 #include "scenarios/json/nearest.h"
 
 namespace redeliver::cli::shell {

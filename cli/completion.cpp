@@ -1,4 +1,4 @@
-#include "cli/shell/completion.h"
+#include "cli/completion.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "cli/exercises/exercise.h"
 #include "cli/explore.h"
 #include "cli/lesson_files.h"
-#include "cli/shell/scripts.h"
+#include "cli/shell_files.h"
 #include "explore/bugs/hunters.h"
 #include "explore/bugs/planted_bug.h"
 #include "explore/processes/fault.h"
