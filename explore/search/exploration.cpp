@@ -52,7 +52,8 @@ public:
             // Fewer attempts than the command asks for might pass.
             if (options_.journal && options_.journal->is_merge() && tried() != taken_)
                 throw BadJournalEntry();
-        } catch (const Interrupted&) {}  // The batches before that one count.
+        } catch (const Interrupted&) {  // NOLINT(bugprone-empty-catch): earlier batches count.
+        }
         count_last_batch();
         write_journal();
         Exploration result = sum_.finish();

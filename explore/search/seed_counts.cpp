@@ -252,7 +252,8 @@ SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options) {
         surveyor.attend(options.attend);
         book = survey(surveyor, story);
         ThreadPool(jobs).run((blocks - first_block - 1) / stride + 1, run_block);
-    } catch (const Interrupted&) {}
+    } catch (const Interrupted&) {  // NOLINT(bugprone-empty-catch): finished seeds count.
+    }
     return sum.finish();
 }
 

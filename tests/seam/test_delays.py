@@ -114,7 +114,12 @@ class Delays(ProgramTest):
     def test_faults_go_on_until_the_tasks_are_due(self):
         self.call(0, "init", "delays", "mine.json")
         self.assertNotIn("unsafe: rocketmq_levels", (self.folder / "mine.json").read_text())
-        crash = {"operation": "ZREM", "subject": "task-1", "point": "after_apply", "crash": {"restart_after": "1s"}}
+        crash = {
+            "operation": "ZREM",
+            "subject": "task-1",
+            "point": "after_apply",
+            "crash": {"restart_after": "1s"},
+        }
         story = self.story(
             {"kind": "delays", "mechanism": "redis", "claim": "zrem", "poll_period": "1m"},
             workload={"runs": 1},
