@@ -3,6 +3,7 @@
 It needs REDELIVER. No test depends on how long it takes.
 """
 
+import contextlib
 import json
 import shutil
 import socket
@@ -112,8 +113,10 @@ class Duplicates(WithOneMessage):
 
 class ParallelTrials(WithOneMessage):
     def test_worker_with_a_fixed_port(self):
-        with socket.create_server(("127.0.0.1", 0)) as unused:
-            port = str(unused.getsockname()[1])
+        # Below the ports that the kernel hands out, or a client could take it while the worker restarts.
+        for port in map(str, range(23000, 24000)):
+            with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", int(port))):
+                break
         options = (*PAID, *ALONE, *KILLED_BEFORE, *KILLED_AFTER)
         self.assertIn("trials ran one at a time", self.passes(*options, *worker("binds_a_port", port)))
         self.assertNotIn("one at a time", self.passes(*options, *worker("consume")))
