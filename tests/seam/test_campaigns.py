@@ -7,6 +7,7 @@ import signal
 import subprocess
 import time
 import unittest
+import zlib
 
 from program import PROGRAM, ProgramTest
 
@@ -124,8 +125,10 @@ class Campaigns(ProgramTest):
     def test_a_journal_starts_no_other_command(self):
         self.shards(("run", "manual-ack"), 1)
         journal = self.folder / "shards" / "shard-1-of-1.journal"
-        journal.write_text(journal.read_text().replace('"run"', '"init"'))
-        self.call(64, "merge", "shards")
+        # With a wrong checksum, it would be refused as damaged before its command is read.
+        header = journal.read_text().splitlines()[0].replace('"run"', '"init"')
+        journal.write_text(f"{header}\n{zlib.crc32(f'{header}end'.encode()):08x} end\n")
+        self.assertIn("which no shard can have run", self.call(64, "merge", "shards"))
         self.assertEqual([path.name for path in self.folder.iterdir()], ["shards"])
 
     def test_a_shard_runs_only_once_at_a_time(self):
