@@ -106,7 +106,7 @@ private:
 
     std::uint64_t shards() const { return options_.shard ? options_.shard->shards : 1; }
 
-    /// Whoever says how many seeds there are to be has them.
+    /// An overloaded story is skipped, unless the user has chosen its seeds.
     bool is_spared(const Selected& story) const {
         return !story.seed && !options_.seeds && spares_trials(story.scenario, seeds_of(story));
     }

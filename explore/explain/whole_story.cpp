@@ -92,7 +92,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting) {
         if (!after || !after->has_held) return {};
         Price price{before_->outcomes, after->outcomes, seeds};
         if (does_more_harm(price)) return {};
-        // Whoever named a repair in the story has accepted what it costs in waiting.
+        // The story's author has accepted the longer wait of the repair that it names.
         if (is_much_slower(price) && setting != repairing_setting(story_)) return {};
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';

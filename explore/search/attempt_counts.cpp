@@ -11,7 +11,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Returns true if a promise that was to hold is broken.
+/// Returns true if a promise that should hold is violated.
 bool count_verdict(ExploredPromise& promise, std::uint64_t number, const Attempt& attempt,
                    const properties::Verdict& verdict) {
     promise.excused += verdict.excused;
