@@ -293,7 +293,8 @@ private:
     Milliseconds latest_expiry();
     bool nudges_blocked_workers(Milliseconds elapsed, Milliseconds end);
     void advance(Milliseconds least, Milliseconds most);
-    void prepare_for_step(Worker& worker, Milliseconds step, bool overshoots);
+    bool prepare_for_step(Worker& worker, Milliseconds step, bool overshoots);
+    static void await_hand_over(const Worker& worker);
     bool are_all_asleep();
     Milliseconds next_deadline();
     void log_skipped_time(Milliseconds time, bool is_on_broker_alone);

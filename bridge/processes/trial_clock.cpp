@@ -5,6 +5,7 @@
 // two steps, every worker runs until it sleeps again.
 
 #include <algorithm>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -165,9 +166,16 @@ void Trial::advance(Milliseconds least, Milliseconds most) {
     }
     skip_time(step);
     gate.add_skipped_time(step);
+    std::vector<const Worker*> answered;
     for (Worker& worker : pool.workers())
-        if (worker.is_served()) prepare_for_step(worker, step, step - deadline > 500ms);
+        if (worker.is_served() && prepare_for_step(worker, step, step - deadline > 500ms))
+            answered.push_back(&worker);
     pool.set_ahead(pool.ahead() + step);
+    // Kafka's clients fetch in the background, and an empty response ends nobody's wait.
+    for (const Worker* const worker : answered)
+        if (!groups && worker->is_served()) await_hand_over(*worker);
+    for (const Worker& worker : pool.workers())
+        if (worker.clock) worker.clock->release_timeouts();
 
     log_skipped_time(step, false);
     are_asleep_ = false;
@@ -179,14 +187,15 @@ void Trial::advance(Milliseconds least, Milliseconds most) {
 }
 
 /// Ends the reads that time out in this step, so that the worker's own timeouts do not fire.
-void Trial::prepare_for_step(Worker& worker, Milliseconds step, bool overshoots) {
+/// Returns whether there were any.
+bool Trial::prepare_for_step(Worker& worker, Milliseconds step, bool overshoots) {
     if (std::exchange(worker.has_read_since_skip, false) || worker.waits_for_messages)
         worker.overshoot = overshoots ? step : 0ms;
     if (overshoots) {
         worker.reads = 0;
         worker.must_read_again = true;
     }
-    std::erase_if(worker.waiting, [&](ConnectionId id) {
+    const std::size_t ended = std::erase_if(worker.waiting, [&](ConnectionId id) {
         const Gate::Connection& connection = *gate.find(id);
         const auto timeout = gate.request(id)->timeout;
         if (!timeout || now() - connection.asked_at + connection.skipped < *timeout) return false;
@@ -197,10 +206,24 @@ void Trial::prepare_for_step(Worker& worker, Milliseconds step, bool overshoots)
     // Another thread may be processing the message, and nothing shows it.
     const bool may_be_claimed = stretch_ && is_tracked() && seen.shortest_threshold &&
                                 record_.skipped - stretch_->began > *seen.shortest_threshold;
-    if (!may_be_claimed || worker.is_retrying || disturbed_.contains(worker.client)) return;
+    if (!may_be_claimed || worker.is_retrying || disturbed_.contains(worker.client))
+        return ended > 0;
     for (auto& [number, hold] : worker.in_hand)
         if (hold.was_fetched && number != record_.poison && !std::exchange(hold.is_old, true))
             hold.is_outdated = worker.child->activity().threads > 1;
+    return ended > 0;
+}
+
+/// One thread may read a reply and hand it to another, which waits for it with a timeout. That
+/// timeout must not fire first.
+void Trial::await_hand_over(const Worker& worker) {
+    if (worker.is_spinning || worker.clock->next_deadline().value_or(1s) > 0ms) return;
+    const Moment limit = now() + 1s;
+    // One look can miss a thread that wakes another and then sleeps.
+    for (int idle_looks = 0; idle_looks < 2 && now() < limit;) {
+        idle_looks = worker.child->runs() ? 0 : idle_looks + 1;
+        if (idle_looks == 0) std::this_thread::sleep_for(50us);
+    }
 }
 
 /// Whether every worker has done all that was due, and waits again.
@@ -268,7 +291,8 @@ bool Trial::blames_clock(const Worker& worker) {
     constexpr std::uint32_t max_limits = 3;
     if (groups || worker.overshoot == 0ms || seen.step_limits >= max_limits) return false;
     ++seen.step_limits;
-    seen.longest_step = std::max<Milliseconds>(worker.overshoot / 2, 250ms);
+    // If halving the step has not helped, the timeout may be far shorter.
+    seen.longest_step = std::max<Milliseconds>(worker.overshoot / (1 << seen.step_limits), 250ms);
     repeat("a step of the clock was too long for " + worker.name);
     return true;
 }

@@ -1,6 +1,11 @@
 #include "bridge/system/worker_clock.h"
 
+#include <linux/futex.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <climits>
 #include <string_view>
 #include <thread>
 
@@ -60,8 +65,9 @@ std::string WorkerClock::why_ignored_by(pid_t process) const {
 }
 
 void WorkerClock::prepare_for(Duration ahead) {
-    page_.is_moving = true;
-    // Go's waits cannot be held, so its time moves first.
+    page_.is_moving = 1;
+    page_.holds_timeouts = true;
+    page_.ahead = ahead.count();
     for (const GoClock& clock : go_clocks_) clock.set_ahead(ahead);
 }
 
@@ -71,11 +77,16 @@ void WorkerClock::set_ahead(Duration ahead) {
         clock.set_ahead(ahead);
         clock.wake();
     }
+    page_.is_moving = 0;
+    ::syscall(SYS_futex, &page_.is_moving, FUTEX_WAKE, INT_MAX);
+}
+
+void WorkerClock::release_timeouts() {
+    page_.holds_timeouts = false;
     for (const ClockPage::Wait& wait : page_.waits)
         if (const int process = wait.process;
             process != 0 && until(wait) < Duration(ClockPage::longest_slice))
             ::tgkill(process, wait.thread, ClockPage::wake_signal);
-    page_.is_moving = false;
 }
 
 WorkerClock::Duration WorkerClock::until(const ClockPage::Wait& wait) const {

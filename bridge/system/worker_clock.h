@@ -33,10 +33,11 @@ public:
     /// Whether the worker has set timers that `set_ahead` does not bring forward.
     bool has_kernel_timers() const { return page_.has_kernel_timers; }
 
-    /// Until `set_ahead` with this time, no reply reaches the worker at the old time.
+    /// Moves the clock, so that no reply reaches the worker at the old time. Threads that poll for
+    /// replies go on at `set_ahead` with this time, and waits time out at `release_timeouts`.
     void prepare_for(Duration ahead);
-    /// Wakes the threads whose waits time out.
     void set_ahead(Duration ahead);
+    void release_timeouts();
 
     /// The time until the first of the worker's waits times out. It is negative if a thread has yet
     /// to notice its deadline.

@@ -27,8 +27,11 @@ struct ClockPage {
 
     /// How far the worker's clocks are ahead of the machine's.
     std::atomic<std::int64_t> ahead;
-    /// While this is set, no wait returns. A worker then sees a reply and the new time together.
-    std::atomic<bool> is_moving;
+    /// While this futex is 1, no wait returns. A worker then sees a reply and the new time
+    /// together.
+    std::atomic<int> is_moving;
+    /// While this is set, no wait that began before the last step times out.
+    std::atomic<bool> holds_timeouts;
     /// The worker has set a timer in the kernel, which `ahead` does not affect.
     std::atomic<bool> has_kernel_timers;
     /// A process of the worker has a vDSO that adds `ahead` by itself.

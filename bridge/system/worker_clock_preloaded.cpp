@@ -195,7 +195,12 @@ public:
 
     Nanoseconds left() const { return std::max<Nanoseconds>(deadline_ - now(clock_), 0); }
 
-    Nanoseconds slice() const { return std::min(left(), ClockPage::longest_slice); }
+    /// 0 once the wait has timed out.
+    Nanoseconds slice() const {
+        const Nanoseconds time = std::min(left(), ClockPage::longest_slice);
+        const bool is_held = page->holds_timeouts && ahead() != ahead_at_start_;
+        return is_held ? ClockPage::longest_slice : time;
+    }
     /// Returns the end of the next slice on the machine's clock.
     const ::timespec* begin_slice() {
         end_ = split(machine_time(clock_) + slice());
@@ -205,11 +210,12 @@ public:
 
     /// Whether a slice that has timed out was not the last. The caller then reports a spurious
     /// wake-up, and the deadline stays visible until the thread waits again.
-    bool is_cut_short() { return is_cut_short_ = left() > 0; }
+    bool is_cut_short() { return is_cut_short_ = slice() > 0; }
 
 private:
     ::clockid_t clock_;
     Nanoseconds deadline_;
+    Nanoseconds ahead_at_start_ = ahead();
     ClockPage::Wait* slot_ = nullptr;
     ::timespec end_{};
     bool is_cut_short_ = false;
@@ -234,8 +240,7 @@ int poll_in_slices(const Wait& wait, const ::sigset_t* mask, Poll poll) {
         result = poll(split(slice), &during);
         error = errno;
         if (result < 0 && error == EINTR && was_woken) result = 0;
-        const ::timespec moment = split(50 * microsecond);
-        while (page->is_moving) kernel(SYS_clock_nanosleep, CLOCK_MONOTONIC, 0, address(&moment));
+        while (page->is_moving) kernel(SYS_futex, address(&page->is_moving), FUTEX_WAIT, 1);
     }
     ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
     errno = error;
@@ -271,7 +276,7 @@ int acquire_in_slices(::clockid_t clock, const ::timespec* time, Attempt attempt
         was_woken = false;
         const int result = attempt(wait.begin_slice());
         if (result != 0 && errno == EINTR && was_woken) errno = ETIMEDOUT;
-        if (result == 0 || errno != ETIMEDOUT || wait.left() == 0) return result;
+        if (result == 0 || errno != ETIMEDOUT || wait.slice() == 0) return result;
     }
 }
 

@@ -45,6 +45,11 @@ class SkippedTime(WithOneMessage):
     def test_timeout_around_a_blocking_read(self):
         self.passes(*PAID, *ALONE, "--only", "answer-lost", *worker("exits_on_timeout"))
 
+    def test_reply_comes_before_the_timeout_of_another_thread(self):
+        for waiter in ("event_loop", "future"):
+            self.passes(*PAID, *ALONE, "--only", "answer-lost", *worker("notes_timeouts", waiter))
+            self.assertFalse((self.folder / "timed-out").exists(), waiter)
+
     def test_real_time_on_request(self):
         output = self.passes("--real-time", *PAID, *ALONE, *KILLED_BEFORE, *worker("consume"))
         self.assertIn(REAL_TIME + ", because --real-time is given", output)

@@ -11,6 +11,8 @@ import socket
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from group import Group
 from redis_client import Lost, Redis, Refused
@@ -166,6 +168,40 @@ def exits_on_timeout():
                 os._exit(3)
 
     asyncio.run(run())
+
+
+def notes_timeouts():
+    """Like `exits_on_timeout`, but the thread is slow, and a timeout only creates the file `timed-out`.
+
+    With the argument `future`, a thread waits for the read. Otherwise an event loop does, and the
+    socket has a timeout too.
+    """
+    socket.setdefaulttimeout(None if argument == "future" else 5)
+    claims_at = 0
+
+    def read():
+        entries = group.read(">", "BLOCK", 1000)
+        sum(range(50_000))
+        return entries
+
+    def fetch():
+        nonlocal claims_at
+        if time.monotonic() >= claims_at:
+            claims_at = time.monotonic() + 300
+            return group.claim(600000)
+        try:
+            return wait_for(read)
+        except TimeoutError:
+            Path("timed-out").touch()
+            raise
+
+    def wait_for(work):
+        if argument == "future":
+            return pool.submit(work).result(2)
+        return runner.run(asyncio.wait_for(asyncio.to_thread(work), 2))
+
+    with ThreadPoolExecutor(1) as pool, asyncio.Runner() as runner:
+        consume(fetch)
 
 
 def binds_a_port():
