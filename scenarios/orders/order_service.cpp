@@ -33,8 +33,7 @@ public:
 
         std::uint32_t restarts = system_.producer_restarts;
         while (const std::optional<Arrival> arrival = system_.next_arrival()) {
-            Orders::History& known = system_.history(arrival->number);
-            if (known.arrival.number == 0) known = {*arrival, Orders::elapsed()};
+            system_.note_arrival(*arrival);
             while (system_.is_intake_stopped) System::sleep_for(100ms);
             if (std::exchange(restarts, system_.producer_restarts) != system_.producer_restarts) {
                 producer_->flush();
@@ -64,7 +63,8 @@ private:
         while (true) {
             const auto stored = database_->query(
                 "INSERT INTO outbox VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING",
-                {system_.name_of(arrival.id), arrival.number, record.key, record.value});
+                {system_.name_of(arrival.id), system_.history(arrival.number).position, record.key,
+                 record.value});
             if (stored.arrived() && stored->ok()) break;
             System::sleep_for(500ms);
         }
@@ -95,7 +95,7 @@ private:
         kafka::Producer producer = system_.kafka.producer(system_.producer);
         while (true) {
             while (!std::exchange(has_rows_, false)) relay_.wait();
-            const auto rows = database.query("SELECT * FROM outbox ORDER BY number");
+            const auto rows = database.query("SELECT * FROM outbox ORDER BY position");
             bool is_done = rows.arrived() && rows->ok();
             std::vector<kafka::Producer::Future> sends;
             for (std::size_t row = 0; is_done && row < rows->rows.size(); ++row)

@@ -30,8 +30,8 @@ constexpr std::string_view schema = R"(
     CREATE TABLE payments (order_id text, customer bigint);
     CREATE TABLE shipments (order_id text);
     CREATE TABLE initiated_charges (order_id text PRIMARY KEY);
-    CREATE TABLE parked_orders (order_id text PRIMARY KEY, customer bigint, number bigint);
-    CREATE TABLE outbox (order_id text PRIMARY KEY, number bigint, record_key text, payload text))";
+    CREATE TABLE parked_orders (order_id text PRIMARY KEY, customer bigint, position bigint);
+    CREATE TABLE outbox (order_id text PRIMARY KEY, position bigint, record_key text, payload text))";
 
 }  // namespace
 
@@ -122,6 +122,11 @@ void Orders::add_promises() {
                        },
                        "was paid, and was not shipped");
                });
+}
+
+void Orders::note_arrival(const Arrival& arrival) {
+    if (History& known = history(arrival.number); known.arrival.number == 0)
+        known = {arrival, elapsed(), ++arrivals_};
 }
 
 Orders::History& Orders::history(std::uint32_t number) {

@@ -57,8 +57,9 @@ public:
     struct History {
         Arrival arrival = {};
         Duration placed_at{};
-        bool is_confirmed = false;  ///< The customer was told that it was accepted,
-        bool is_rejected = false;   ///< or that it failed.
+        std::uint32_t position = 0;  ///< In the order of arrival, which numbers do not follow.
+        bool is_confirmed = false;   ///< The customer was told that it was accepted,
+        bool is_rejected = false;    ///< or that it failed.
         bool is_paid = false;
         std::uint8_t failures = 0;
         std::uint8_t attempts_started = 0;  ///< One bit for each.
@@ -68,6 +69,8 @@ public:
 
     /// The time since the trial began.
     static Duration elapsed() { return now() - sim::wall_start; }
+    /// Starts the history of an order, unless it has arrived before.
+    void note_arrival(const Arrival& arrival);
     History& history(std::uint32_t number);
     std::span<const History> histories() const { return histories_; }
     /// The newest version of the schema that the producers write, and that the consumers read.
@@ -112,6 +115,7 @@ private:
     void add_provider();
     void add_promises();
 
+    std::uint32_t arrivals_ = 0;
     std::vector<History> histories_;  // By number.
     std::set<std::string> provider_keys_;
     std::set<std::string> provider_charges_;

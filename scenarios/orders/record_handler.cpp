@@ -43,8 +43,8 @@ std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& recor
     if (system_.on_failure == OnFailure::park_key) {
         // The table, and not this process, remembers: after a rebalance another consumer needs it.
         const auto earlier =
-            database_.query("SELECT * FROM parked_orders WHERE customer = $1 AND number < $2",
-                            {order->customer, order->number});
+            database_.query("SELECT * FROM parked_orders WHERE customer = $1 AND position < $2",
+                            {order->customer, system_.history(order->number).position});
         if (!succeeded(earlier)) return after_outage();
         if (!earlier->rows.empty()) {
             system_.order_parked.add();
@@ -102,7 +102,7 @@ std::optional<Duration> RecordHandler::retry_later(const kafka::ConsumerRecord& 
     if (system_.on_failure == OnFailure::park_key &&
         !succeeded(
             database_.query("INSERT INTO parked_orders VALUES ($1, $2, $3) ON CONFLICT DO NOTHING",
-                            {order.id(), order.customer, order.number})))
+                            {order.id(), order.customer, system_.history(order.number).position})))
         return after_outage();
     return forward(record, record.topic == orders_topic ? first_retry_topic : second_retry_topic,
                    {{"attempts", std::to_string(attempts)}});

@@ -39,6 +39,17 @@ class Orders(ProgramTest):
         settings = {"on_failure": "park_key", "partition_key": "customer"}
         self.survives(settings, lost_reply("BEGIN", "payment-1"))
 
+    def test_orders_keep_their_order_when_numbers_do_not_follow_arrivals(self):
+        for setting, flaky in (({"on_failure": "park_key"}, 4), ({"publish": "outbox"}, 0)):
+            with self.subTest(setting):
+                story = self.story(
+                    {"kind": "orders", "partition_key": "customer", **setting},
+                    workload={"runs": 12, "flaky": flaky, "span": "20ms"},
+                    expect={"holds": [*SAFE, "charged_in_order"]},
+                    seeds=5,
+                )
+                self.call(0, "run", story)
+
     def test_an_interrupted_payment_aborts_its_kafka_transaction(self):
         settings = {"commit": "in_transaction", "charge": "topic", "deduplication": "none"}
         self.survives(settings, lost_reply("INSERT payments", "order-1"))
