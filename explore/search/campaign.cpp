@@ -109,6 +109,12 @@ void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts
                  {}});
 }
 
+/// Whether messages were done, and each took longer than this.
+bool all_took_longer(const properties::Outcomes& outcomes, Duration time) {
+    const auto& answered = outcomes.waits.answered();
+    return !answered.empty() && answered.front().waited > time;
+}
+
 void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     for (const PromiseResult& promise : story.promises) check_promise(story, scenario, promise);
     if (const auto seed = share.wrong_total_seed) {
@@ -136,6 +142,10 @@ void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share
                                                story.seeds == 1 ? "seed" : "seeds") +
                                        absent_text(scenario),
                                    {}});
+    // The counts of the seeds save the extra trial for nearly all stories.
+    if (story.surprises.empty() && all_took_longer(story.outcomes, faults_until(scenario)))
+        if (const auto why = why_faults_miss_the_work(scenario))
+            story.surprises.push_back({Surprise::no_fault_struck, scenario.name, *why, {}});
     if (share.inconclusive_seed)
         story.surprises.push_back({Surprise::trial_inconclusive, scenario.name,
                                    "a trial ended in a step or time cap", share.inconclusive_seed});
@@ -154,6 +164,21 @@ void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share
 AddressBook survey(TrialRunner& runner, const Scenario& scenario) {
     if (!needs_address_book(scenario)) return {};
     return runner.address_book(scenario, survey_seed);
+}
+
+std::optional<std::string> why_faults_miss_the_work(const Scenario& scenario) {
+    // Chat, which has no `kind`, begins its work at once.
+    if (scenario.kind == nullptr || scenario.faults.until || scenario.faults.random.empty() ||
+        !scenario.expect.breaks.empty())
+        return {};
+    const Plan plan{.messages = draw_messages(scenario, survey_seed), .faults = {}};
+    const TrialResult result = TrialRunner().run(scenario, plan, survey_seed, Level::ledger);
+    if (!all_took_longer(result.outcomes, faults_until(scenario))) return {};
+    return fmt::format(
+        "random faults end at {}, but every message takes at least {}: set faults.until, or call "
+        "delays_work_by",
+        json::duration_text(faults_until(scenario)),
+        json::duration_text(result.outcomes.waits.answered().front().waited));
 }
 
 bool is_wrong(const SurpriseReport& surprise) {

@@ -107,6 +107,10 @@ struct StoryResult {
 /// Runs seeds of a story on so many threads and judges them against its expectations.
 StoryResult run_story(const Scenario& scenario, const CampaignOptions& options);
 
+/// A sentence if the story's random faults end, by default, before any message is done. They then
+/// test nothing of its work. This may run a trial.
+std::optional<std::string> why_faults_miss_the_work(const Scenario& scenario);
+
 /// Where the faults that a story draws can be placed; empty for one that draws none.
 AddressBook survey(TrialRunner& runner, const Scenario& scenario);
 

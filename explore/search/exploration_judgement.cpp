@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "explore/search/campaign.h"
 #include "explore/search/exploration_judgement.h"
 #include "sim/words.h"
 
@@ -33,6 +34,8 @@ public:
         if (result_.inconclusive > 0)
             doubt(fmt::format("{} hit a limit on steps or time",
                               counted(result_.inconclusive, "attempt")));
+        if (uses_own_faults() && judgement_.outcome == ExplorationJudgement::Outcome::as_expected)
+            if (const auto why = why_faults_miss_the_work(story_)) doubt(*why);
         return std::move(judgement_);
     }
 

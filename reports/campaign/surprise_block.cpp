@@ -215,7 +215,7 @@ std::string brief(const SurpriseReport& surprise, const StoryResult& result) {
     case Surprise::promise_vacuous: return fmt::format("{} was never tested", surprise.name);
     case Surprise::path_unreached: return fmt::format("{} was not reached", surprise.name);
     case Surprise::no_fault_struck:
-        return result.faults_struck == 0 ? "no fault fired" : "a fault comes too late";
+        return result.faults_struck == 0 ? "no fault fired" : "faults end too soon";
     case Surprise::trial_inconclusive: return "a trial hit a limit";
     case Surprise::too_few_behaviours:
         return fmt::format("only {}", counted(result.distinct_behaviours, "behaviour"));

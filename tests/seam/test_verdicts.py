@@ -17,6 +17,15 @@ class Verdicts(ProgramTest):
         story = self.story({"kind": "runs-again-later"})
         self.assertIn("done_at_most_once", self.call(1, "run", story))
 
+    def test_faults_that_end_before_the_work_prove_nothing(self):
+        story = self.story({"kind": "works-late"}, faults={"random": {"crash_worker": [1, 2]}}, seeds=60)
+        for command in (["run"], ["explore", "--strategy", "random", "--trials", "100"]):
+            with self.subTest(command[0]):
+                output = " ".join(self.call(2, *command, story).split())
+                self.assertIn("random faults end at 10s, but every message takes at least", output)
+                self.assertIn("done_at_least_once", self.call(1, *command, story, "--set", "declared=yes"))
+                self.call(0, *command, story, "--set", "faults.until=10s")
+
     def test_a_story_without_expect_checks_every_promise(self):
         story = self.story({"kind": "always-twice"})
         self.assertIn("done_at_most_once", self.call(1, "run", story))

@@ -78,6 +78,32 @@ struct RunsAgainLater : redeliver::System {
     }
 };
 
+/// Begins to read after a minute, and never recovers what it had read before a crash.
+struct WorksLate : redeliver::System {
+    redeliver::Redis redis{*this};
+    redeliver::Duration delay = setting("delay", 60s);
+    bool is_declared = setting("declared", "no", {"no", "yes"}) == "yes";
+    WorksLate() {
+        if (is_declared) delays_work_by(delay + 5s);
+        message("o-1", [this] { redis.client().add("orders", {{"id", "o-1"}}); });
+        actor("worker", [this] {
+            redeliver::RedisClient client = redis.client();
+            const redeliver::Group group{"orders"};
+            client.create(group);
+            while (now() < redeliver::sim::wall_start + delay) sleep_for(1s);
+            while (true) {
+                const auto entries = client.read(group, "worker", 1);
+                if (!entries.arrived()) continue;
+                for (const redeliver::Entry& entry : entries.value()) {
+                    record(Done{"o-1"});
+                    client.acknowledge(group, entry);
+                }
+            }
+        });
+        at_least_once<Done>();
+    }
+};
+
 /// The promises that fit any broker, on Redis. Each mistake breaks one of them.
 struct OnRedis : redeliver::System {
     redeliver::Redis redis{*this};
@@ -122,5 +148,6 @@ struct OnRedis : redeliver::System {
 
 // NOLINTNEXTLINE(misc-const-correctness): the standard fixes this signature.
 int main(int argc, char** argv) {
-    return redeliver::main<NoServer, LeasedJobs, AlwaysTwice, RunsAgainLater, OnRedis>(argc, argv);
+    return redeliver::main<NoServer, LeasedJobs, AlwaysTwice, RunsAgainLater, WorksLate, OnRedis>(
+        argc, argv);
 }
