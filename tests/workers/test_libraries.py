@@ -30,8 +30,8 @@ class Libraries(unittest.TestCase):
     def install_python(self, name, requirements="requirements.txt"):
         self.install(name, "python3 -m venv venv", f"venv/bin/pip install --requirement {requirements}")
 
-    def check(self, form, findings, *options, **variables):
-        """Runs test.sh to its end, and expects exactly these findings."""
+    def check(self, form, findings, *options, maybe=frozenset(), **variables):
+        """Runs test.sh to its end, and expects exactly these findings, apart from those in `maybe`."""
         began = time.monotonic()
         done = subprocess.run(
             ["./test.sh", form, "--json", *options],
@@ -49,7 +49,7 @@ class Libraries(unittest.TestCase):
             file=sys.stderr,
         )
         confirmed = {each["what"] for each in report["findings"] if each["confirmed"]}
-        self.assertEqual(confirmed, findings, done.stdout)
+        self.assertEqual(confirmed - maybe, findings, done.stdout)
         return report
 
     def check_both_forms(self):
@@ -97,7 +97,8 @@ class Libraries(unittest.TestCase):
 
     def test_faststream_0_6_3_never_claims(self):
         self.install_python("faststream", "requirements-old.txt")
-        self.check("right", {"STUCK", "DEAF"})
+        # It also goes deaf if an outage hits its first read, which depends on the speed of the machine.
+        self.check("right", {"STUCK"}, maybe={"DEAF"})
 
     def test_huey(self):
         self.install_python("huey")
