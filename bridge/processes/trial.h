@@ -294,6 +294,7 @@ private:
     bool nudges_blocked_workers(Milliseconds elapsed, Milliseconds end);
     void advance(Milliseconds least, Milliseconds most);
     bool prepare_for_step(Worker& worker, Milliseconds step, bool overshoots);
+    std::optional<Milliseconds> timeout_of(ConnectionId id);
     static void await_hand_over(const Worker& worker);
     bool are_all_asleep();
     Milliseconds next_deadline();

@@ -195,14 +195,17 @@ bool Trial::prepare_for_step(Worker& worker, Milliseconds step, bool overshoots)
         worker.reads = 0;
         worker.must_read_again = true;
     }
-    const std::size_t ended = std::erase_if(worker.waiting, [&](ConnectionId id) {
-        const Gate::Connection& connection = *gate.find(id);
-        const auto timeout = gate.request(id)->timeout;
-        if (!timeout || now() - connection.asked_at + connection.skipped < *timeout) return false;
+    std::size_t ended = 0;
+    // A fault at one of these reads may end the worker, which empties the list.
+    for (const ConnectionId id : std::vector(worker.waiting)) {
+        const auto timeout = timeout_of(id);
+        if (!timeout || now() - gate.find(id)->asked_at + gate.find(id)->skipped < *timeout)
+            continue;
+        std::erase(worker.waiting, id);
         gate.execute(id);
         finish_request(id, worker);
-        return true;
-    });
+        ++ended;
+    }
     // Another thread may be processing the message, and nothing shows it.
     const bool may_be_claimed = stretch_ && is_tracked() && seen.shortest_threshold &&
                                 record_.skipped - stretch_->began > *seen.shortest_threshold;
@@ -212,6 +215,13 @@ bool Trial::prepare_for_step(Worker& worker, Milliseconds step, bool overshoots)
         if (hold.was_fetched && number != record_.poison && !std::exchange(hold.is_old, true))
             hold.is_outdated = worker.child->activity().threads > 1;
     return ended > 0;
+}
+
+/// How long one of a worker's `waiting` reads blocks. Since the last poll, a step of the clock may
+/// have ended the read or closed its connection.
+std::optional<Trial::Milliseconds> Trial::timeout_of(ConnectionId id) {
+    const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+    return request ? request->timeout : std::nullopt;
 }
 
 /// One thread may read a reply and hand it to another, which waits for it with a timeout. That
@@ -261,7 +271,7 @@ Trial::Milliseconds Trial::next_deadline() {
         next =
             worker.is_spinning ? 0ms : std::min(next, worker.clock->next_deadline().value_or(next));
         for (const ConnectionId id : worker.waiting)
-            if (const auto timeout = gate.request(id)->timeout) {
+            if (const auto timeout = timeout_of(id)) {
                 const Gate::Connection& connection = *gate.find(id);
                 next =
                     std::min(next, *timeout - (now() - connection.asked_at) - connection.skipped);

@@ -82,7 +82,7 @@ bool Trial::wakes_batching_reader() {
             woken_batchers_.contains(worker.client))
             continue;
         for (const ConnectionId id : worker.waiting)
-            if (const auto timeout = gate.request(id)->timeout; timeout && *timeout < shortest) {
+            if (const auto timeout = timeout_of(id); timeout && *timeout < shortest) {
                 next = &worker;
                 shortest = *timeout;
             }
@@ -151,7 +151,7 @@ void Trial::wake_readers(Worker& worker, bool wakes_all) {
 
 bool Trial::blocks_for_ever(const Worker& worker) {
     return !worker.waiting.empty() && std::ranges::none_of(worker.waiting, [&](ConnectionId id) {
-        return gate.request(id)->timeout.has_value();
+        return timeout_of(id).has_value();
     });
 }
 
