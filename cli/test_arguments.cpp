@@ -117,8 +117,10 @@ void check_setup(const processes::Setup& setup) {
     if (setup.poison) check("--poison", [&] { return processes::MessageTemplate(*setup.poison); });
     if (setup.postgres) {
         check("--postgres", [&] { return bridge::DatabaseAddress(*setup.postgres); });
-        // It may name another server, and the workers and psql would inherit it.
+        // They may name another server, and the workers and psql would inherit them. An empty value
+        // would not do, because lib/pq panics if they are set at all.
         ::unsetenv("PGSERVICE");
+        ::unsetenv("PGHOSTADDR");
     } else if (setup.effects && processes::is_query(*setup.effects)) {
         throw UsageError(
             "--effects: a query also needs the database, as in --postgres "

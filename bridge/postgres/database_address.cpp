@@ -16,8 +16,18 @@ namespace {
 constexpr const char* way_in = "127.0.0.1";
 
 [[noreturn]] void refuse_database(std::string_view found, std::string_view allowed) {
+    throw std::invalid_argument(fmt::format("found '{}', expected {}", found, allowed));
+}
+
+/// In a value that cannot be parsed, a password may be anywhere.
+[[noreturn]] void refuse_url(std::string_view url, std::string_view allowed) {
+    const auto scheme = url.find("://");
+    const auto rest = scheme == std::string_view::npos ? 0 : scheme + 1;
+    if (url.find_first_of("@=") == std::string_view::npos &&
+        url.find(':', rest) == std::string_view::npos)
+        refuse_database(url, allowed);
     throw std::invalid_argument(fmt::format(
-        "found '{}', expected {}", processes::without_password(std::string(found)), allowed));
+        "expected {}; the value is not shown, because it may hold a password", allowed));
 }
 
 /// `%2F` stands for a slash.
@@ -37,8 +47,11 @@ std::string decoded(std::string_view text) {
 std::uint16_t read_port(std::string_view text) {
     std::uint16_t port = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-    if (error != std::errc{} || end != text.data() + text.size() || port == 0)
-        refuse_database(text, "a port from 1 to 65535");
+    // After a ? or # that is not encoded, the start of a password looks like a port.
+    if (end != text.data() + text.size() || text.size() > 5)
+        throw std::invalid_argument(
+            "expected a port from 1 to 65535, and %3F and %23 for ? and # in a password");
+    if (error != std::errc{} || port == 0) refuse_database(text, "a port from 1 to 65535");
     return port;
 }
 
@@ -51,10 +64,10 @@ DatabaseAddress::DatabaseAddress(std::string_view url) : url_(url) {
     const std::string name = scheme_.substr(0, scheme_.find('+'));
     if (scheme == std::string_view::npos ||
         (name != "postgres" && name != "postgresql" && name != "jdbc:postgresql"))
-        refuse_database(url, "a URL such as postgres://user@localhost/database");
+        refuse_url(url, "a URL such as postgres://user@localhost/database");
     const auto is_odd = [](char c) { return c <= ' ' || c == '\\' || c == '\x7f'; };
     if (std::ranges::any_of(url, is_odd))
-        refuse_database(url, "a URL without spaces and backslashes (write %20 for a space)");
+        refuse_url(url, "a URL without spaces and backslashes (write %20 for a space)");
     url.remove_prefix(scheme + 3);
     const std::string_view authority = url.substr(0, url.find_first_of("/?#"));
     url.remove_prefix(authority.size());
@@ -78,7 +91,7 @@ void DatabaseAddress::read_authority(std::string_view authority) {
     authority.remove_prefix(user_.size());
     // Programs disagree about which of two ends the password.
     if (authority.find('@') != std::string_view::npos || path_.find('@') != std::string::npos)
-        refuse_database(url_, "only one @ (write %40 for others)");
+        refuse_url(url_, "only one @ (in a password, write %40 for @ and %2F for /)");
     const auto colon = authority.rfind(':');
     const bool has_port = colon != std::string_view::npos && !authority.ends_with(']');
     if (has_port && colon + 1 < authority.size()) port_ = read_port(authority.substr(colon + 1));
@@ -138,8 +151,8 @@ std::string DatabaseAddress::url_by_way_of(std::uint16_t port) const {
 }
 
 std::map<std::string, std::string> DatabaseAddress::environment() const {
-    std::map<std::string, std::string> variables = {
-        {"DATABASE_URL", url_}, {"PGPORT", std::to_string(port_)}, {"PGHOSTADDR", ""}};
+    std::map<std::string, std::string> variables = {{"DATABASE_URL", url_},
+                                                    {"PGPORT", std::to_string(port_)}};
     if (!host_.empty()) variables["PGHOST"] = host_;
     if (path_.size() > 1) variables["PGDATABASE"] = decoded(path_.substr(1));
     const std::string_view user = std::string_view(user_).substr(0, user_.find_first_of(":@"));

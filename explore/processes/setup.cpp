@@ -19,6 +19,8 @@ std::string without_password(std::string url) {
     const auto begin = url.find("://");
     const auto at = url.find('@');
     if (begin == std::string::npos || at == std::string::npos) return url;
+    // An @ in a parameter, as in `?user=me@shop`, ends no password.
+    if (url.find_first_of("/?", begin + 3) < at) return url;
     const auto colon = url.find(':', begin + 1);
     return colon < at ? url.erase(colon, at - colon) : url;
 }

@@ -65,6 +65,17 @@ TEST(DatabaseAddress, SaysWhatIsAllowedInstead) {
                 AllOf(HasSubstr("PGPASSWORD"), Not(HasSubstr("secret"))));
 }
 
+TEST(DatabaseAddress, ShowsNoPasswordOfAValueThatItRefuses) {
+    for (const char* const url :
+         {"host=localhost password=secret", "me:secret@localhost/shop", "postgres://me:secret",
+          "postgres://me:a@secret@localhost/shop", "postgres://me:a/secret@localhost/shop",
+          "postgres://me:secret?a@localhost/shop", "postgres://me:secret#a@localhost/shop",
+          "postgres://me:a secret@localhost/shop", "mysql://localhost/shop?password=secret"})
+        EXPECT_THAT(refusal(url), AllOf(HasSubstr("expected"), Not(HasSubstr("secret")))) << url;
+    const char* const with_user = "postgres://localhost:5433/shop?user=me@shop";
+    EXPECT_EQ(DatabaseAddress(with_user).url_without_password(), with_user);
+}
+
 TEST(DatabaseAddress, LeadsToTheSameDatabaseByWayOfAnotherPort) {
     const DatabaseAddress address("postgres://chat:a%20b@localhost:5433/shop?connect_timeout=5");
     EXPECT_EQ(address.url_by_way_of(4000),
