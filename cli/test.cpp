@@ -77,6 +77,7 @@ public:
             },
             jobs_for(options_));
         if (!options_.jobs) runner_->adapt_to_load();
+        runner_->accept(options_.known);
         return options_.replayed ? replay(*options_.replayed) : try_everything();
     } catch (const bridge::NotTestable& error) {
         report_failure(error);
@@ -141,38 +142,40 @@ private:
     }
 
     CampaignPlan campaign_plan(const CampaignResult& result) {
-        return {.faults = faults_.faults,
-                .known = options_.known,
-                .enough_findings = options_.enough_findings,
-                .has_starts = options_.has_starts,
-                .has_pairs = options_.faults_at_a_time > 1,
-                .random = options_.random,
-                .seed = options_.seed,
-                .expected = runner_->alone().expected(),
-                .workers = options_.setup.workers,
-                .has_time = [this] { return !is_past_deadline(0); },
-                .on_planned =
-                    [this, &result] {
-                        progress_.set_stage(fmt::format("0 of {} trials", result.planned));
-                        if (options_.format == Format::text)
-                            print(reports::inferred_line(result.baseline, streams_.look));
-                    },
-                .on_queued = [this](const auto& trials) { runner_->queue(trials); },
-                .limits_long_outages =
-                    [this] {
-                        const auto names = [](const auto& faults) {
-                            return std::ranges::count(faults, processes::Fault::long_outage) > 0;
-                        };
-                        return !runner_->alone().has_worker_clock() && !names(options_.only) &&
-                               !names(options_.with);
-                    },
-                .on_trial =
-                    [this, &result](std::size_t done, std::size_t of) {
-                        account_time(result);
-                        progress_.set_stage(fmt::format("{} of {} trials", done, of));
-                    },
-                .on_confirmed = [this](const processes::Finding& finding) { print_first(finding); },
-                .is_hasty = [this] { return runner_->alone().is_hasty(); }};
+        return {
+            .faults = faults_.faults,
+            .known = options_.known,
+            .lists_everything = options_.accepted && !std::filesystem::exists(*options_.accepted),
+            .enough_findings = options_.enough_findings,
+            .has_starts = options_.has_starts,
+            .has_pairs = options_.faults_at_a_time > 1,
+            .random = options_.random,
+            .seed = options_.seed,
+            .expected = runner_->alone().expected(),
+            .workers = options_.setup.workers,
+            .has_time = [this] { return !is_past_deadline(0); },
+            .on_planned =
+                [this, &result] {
+                    progress_.set_stage(fmt::format("0 of {} trials", result.planned));
+                    if (options_.format == Format::text)
+                        print(reports::inferred_line(result.baseline, streams_.look));
+                },
+            .on_queued = [this](const auto& trials) { runner_->queue(trials); },
+            .limits_long_outages =
+                [this] {
+                    const auto names = [](const auto& faults) {
+                        return std::ranges::count(faults, processes::Fault::long_outage) > 0;
+                    };
+                    return !runner_->alone().has_worker_clock() && !names(options_.only) &&
+                           !names(options_.with);
+                },
+            .on_trial =
+                [this, &result](std::size_t done, std::size_t of) {
+                    account_time(result);
+                    progress_.set_stage(fmt::format("{} of {} trials", done, of));
+                },
+            .on_confirmed = [this](const processes::Finding& finding) { print_first(finding); },
+            .is_hasty = [this] { return runner_->alone().is_hasty(); }};
     }
 
     Record run_trial(const processes::TrialPlan& plan) {
@@ -271,8 +274,8 @@ private:
         for (std::string& note : runner_->alone().notes()) words_.notes.push_back(std::move(note));
         if (!runner_->why_serial().empty())
             words_.notes.push_back(
-                "trials ran one at a time, as with --jobs 1, because the workers seem unable to "
-                "share this machine: " +
+                "trials ran one at a time, as with --jobs 1, in case the workers of different "
+                "trials disturb each other: " +
                 runner_->why_serial());
         Writing writing;
         std::vector<reports::ToldFinding> findings;
@@ -336,11 +339,14 @@ private:
     /// A missing --accept file is written with everything that breaks now.
     void write_accepted(const CampaignResult& result) {
         if (std::filesystem::exists(*options_.accepted) || result.tried.empty()) return;
+        // A violation without faults that did not recur must not accept itself under every fault.
         processes::KnownBreaches all;
-        for (const processes::Tried& tried : every_trial(result))
-            for (const processes::Breach& breach : tried.breaches)
-                if (!all.has(breach.promise, plan_of(tried)))
-                    all.add(breach.promise, plan_of(tried));
+        for (const processes::Finding& finding : result.findings)
+            if (!finding.plan.fault && finding.is_confirmed() &&
+                processes::KnownBreaches::can_accept(finding.breach, finding.plan))
+                all.add(finding.breach, finding.plan);
+        for (const auto& [breach, trial] : every_breach(result))
+            if (trial.fault && !all.has(breach, trial)) all.add(breach, trial);
         write_file(std::filesystem::absolute(*options_.accepted),
                    all.text(options_.old_file.empty()));
         words_.notes.push_back(fmt::format("wrote {} to {}: the next run accepts these violations",

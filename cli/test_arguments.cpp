@@ -38,6 +38,10 @@ void add_faults(const char* option, const std::vector<std::string>& names,
     }
 }
 
+bool is_json_file(const std::string& path) {
+    return path.ends_with(".json") || path.ends_with(".JSON");
+}
+
 std::chrono::seconds parse_horizon(const std::string& text) {
     const bool is_number = text.find_first_not_of("0123456789") == std::string::npos;
     const auto time = scenarios::json::parse_duration(is_number ? text + "s" : text);
@@ -245,7 +249,7 @@ void TestArguments::take_command(std::vector<std::string>& words) {
     const auto first = std::ranges::find(words, "--first");
     if (first == words.end()) return;
     const auto next = first + 1;
-    if (next == words.end() || next->starts_with("--") || next->ends_with(".json"))
+    if (next == words.end() || next->starts_with("--") || is_json_file(*next))
         words.insert(next, "1");
 }
 
@@ -253,7 +257,7 @@ TestOptions TestArguments::options() const {
     TestOptions options;
     if (!files_.empty()) {
         // The user has probably forgotten the dashes.
-        if (files_.size() > 1 || !files_.front().ends_with(".json"))
+        if (files_.size() > 1 || !is_json_file(files_.front()))
             throw UsageError(
                 fmt::format("test: found '{}', expected a file that ends in .json, or a command "
                             "after --, such as: redeliver test -- python3 worker.py",

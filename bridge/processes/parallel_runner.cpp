@@ -35,13 +35,19 @@ void ParallelRunner::queue(std::vector<TrialPlan> plans) {
 }
 
 Record ParallelRunner::run(const TrialPlan& plan) {
-    if (jobs_ > 1 && plans_.size() > 1 && next_ < plans_.size() && plan == plans_[next_]) {
+    const bool is_queued = plans_.size() > 1 && next_ < plans_.size() && plan == plans_[next_];
+    if (is_queued && jobs_ > 1) {
         std::optional<Record> record = await_next();
         if (record) return verified(plan, std::move(*record));
         stop_jobs();
         fall_back(*failure_);
     }
     stop_jobs();
+    if (is_queued) {
+        // A job may have run this trial before the jobs were given up.
+        std::optional<Record>& early = records_[next_++];
+        if (early && is_violation(plan, *early)) return std::move(*early);
+    }
     return alone_.run(plan);
 }
 
@@ -105,34 +111,43 @@ void ParallelRunner::run_job() try {
     failure_ = failure_.value_or(error.what());
 }
 
-std::set<std::string> ParallelRunner::troubles_of(const Record& record) const {
+std::set<std::string> ParallelRunner::troubles_of(const TrialPlan& plan,
+                                                  const Record& record) const {
     if (record.ending == Record::Ending::undecided) return {record.why};
     if (!record.was_struck) return {"a planned fault never fired"};
     std::set<std::string> troubles;
     for (const processes::Breach& breach : judge(record, alone_.expected()))
-        troubles.emplace(info_of(breach.promise).breach);
+        if (!known_.has(breach, plan)) troubles.emplace(info_of(breach.promise).breach);
     return troubles;
 }
 
+bool ParallelRunner::is_violation(const TrialPlan& plan, const Record& record) const {
+    // If only some of several faults fired, the trials of those alone decide.
+    if (!record.was_struck && !plan.then.empty()) return false;
+    const TrialPlan fired = record.was_struck ? plan : TrialPlan();
+    return std::ranges::any_of(judge(record, alone_.expected()),
+                               [&](const auto& breach) { return !known_.has(breach, fired); });
+}
+
 Record ParallelRunner::verified(const TrialPlan& plan, Record record) {
-    const std::set<std::string> troubles = troubles_of(record);
+    const std::set<std::string> troubles = troubles_of(plan, record);
     if (std::ranges::includes(seen_alone_, troubles)) return record;
     stop_jobs();
-    const bool is_violation = record.ending != Record::Ending::undecided && record.was_struck;
+    const bool keeps_record = is_violation(plan, record);
     // A race between the workers does not show every time.
-    const int attempts = is_violation ? 3 : 1;
-    Record again;
+    const int attempts = keeps_record ? 3 : 1;
     for (int i = 0; i < attempts; ++i) {
-        again = alone_.run(plan);
-        seen_alone_.merge(troubles_of(again));
-        if (std::ranges::includes(seen_alone_, troubles)) return again;
+        Record again = alone_.run(plan);
+        seen_alone_.merge(troubles_of(plan, again));
+        if (!keeps_record) record = std::move(again);
+        if (std::ranges::includes(seen_alone_, troubles)) return record;
     }
     // A busy machine alone can leave a trial undecided now and then.
     constexpr std::uint32_t max_disturbed = 3;
-    if (is_violation || ++disturbed_trials_ > max_disturbed)
+    if (keeps_record || ++disturbed_trials_ > max_disturbed)
         fall_back(fmt::format("a result did not recur when its trial ran alone: {}",
                               fmt::join(troubles, ", ")));
-    return again;
+    return record;
 }
 
 void ParallelRunner::fall_back(std::string why) {

@@ -10,10 +10,11 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "bridge/processes/process_runner.h"
-#include "explore/processes/judgement.h"
+#include "explore/processes/known.h"
 
 namespace redeliver::bridge {
 
@@ -21,7 +22,8 @@ namespace redeliver::bridge {
 /// returns their records in order. Any other trial runs with nothing else running.
 ///
 /// Jobs may disturb each other through a port or a file. So the first trial with each kind of bad
-/// result is repeated alone, and if the result differs, all further trials run one at a time.
+/// result is repeated alone, and if the result differs, all further trials run one at a time. A
+/// violation is returned even then, because a rare race looks just the same.
 class ParallelRunner {
 public:
     using MakeBroker = std::function<std::unique_ptr<model::Broker>(std::function<void()> attend)>;
@@ -33,6 +35,8 @@ public:
 
     /// If the workers turn out to need much processor time, there is at most one job for each core.
     void adapt_to_load() { adapts_to_load_ = true; }
+    /// These violations are no bad results.
+    void accept(processes::KnownBreaches known) { known_ = std::move(known); }
     /// Announces the next calls of `run`, and forgets those that were announced before.
     void queue(std::vector<processes::TrialPlan> plans);
     processes::Record run(const processes::TrialPlan& plan);
@@ -50,7 +54,9 @@ private:
     std::optional<processes::Record> await_next();
     processes::Record verified(const processes::TrialPlan& plan, processes::Record record);
     /// What is wrong with a trial, such as `TWICE` or why it is undecided.
-    std::set<std::string> troubles_of(const processes::Record& record) const;
+    std::set<std::string> troubles_of(const processes::TrialPlan& plan,
+                                      const processes::Record& record) const;
+    bool is_violation(const processes::TrialPlan& plan, const processes::Record& record) const;
     void run_job();
     void stop_jobs();
     void fall_back(std::string why);
@@ -59,6 +65,7 @@ private:
     MakeBroker make_broker_;
     std::uint32_t jobs_;
     bool adapts_to_load_ = false;
+    processes::KnownBreaches known_;
     ProcessRunner alone_;
     std::vector<processes::TrialPlan> plans_;
     std::set<std::string> seen_alone_;

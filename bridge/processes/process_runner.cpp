@@ -170,6 +170,8 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     // Timers and races can keep a step away, and some steps come only in a new process.
     for (const Processes which : {plan.processes, Processes::kept, Processes::fresh}) {
         if (!plan.fault || record.was_struck || record.ending == Record::Ending::undecided) break;
+        // Another attempt would hide a violation that needed no fault.
+        if (plan.then.empty() && plan.messages == 0 && !judge(record, expected()).empty()) break;
         prepare(which);
         record = run_trial(plan, messages, true);
     }

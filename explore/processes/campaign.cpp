@@ -19,8 +19,8 @@ constexpr std::size_t most_faults = 3;
 
 class Campaign {
 public:
-    Campaign(const RunTrial& run, const CampaignPlan& plan, CampaignResult& result)
-        : run_(run), plan_(plan), result_(result), findings_(run, plan) {}
+    Campaign(const RunTrial& run, CampaignPlan plan, CampaignResult& result)
+        : run_(run), plan_(std::move(plan)), result_(result), findings_(run, plan_) {}
 
     void try_everything(const std::function<void(Record& first)>& inspect);
 
@@ -33,7 +33,7 @@ private:
         std::uint32_t confirmations_tried = 0;
     };
 
-    /// Returns whether a violation is confirmed.
+    /// Returns whether a confirmed violation ends the campaign.
     bool check_without_faults(const TrialPlan& trial, const Record& record);
     void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried);
     void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried);
@@ -53,7 +53,7 @@ private:
     void narrow(Sequel& sequel) const;
 
     const RunTrial& run_;
-    const CampaignPlan& plan_;
+    CampaignPlan plan_;
     CampaignResult& result_;
     Findings findings_;
     /// Faults that break a promise alone, with the names of their steps.
@@ -103,14 +103,25 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
 bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record) {
     std::vector<std::size_t> added;
     for (const Breach& breach : judge(record, plan_.expected)) {
+        result_.without_faults.insert(breach);
         const Slot slot = {.index = result_.findings.size()};
-        if (!slots_.emplace(std::pair(Group::no_fault, breach.promise), slot).second) continue;
+        if (plan_.known.has(breach, trial) ||
+            !slots_.emplace(std::pair(Group::no_fault, breach.promise), slot).second)
+            continue;
         result_.findings.push_back({.breach = breach, .plan = trial, .record = record});
         added.push_back(slot.index);
     }
-    for (const std::size_t index : added)
-        findings_.repeat(result_.findings[index], plan_.tries_of_a_finding);
-    return std::ranges::any_of(result_.findings, &Finding::is_confirmed);
+    bool ends = false;
+    for (const std::size_t index : added) {
+        Finding& finding = result_.findings[index];
+        findings_.repeat(finding, plan_.tries_of_a_finding);
+        if (!finding.is_confirmed()) continue;
+        if (plan_.lists_everything && KnownBreaches::can_accept(finding.breach, trial))
+            plan_.known.add(finding.breach, trial);
+        else
+            ends = true;
+    }
+    return ends;
 }
 
 void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried) {
@@ -203,6 +214,8 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
     for (const Step& step : record.steps)
         if (step.message > 0) result_.recovery_steps.insert(step.command);
     const Outcome outcome = tried.back().outcome;
+    // Its only fault never fired, so it was a trial without faults.
+    if (outcome == Outcome::not_reached && trial.then.empty()) check_without_faults({}, record);
     const bool can_go_on = outcome == Outcome::as_promised || outcome == Outcome::known;
     const std::size_t faults = trial.then.size() + 1;
     const std::size_t most = plan_.random > 0 ? most_faults : plan_.has_pairs ? 2 : 1;
@@ -216,7 +229,7 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
         guilty_.emplace(trial.fault->fault, trial.fault->at.command);
     std::set<Promise> broken;
     for (const Breach& breach : tried.back().breaches)
-        if (!plan_.known.has(breach.promise, trial) && broken.insert(breach.promise).second) {
+        if (!plan_.known.has(breach, trial) && broken.insert(breach.promise).second) {
             add_finding(group, trial, breach, record);
             // Random trials are in no table.
             if (&tried != &result_.random.tried) add_example(trial, breach, record);
@@ -261,9 +274,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         tried.outcome = Outcome::not_reached;
     } else {
         tried.breaches = judge(record, plan_.expected);
-        const auto is_known = [&](const Breach& breach) {
-            return plan_.known.has(breach.promise, trial);
-        };
+        const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
         if (!tried.breaches.empty())
             tried.outcome =
                 std::ranges::all_of(tried.breaches, is_known) ? Outcome::known : Outcome::broken;
@@ -302,6 +313,15 @@ std::vector<Tried> every_trial(const CampaignResult& result) {
     std::vector<Tried> all = result.tried;
     for (const Further* const further : {&result.starts, &result.pairs, &result.random})
         all.insert(all.end(), further->tried.begin(), further->tried.end());
+    return all;
+}
+
+std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& result) {
+    std::vector<std::pair<Breach, TrialPlan>> all;
+    all.reserve(result.without_faults.size());
+    for (const Breach& breach : result.without_faults) all.emplace_back(breach, TrialPlan());
+    for (const Tried& tried : every_trial(result))
+        for (const Breach& breach : tried.breaches) all.emplace_back(breach, plan_of(tried));
     return all;
 }
 

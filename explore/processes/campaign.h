@@ -4,6 +4,7 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "explore/processes/baseline.h"
@@ -62,6 +63,8 @@ struct CampaignPlan {
     std::vector<Fault> faults = {};
     /// What may break without being a finding.
     KnownBreaches known = {};
+    /// Go on after a violation without faults, so that a new --accept file gets all the others too.
+    bool lists_everything = false;
     /// Stop when this many promises are broken and one finding is confirmed. 0 never stops.
     std::uint32_t enough_findings = 0;
     /// A finding whose trials are slow is repeated less often.
@@ -96,6 +99,8 @@ struct CampaignResult {
     /// The first trial without faults.
     Record calm;
     Baseline baseline;
+    /// Every violation in a trial without faults, also those that --accept allows.
+    std::set<Breach> without_faults;
     /// Names of steps in trials with faults.
     std::set<std::string> recovery_steps;
     bool is_planned = false;
@@ -128,6 +133,8 @@ struct TableCell {
 TableCell cell_of(const TrialPlan& trial);
 
 std::vector<Tried> every_trial(const CampaignResult& result);
+/// Each with its trial, and first those without faults. Accepted ones are included.
+std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& result);
 
 /// Runs trials without faults, then every fault at every step, then the further trials that the
 /// plan asks for, and then confirms each finding. A promise that breaks without any fault ends the

@@ -126,8 +126,6 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
         if (is_idle)
             gaps.push_back({Gap::Kind::option, fmt::format("{} had no effect: {}", option, why)});
     };
-    const auto is_known = [](const Tried& tried) { return tried.outcome == Tried::Outcome::known; };
-    const auto all = every_trial(result);
     const bool is_complete = result.tried.size() == result.planned;
     add(setup.answer && !usage.servers.contains("HTTP"), "--answer",
         "no worker called the HTTP stub");
@@ -138,14 +136,27 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
     add(setup.publish && setup.stream, "--stream", "--publish decides where messages go");
     add(setup.publish && MessageTemplate(setup.message).fields(1).size() > 1,
         "all of --message but the key", "--publish decides what a message holds");
-    add(is_complete && !plan.known.empty() && std::ranges::none_of(all, is_known), "--accept",
-        "none of its lines matched a violation");
     add(is_complete && plan.has_starts && result.starts.planned == 0, "--at-start",
         "none of the kinds of fault can be injected at start-up");
     add(is_complete && plan.has_pairs && result.pairs.planned == 0, "--faults 2",
         "no second fault could show anything new");
     add(is_complete && plan.random > 0 && result.random.planned == 0, "--random",
         "no further fault could show anything new");
+}
+
+void list_accepted(const CampaignResult& result, const KnownBreaches& known,
+                   std::vector<Gap>& gaps) {
+    for (const Promise promise : known.given_up())
+        gaps.push_back({Gap::Kind::faults,
+                        fmt::format("{} in any trial, because --accept allows it without a fault",
+                                    info_of(promise).breach)});
+    if (result.tried.size() < result.planned) return;
+    Names lines;
+    for (const std::string& line : known.unmatched(every_breach(result)))
+        lines.insert(fmt::format("'{}'", line));
+    if (!lines.empty())
+        gaps.push_back(
+            {Gap::Kind::option, "these lines of --accept matched no violation: " + listed(lines)});
 }
 
 }  // namespace
@@ -175,6 +186,7 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     list_requests(result, plan, usage, gaps);
     list_faults(result, plan, left_out, gaps);
     list_options(result, plan, setup, usage, gaps);
+    list_accepted(result, plan.known, gaps);
     return gaps;
 }
 

@@ -11,13 +11,21 @@ bool breaks(const std::vector<Breach>& breaches, Promise promise) {
     return std::ranges::count(breaches, promise, &Breach::promise) > 0;
 }
 
+/// The violations of a trial that --accept does not allow.
+std::vector<Breach> new_breaches(std::vector<Breach> breaches, const TrialPlan& trial,
+                                 const KnownBreaches& known) {
+    std::erase_if(breaches, [&](const Breach& breach) { return known.has(breach, trial); });
+    return breaches;
+}
+
 /// What breaks the promise, what is most plainly told first.
 std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
                               const KnownBreaches& known) {
     std::vector<Tried> culprits;
-    for (const Tried& each : tried)
-        if (breaks(each.breaches, promise) && !known.has(promise, plan_of(each)))
-            culprits.push_back(each);
+    for (Tried each : tried) {
+        each.breaches = new_breaches(std::move(each.breaches), plan_of(each), known);
+        if (breaks(each.breaches, promise)) culprits.push_back(std::move(each));
+    }
     std::ranges::stable_sort(culprits, {}, [&](const Tried& each) {
         // A fault that takes several messages with it says more than one that takes a single one.
         const bool takes = promise == Promise::none_lost || promise == Promise::none_stuck;
@@ -63,7 +71,7 @@ TrialPlan Findings::shrunk(const TrialPlan& trial, Promise promise) const {
         std::vector<PlannedFault> fewer = faults;
         fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
         const Record record = run_(with_faults(trial, fewer));
-        if (record.was_struck && breaks(breaches_in(trial, record), promise))
+        if (breaks(breaches_in(trial, record), promise))
             faults = std::move(fewer);
         else
             ++i;
@@ -83,9 +91,7 @@ TrialPlan Findings::thinned(const TrialPlan& trial, const Breach& breach) const 
     const auto try_fewer = [&](std::uint32_t TrialPlan::*what, std::uint32_t fewer) {
         thin.*what = fewer;
         const Record record = run_(thin);
-        const bool is_enough =
-            (!thin.fault || record.was_struck) && breaks(breaches_in(thin, record), breach.promise);
-        if (!is_enough) thin.*what = 0;
+        if (!breaks(breaches_in(thin, record), breach.promise)) thin.*what = 0;
     };
     // Poison alone would be no work to see.
     needed = std::max(needed, plan_.expected.begin()->first);
@@ -96,9 +102,11 @@ TrialPlan Findings::thinned(const TrialPlan& trial, const Breach& breach) const 
 }
 
 std::vector<Breach> Findings::breaches_in(const TrialPlan& trial, const Record& record) const {
+    // A trial says nothing about a fault that never fired.
+    if (trial.fault && !record.was_struck) return {};
     Effects expected = plan_.expected;
     if (trial.messages > 0) expected.erase(expected.upper_bound(trial.messages), expected.end());
-    return judge(record, expected);
+    return new_breaches(judge(record, expected), trial, plan_.known);
 }
 
 void Findings::repeat(Finding& finding, std::uint32_t tries) const {

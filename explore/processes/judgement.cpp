@@ -79,6 +79,8 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
     if (!record.ended.empty()) breaches.push_back({Promise::all_at_work, 0});
     for (const std::uint32_t message : overtaken(record.order, expected))
         breaches.push_back({Promise::none_overtaken, message});
+    for (Breach& breach : breaches)
+        breach.is_about_poison = record.poison != 0 && breach.message == record.poison;
     return breaches;
 }
 

@@ -37,6 +37,7 @@ struct Breach {
     Promise promise = Promise::none_lost;
     /// 0 where it is about no message.
     std::uint32_t message = 0;
+    bool is_about_poison = false;
     friend auto operator<=>(const Breach&, const Breach&) = default;
 };
 

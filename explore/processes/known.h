@@ -1,6 +1,7 @@
 #pragma once
 
-#include <set>
+#include <compare>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,39 +13,56 @@
 
 namespace redeliver::processes {
 
-/// What is known to break, and accepted: at-least-once delivery lets many workers do a message
-/// twice, and whoever lives with that wants to hear of what is new. As a file it has a line for
-/// each: `TWICE  killed before  XACK`. What takes several faults has all of them, with `, then `
-/// between.
+/// The violations that --accept allows, such as the duplicates of at-least-once delivery. A file
+/// has one on each line:
+///
+///     TWICE  killed before  XACK
+///     LOST   answer lost  XACK, then paused  POST /charges
+///     LOST   poison message
+///     TAKEN  no fault
+///
+/// A line also covers trials with further faults, so the last two cover every trial.
 class KnownBreaches {
 public:
     KnownBreaches() = default;
-    /// Lines that begin with # say nothing. Throws scenarios::BadInput.
+    /// Throws scenarios::BadInput.
     KnownBreaches(std::string_view text, const std::string& file);
-    /// One line, which stands there. Throws the same.
+    /// Adds one line, or throws the same.
     void read(std::string_view line, const scenarios::Place& place);
 
-    bool has(Promise promise, const PlannedFault& fault) const;
-    /// Whether some of these faults are known to break it.
-    bool has(Promise promise, const TrialPlan& plan) const;
-    void add(Promise promise, const PlannedFault& fault);
-    void add(Promise promise, const TrialPlan& plan);
-    /// Whether the file has the line `version 2`. An older file knows nothing of newer kinds of
+    bool has(const Breach& breach, const TrialPlan& plan) const;
+    /// Whether a line can accept this violation. Workers that end or go deaf without any fault
+    /// leave nothing to test.
+    static bool can_accept(const Breach& breach, const TrialPlan& plan);
+    void add(const Breach& breach, const TrialPlan& plan);
+    /// Whether the file has version 2 or later. An older file knows nothing of newer kinds of
     /// fault, so they are not injected unless an option names them.
     bool knows_new_kinds() const { return knows_new_kinds_; }
     bool empty() const { return all_.empty(); }
     std::size_t size() const { return all_.size(); }
 
+    /// The lines that match none of these violations.
+    std::vector<std::string> unmatched(const std::vector<std::pair<Breach, TrialPlan>>& seen) const;
+    /// The promises that no trial can break any more, because a line accepts them without a fault.
+    std::vector<Promise> given_up() const;
     std::string text(bool covers_new_kinds = true) const;
 
 private:
-    /// A fault at a command, whichever message it is about.
-    using Culprit = std::pair<Fault, std::string>;
-    using Culprits = std::vector<Culprit>;
+    struct Rule {
+        Promise promise = Promise::none_lost;
+        bool is_for_poison = false;
+        /// Each with the name of its step, whichever message that is about.
+        std::vector<std::pair<Fault, std::string>> faults = {};
 
-    static Culprits culprits_of(const TrialPlan& plan);
+        bool matches(const Breach& breach, const TrialPlan& plan) const;
+        std::string text() const;
+        friend auto operator<=>(const Rule&, const Rule&) = default;
+    };
 
-    std::set<std::pair<Promise, Culprits>> all_;
+    static Rule parse(std::string_view line, const scenarios::Place& place);
+
+    /// Each with the line that it comes from.
+    std::map<Rule, std::string> all_;
     bool knows_new_kinds_ = false;
 };
 

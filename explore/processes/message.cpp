@@ -4,8 +4,11 @@
 #include <charconv>
 #include <optional>
 #include <stdexcept>
+#include <utility>
 
 #include <fmt/format.h>
+
+#include "scenarios/json/as_saved.h"
 
 #include "explore/processes/decoding.h"
 
@@ -160,6 +163,7 @@ std::string with_file_content(std::string_view text,
                               const std::function<std::string(const std::string& path)>& read) {
     std::string result;
     bool has_number = false;
+    std::string wide_file;
     for (std::string_view rest = text; !rest.empty();) {
         if (is_blank(rest.front())) {
             rest.remove_prefix(1);
@@ -169,7 +173,9 @@ std::string with_file_content(std::string_view text,
         auto [name, value] = take_field(rest, text);
         if (!result.empty()) result += ' ';
         if (name == "@file") {
-            value = read(value);
+            const std::string path = std::exchange(value, read(value));
+            // A binary record may look like UTF-16, so this only explains a missing number.
+            if (scenarios::json::is_utf16(value)) wide_file = path;
             result += "@hex=";
             for (const char byte : value)
                 result += fmt::format("{:02x}", static_cast<unsigned char>(byte));
@@ -178,6 +184,11 @@ std::string with_file_content(std::string_view text,
         }
         has_number |= find_number_mark(value).has_value();
     }
+    if (!has_number && !wide_file.empty())
+        throw std::invalid_argument(fmt::format(
+            "{}:1: found UTF-16, in which {{n}} is not replaced; save the file with the encoding "
+            "UTF-8",
+            wide_file));
     if (!has_number)
         throw std::invalid_argument(fmt::format(
             "found '{}', expected {{n}} in the file or in a field such as @key=o-{{n}}", text));

@@ -108,7 +108,7 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
             "", "If that place does not show an effect, choose one with --effects-in.", look);
     if (!told.replay.empty())
         lines += whole_line("replay", told.replay) + whole_line("page", told.page);
-    if (log && !told.logs.empty())
+    if ((log || !finding.is_confirmed()) && !told.logs.empty())
         lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
     return lines + labelled("advice", fmt::format("(not tested) {}", advice_for(finding)), look);
 }

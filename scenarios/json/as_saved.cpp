@@ -135,10 +135,14 @@ std::string without_trailing_commas(std::string_view text) {
     return result;
 }
 
-std::optional<std::string> unreadable_as_a_whole(std::string_view text) {
+bool is_utf16(std::string_view text) {
     const bool has_mark = text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff");
     const bool has_wide_letters = text.size() > 1 && (text[0] == '\0') != (text[1] == '\0');
-    if (has_mark || has_wide_letters)
+    return has_mark || has_wide_letters;
+}
+
+std::optional<std::string> unreadable_as_a_whole(std::string_view text) {
+    if (is_utf16(text))
         return "found UTF-16, allowed is UTF-8; save the file with the encoding UTF-8";
     if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
     if (text.find_first_not_of(blanks) == std::string_view::npos)

@@ -12,6 +12,9 @@ namespace redeliver::scenarios::json {
 /// object.
 std::string without_trailing_commas(std::string_view text);
 
+/// With or without a byte order mark.
+bool is_utf16(std::string_view text);
+
 /// Why this is no JSON whatever it says: nothing is in it, or it is UTF-16.
 std::optional<std::string> unreadable_as_a_whole(std::string_view text);
 

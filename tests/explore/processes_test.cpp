@@ -98,7 +98,7 @@ TEST(WorkerJudgement, ReportsAPoisonMessageThatADeafWorkerLeaves) {
     record.poison = 3;
     record.deaf.push_back({.name = "worker-1"});
     EXPECT_THAT(judge(record, both_once),
-                ElementsAre(Breach{Promise::none_stuck, 3}, Breach{Promise::none_deaf, 0}));
+                ElementsAre(Breach{Promise::none_stuck, 3, true}, Breach{Promise::none_deaf, 0}));
 }
 
 TEST(WorkerJudgement, WantsNoMessageToTakeEffectAfterALaterOne) {
@@ -218,6 +218,42 @@ TEST(WorkerCampaign, TriesAFindingAgainWithFreshProcesses) {
     });
     // Once at once, to tell of it, and five times in the end.
     EXPECT_EQ(fresh, 6);
+}
+
+TEST(WorkerCampaign, ConfirmsNothingByARepeatWhoseFaultNeverFired) {
+    const PlannedFault culprit = {{"XACK", 2}, Fault::killed_before};
+    Pretended workers;
+    workers.outcomes[culprit] = record_with({{1, 1}, {2, 2}});
+    const auto run = [&](const TrialPlan& plan) {
+        Record record = workers.run(plan);
+        record.was_struck &= plan.processes == Processes::kept;
+        return record;
+    };
+    CampaignResult result;
+    try_every_fault(
+        run, {.faults = {Fault::killed_before}, .expected = both_once}, [](const Record&) {},
+        result);
+    ASSERT_EQ(result.findings.size(), 1u);
+    EXPECT_GT(result.findings.front().tries, 0u);
+    EXPECT_FALSE(result.findings.front().is_confirmed());
+}
+
+TEST(WorkerCampaign, KeepsAViolationOfATrialWhoseFaultNeverFired) {
+    const PlannedFault culprit = {{"XACK", 2}, Fault::killed_before};
+    Pretended workers;
+    const auto run = [&](const TrialPlan& plan) {
+        if (plan.fault != culprit) return workers.run(plan);
+        Record record = record_with({{1, 1}, {2, 2}});
+        record.was_struck = false;
+        return record;
+    };
+    CampaignResult result;
+    try_every_fault(
+        run, {.faults = {Fault::killed_before}, .expected = both_once}, [](const Record&) {},
+        result);
+    ASSERT_EQ(result.findings.size(), 1u);
+    EXPECT_EQ(result.findings.front().breach, (Breach{Promise::none_twice, 2}));
+    EXPECT_FALSE(result.findings.front().plan.fault);
 }
 
 TEST(WorkerCampaign, TriesEveryKindOfFaultAtEveryCommandBeforeAnythingElse) {
@@ -542,20 +578,57 @@ TEST(KnownBreaches, AreNoFindingsWhileOthersAre) {
 
 TEST(KnownBreaches, AreReadAsTheyAreWritten) {
     KnownBreaches known;
-    known.add(Promise::none_twice, {{"XGROUP CREATE", 1}, Fault::memory_full});
-    known.add(Promise::all_at_work, {{"XACK", 3}, Fault::answer_lost});
-    known.add(Promise::none_lost, {.fault = PlannedFault{{"XACK", 3}, Fault::answer_lost},
-                                   .then = {{{"POST /charges", 1}, Fault::paused}}});
+    known.add({Promise::none_twice},
+              {.fault = PlannedFault{{"XGROUP CREATE", 1}, Fault::memory_full}});
+    known.add({Promise::all_at_work}, {.fault = PlannedFault{{"XACK", 3}, Fault::answer_lost}});
+    known.add({Promise::none_lost}, {.fault = PlannedFault{{"XACK", 3}, Fault::answer_lost},
+                                     .then = {{{"POST /charges", 1}, Fault::paused}}});
     EXPECT_THAT(known.text(), HasSubstr("LOST  answer lost  XACK, then paused  POST /charges\n"));
     EXPECT_EQ(KnownBreaches(known.text(), "known.txt").text(), known.text());
     EXPECT_THAT([] { KnownBreaches("\nTWICE killed XACK", "known.txt"); },
                 ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found 'killed XACK'")));
 }
 
+TEST(KnownBreaches, AreReadAsPeopleWriteThem) {
+    const auto accepts = [](const std::string& text, const std::string& step) {
+        return KnownBreaches(text, "known.txt")
+            .has({Promise::none_twice, 1},
+                 {.fault = PlannedFault{{step, 1}, Fault::killed_before}});
+    };
+    for (const char* const text :
+         {"# ours\rTWICE  killed before  XACK\r", "# ours\r\nTWICE  killed before  XACK\r\n",
+          "twice  Killed Before  xack", "TWICE\tkilled-before\tXACK\t# see #12, then fix it",
+          "Version 2 # new\nTWICE  killed before  XACK # known"})
+        EXPECT_TRUE(accepts(text, "XACK")) << text;
+    EXPECT_FALSE(accepts("TWICE  killed before  XADD # not XACK", "XACK"));
+    EXPECT_TRUE(accepts("TWICE  killed before  basic.ack #orders", "basic.ack #orders"));
+    EXPECT_TRUE(accepts("TWICE  killed before  EVAL (Step #2) # ours", "EVAL (Step #2)"));
+    EXPECT_THAT([] { KnownBreaches("\r\n\rTWICE killed", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:3: ")));
+    EXPECT_THAT([] { KnownBreaches(std::string_view("T\0W\0", 4), "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:1: found UTF-16")));
+}
+
+TEST(KnownBreaches, AllowOnlyThePoisonMessageToBeLostWithoutAFault) {
+    const Breach poison = {Promise::none_lost, 1, true};
+    const TrialPlan kill = {.fault = PlannedFault{{"XACK", 2}, Fault::killed_before}};
+    KnownBreaches written;
+    written.add(poison, {});
+    EXPECT_THAT(written.text(), HasSubstr("version 3\nLOST  poison message\n"));
+    const KnownBreaches known(written.text(), "known.txt");
+    EXPECT_TRUE(known.has(poison, kill));
+    EXPECT_FALSE(known.has({Promise::none_lost, 2}, kill));
+    EXPECT_THAT(known.given_up(), IsEmpty());
+    EXPECT_THAT(KnownBreaches("TWICE no fault", "known.txt").given_up(),
+                ElementsAre(Promise::none_twice));
+    EXPECT_THROW(KnownBreaches("DEAF no fault", "known.txt"), scenarios::BadInput);
+}
+
 TEST(KnownBreaches, CoverNewerFaultsFromVersion2On) {
     KnownBreaches known;
-    known.add(Promise::none_deaf, {{"idle"}, Fault::long_outage});
-    known.add(Promise::none_twice, {{"publish", 1}, Fault::published_twice});
+    known.add({Promise::none_deaf}, {.fault = PlannedFault{{"idle"}, Fault::long_outage}});
+    known.add({Promise::none_twice},
+              {.fault = PlannedFault{{"publish", 1}, Fault::published_twice}});
     EXPECT_THAT(known.text(), HasSubstr("\nversion 2\n"));
     const KnownBreaches again(known.text(), "known.txt");
     EXPECT_TRUE(again.knows_new_kinds());
@@ -563,8 +636,8 @@ TEST(KnownBreaches, CoverNewerFaultsFromVersion2On) {
 
     EXPECT_THAT(known.text(false), Not(HasSubstr("version")));
     EXPECT_FALSE(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").knows_new_kinds());
-    EXPECT_THAT([] { KnownBreaches("\nversion 3", "known.txt"); },
-                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '3'")));
+    EXPECT_THAT([] { KnownBreaches("\nversion 4", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '4'")));
 }
 
 }  // namespace processes_test
