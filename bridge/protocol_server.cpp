@@ -83,6 +83,7 @@ ProtocolServer::ProtocolServer(model::Broker& broker, Options options)
     ::sigaddset(&ending, SIGTERM);
     signals_ = Descriptor(::signalfd(-1, &ending, SFD_NONBLOCK | SFD_CLOEXEC));
     ::pthread_sigmask(SIG_BLOCK, signals_.is_open() ? &ending : nullptr, &former_mask_);
+    report_news();
 }
 
 ProtocolServer::~ProtocolServer() {
@@ -108,12 +109,17 @@ void ProtocolServer::run() {
             if ((events[next++].revents & ~POLLOUT) != 0) read(client);
         if (events[1].revents != 0) accept();
         serve_all();
-        for (const std::string& refusal : broker_.refusals())
-            if (reported_.insert(refusal).second) options_.report(refusal);
+        report_news();
         clients_.remove_if([this](const Client& client) {
             return client.lingers_until && *client.lingers_until <= now_;
         });
     }
+}
+
+void ProtocolServer::report_news() {
+    for (const std::vector<std::string>& lines : {broker_.notes(), broker_.refusals()})
+        for (const std::string& line : lines)
+            if (reported_.insert(line).second) options_.report(line);
 }
 
 /// Leases must not end because the machine's clock is set.

@@ -23,7 +23,7 @@ public:
         std::string address = "127.0.0.1";
         /// 0 lets the system pick a free one.
         std::uint16_t port = 0;
-        /// Gets one line for each protocol violation and each new kind of refusal.
+        /// Gets one line for each protocol violation, each note and each new kind of refusal.
         std::function<void(const std::string&)> report = [](const std::string&) {};
     };
 
@@ -50,6 +50,7 @@ private:
         std::optional<sim::WallTime> lingers_until = {};
     };
 
+    void report_news();
     void set_time();
     int timeout_ms();
     void accept();

@@ -72,7 +72,6 @@ std::unique_ptr<model::Broker> queue_broker(const ServeOptions& options) try {
 
 ExitCode serve_queues(const ServeOptions& options, Output& out, Output& err) {
     const std::unique_ptr<model::Broker> broker = queue_broker(options);
-    for (const std::string& note : broker->notes()) reporter_to(err)(note);
     bridge::ProtocolServer server(*broker, {options.address, options.port, reporter_to(err)});
     out.print(fmt::format("redeliver serve: {} on {}\n",
                           options.broker == ServeOptions::Broker::sqs ? "sqs" : "rabbitmq",

@@ -11,6 +11,10 @@ include(compression)
 if(missing_compression)
     message(FATAL_ERROR "Some libraries are missing; Debian calls them ${missing_compression}")
 endif()
+include(pcre2)
+if(NOT TARGET pcre2::pcre2)
+    message(FATAL_ERROR "PCRE2 is missing; Debian calls it libpcre2-dev")
+endif()
 
 # For the program alone, which does without where there is none.
 find_library(REDELIVER_JEMALLOC libjemalloc_pic.a)

@@ -86,6 +86,7 @@ write_basic_package_version_file(${PROJECT_BINARY_DIR}/redeliverConfigVersion.cm
 install(EXPORT redeliverTargets NAMESPACE redeliver:: DESTINATION ${package_folder})
 install(FILES
         ${PROJECT_SOURCE_DIR}/cmake/compression.cmake
+        ${PROJECT_SOURCE_DIR}/cmake/pcre2.cmake
         ${PROJECT_BINARY_DIR}/redeliverConfig.cmake
         ${PROJECT_BINARY_DIR}/redeliverConfigVersion.cmake
     DESTINATION ${package_folder})

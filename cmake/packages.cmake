@@ -16,7 +16,7 @@ foreach(library IN LISTS libraries)
 endforeach()
 target_link_libraries(redeliver_static PRIVATE
     -Wl,--start-group ${archives} -Wl,--end-group -l:libboost_context.a -l:libz.a
-    -l:libsnappy.a -l:liblz4.a -l:libzstd.a redeliver_allocator)
+    -l:libsnappy.a -l:liblz4.a -l:libzstd.a -l:libpcre2-8.a redeliver_allocator)
 
 # The layers in which trials spend their time are compiled twice: to count which way their branches go, and
 # then as one whole, laid out by those counts. What no trial of the catalogue runs is optimised as ever.

@@ -16,7 +16,9 @@ add_folder_library(rabbitmq_wire
         wire/codec.cpp
         wire/definitions.cpp
         wire/frames.cpp
+        wire/ignored_settings.cpp
         wire/json.cpp
+        wire/pattern.cpp
         wire/properties.cpp
         wire/protocol.cpp
         wire/protocol_places.cpp
@@ -24,4 +26,4 @@ add_folder_library(rabbitmq_wire
         wire/server.cpp
         wire/server_messages.cpp
         wire/server_topology.cpp
-    USES rabbitmq_core parts nlohmann_json::nlohmann_json)
+    USES rabbitmq_core parts nlohmann_json::nlohmann_json pcre2::pcre2)

@@ -125,8 +125,10 @@ std::set<std::string> Exchanges::route(std::string exchange, const std::string& 
             if (settings.type == ExchangeType::fanout || key == routing_key ||
                 (settings.type == ExchangeType::topic && matches_topic(key, routing_key)))
                 queues.insert(queue);
-        if (!queues.empty() || !settings.alternate_exchange) break;
-        exchange = *settings.alternate_exchange;
+        const auto& alternate = settings.alternate_exchange ? settings.alternate_exchange
+                                                            : settings.alternate_exchange_of_policy;
+        if (!queues.empty() || !alternate) break;
+        exchange = *alternate;
     }
     return queues;
 }

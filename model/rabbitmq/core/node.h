@@ -29,10 +29,19 @@ struct Queue {
     std::deque<queue::MessageNumber> returns = {};
     /// The one whose turn it is comes first.
     std::vector<ConsumerId> consumers = {};
+    /// The bodies of the ready messages, for `max_length_bytes`.
+    std::size_t ready_bytes = 0;
+    /// The `memory_of` all its messages, including the unacknowledged ones.
+    std::size_t memory = 0;
 
     /// The first ready messages, in the order of delivery.
     std::vector<const Entry*> head(std::size_t most) const;
 };
+
+/// About how many bytes one copy of the message takes in a queue.
+inline std::size_t memory_of(const Message& message) {
+    return sizeof(Queue::Entry) + message.body.size() + message.properties.size();
+}
 
 /// It never delivers by itself: the caller asks `next_consumer` or `deliverable`, and then calls
 /// `deliver`. Its clock moves only by `advance`. Commands throw a Refusal where RabbitMQ refuses.
@@ -81,6 +90,8 @@ public:
     ConsumerId consume(Consumer consumer);
     /// Its deliveries stay unacknowledged on the channel.
     void cancel(ConsumerId consumer);
+    /// Flow control: a paused consumer gets no messages, whatever its prefetch allows.
+    void set_paused(ConsumerId consumer, bool is_paused);
     const std::map<ConsumerId, Consumer>& consumers() const { return consumers_; }
 
     /// The consumer that gets the queue's next message by round robin, if one can get it now.
@@ -130,6 +141,7 @@ private:
     Delivery hand_out(Queue& queue, ChannelId channel, ConsumerId consumer, bool is_auto_ack);
     void free_room(Channel& channel, Unacknowledged& delivery);
     void requeue(Queue& queue, queue::MessageNumber number);
+    Queue::Entry& store(Queue& queue, const Message& message);
     /// Returns false if the queue is full and refuses the message.
     bool enqueue(Queue& queue, const Message& message);
     void dead_letter(Queue& queue, queue::MessageNumber number, DeathReason reason);

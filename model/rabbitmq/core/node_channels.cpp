@@ -55,9 +55,14 @@ void Node::cancel(ConsumerId consumer) {
     if (queue.consumers.empty() && queue.settings.is_auto_delete) delete_queue(queue.name);
 }
 
+void Node::set_paused(ConsumerId consumer, bool is_paused) {
+    if (const auto found = consumers_.find(consumer); found != consumers_.end())
+        found->second.is_paused = is_paused;
+}
+
 std::size_t Node::room_of(ConsumerId id) const {
     const auto found = consumers_.find(id);
-    if (found == consumers_.end()) return 0;
+    if (found == consumers_.end() || found->second.is_paused) return 0;
     const Consumer& consumer = found->second;
     const Queue& queue = queues_.at(consumer.queue);
     if (queue.settings.has_single_active_consumer && id != std::ranges::min(queue.consumers))
@@ -107,6 +112,7 @@ std::optional<Delivery> Node::get(ChannelId channel, const std::string& queue, b
 Delivery Node::hand_out(Queue& queue, ChannelId channel, ConsumerId consumer, bool is_auto_ack) {
     Channel& state = channels_[channel];
     const Queue::Entry& entry = queue.messages.lease(queue.head(1).front()->number, {channel});
+    queue.ready_bytes -= entry.payload.message.body.size();
     if (!queue.returns.empty()) queue.returns.pop_front();
     record(Event::Kind::delivered, queue, entry);
     Delivery delivery{++state.last_tag, entry.payload.id, entry.payload.message,
@@ -172,6 +178,7 @@ void Node::requeue(Queue& queue, queue::MessageNumber number) {
     if (queue.rules.delivery_limit && entry.deliveries > *queue.rules.delivery_limit)
         return dead_letter(queue, number, DeathReason::delivery_limit);
     record(Event::Kind::requeued, queue, entry);
+    queue.ready_bytes += entry.payload.message.body.size();
     const bool is_quorum = queue.settings.type == QueueType::quorum;
     const bool is_closing = channels_.at(entry.lease->holder).is_closing;
     if (is_quorum && !queue.rules.delivery_limit && !is_closing) {

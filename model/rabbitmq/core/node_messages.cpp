@@ -33,9 +33,14 @@ bool refuses_when_full(const Queue& queue) {
     return queue.rules.overflow.value_or("").starts_with("reject-publish");
 }
 
-bool has_more_than_max_length(const Queue& queue, std::size_t added) {
-    return queue.rules.max_length &&
-           std::cmp_greater(queue.messages.ready().size() + added, *queue.rules.max_length);
+/// `added` counts as if it were in the queue already.
+bool has_more_than_max_length(const Queue& queue, const Message* added = nullptr) {
+    const auto exceeds = [](std::size_t amount, const std::optional<std::int64_t>& limit) {
+        return limit && std::cmp_greater(amount, *limit);
+    };
+    return exceeds(queue.messages.ready().size() + (added ? 1 : 0), queue.rules.max_length) ||
+           exceeds(queue.ready_bytes + (added ? added->body.size() : 0),
+                   queue.rules.max_length_bytes);
 }
 
 }  // namespace
@@ -45,8 +50,17 @@ void Node::record(Event::Kind kind, const Queue& queue, const Queue::Entry& entr
                        entry.deliveries, entry.lease ? entry.lease->holder : 0});
 }
 
+Queue::Entry& Node::store(Queue& queue, const Message& message) {
+    queue.ready_bytes += message.body.size();
+    queue.memory += memory_of(message);
+    return queue.messages.add({++last_message_, message}, now_);
+}
+
 Queue::Entry Node::remove(Queue& queue, queue::MessageNumber number, Event::Kind why) {
-    record(why, queue, *queue.messages.find(number));
+    const Queue::Entry& entry = queue.messages.entries().at(number);
+    record(why, queue, entry);
+    if (!entry.lease) queue.ready_bytes -= entry.payload.message.body.size();
+    queue.memory -= memory_of(entry.payload.message);
     std::erase(queue.returns, number);
     return queue.messages.remove(number);
 }
@@ -64,8 +78,7 @@ Routed Node::publish(const Message& message) {
         if (enqueue(queue, message)) continue;
         routed.is_refused = true;
         if (queue.rules.overflow == "reject-publish-dlx")
-            dead_letter(queue, queue.messages.add({++last_message_, message}, now_).number,
-                        DeathReason::maxlen);
+            dead_letter(queue, store(queue, message).number, DeathReason::maxlen);
     }
     if (routed.queues == 0)
         events_.push_back({.kind = Event::Kind::unroutable, .body = message.body});
@@ -75,11 +88,11 @@ Routed Node::publish(const Message& message) {
 
 bool Node::enqueue(Queue& queue, const Message& message) {
     // A quorum queue refuses only when it is already over its limit.
-    const std::size_t added = queue.settings.type == QueueType::quorum ? 0 : 1;
+    const Message* const added = queue.settings.type == QueueType::quorum ? nullptr : &message;
     if (refuses_when_full(queue) && has_more_than_max_length(queue, added)) return false;
     std::optional<sim::Duration> ttl = queue.rules.message_ttl;
     if (message.expiration && (!ttl || *message.expiration < *ttl)) ttl = message.expiration;
-    Queue::Entry& entry = queue.messages.add({++last_message_, message}, now_);
+    Queue::Entry& entry = store(queue, message);
     // A TTL of 0 spares a message that a consumer can take at once.
     const bool is_taken = ttl == sim::Duration{} && next_consumer(queue.name);
     if (ttl) entry.payload.expires = now_ + (is_taken ? std::chrono::milliseconds{1} : *ttl);
@@ -111,7 +124,7 @@ void Node::expire_heads(Queue& queue) {
 }
 
 void Node::drop_excess(Queue& queue) {
-    while (!refuses_when_full(queue) && has_more_than_max_length(queue, 0)) {
+    while (!refuses_when_full(queue) && has_more_than_max_length(queue)) {
         const Queue::Entry& head = *queue.head(1).front();
         // A consumer with room gets it first, unless it has returned to a classic queue.
         const bool may_be_taken = queue.settings.type == QueueType::quorum || head.deliveries == 0;

@@ -20,6 +20,7 @@ QueueRules rules_of(const QueueSettings& settings) {
     QueueRules rules = settings.arguments;
     rules.message_ttl = lower(rules.message_ttl, policy.message_ttl);
     rules.max_length = lower(rules.max_length, policy.max_length);
+    rules.max_length_bytes = lower(rules.max_length_bytes, policy.max_length_bytes);
     rules.consumer_timeout = lower(rules.consumer_timeout, policy.consumer_timeout);
     if (!rules.dead_letter_exchange) rules.dead_letter_exchange = policy.dead_letter_exchange;
     if (!rules.dead_letter_routing_key)
@@ -49,6 +50,7 @@ const char* difference(const QueueSettings& a, const QueueSettings& b) {
     if (x.dead_letter_routing_key != y.dead_letter_routing_key) return "x-dead-letter-routing-key";
     if (x.delivery_limit != y.delivery_limit) return "x-delivery-limit";
     if (x.max_length != y.max_length) return "x-max-length";
+    if (x.max_length_bytes != y.max_length_bytes) return "x-max-length-bytes";
     if (x.overflow != y.overflow) return "x-overflow";
     return nullptr;
 }

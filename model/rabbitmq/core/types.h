@@ -87,6 +87,8 @@ struct ExchangeSettings {
     bool is_auto_delete = false;
     bool is_internal = false;
     std::optional<std::string> alternate_exchange = {};
+    /// It applies only if the argument above is not set.
+    std::optional<std::string> alternate_exchange_of_policy = {};
 };
 
 enum class QueueType : std::uint8_t { classic, quorum };
@@ -99,6 +101,8 @@ struct QueueRules {
     /// Only quorum queues have one: 20 unless set, which allows 21 deliveries. Negative means none.
     std::optional<std::int64_t> delivery_limit = {};
     std::optional<std::int64_t> max_length = {};
+    /// Counts the bodies of the ready messages.
+    std::optional<std::int64_t> max_length_bytes = {};
     /// `drop-head`, `reject-publish` or `reject-publish-dlx`
     std::optional<std::string> overflow = {};
     /// 30 minutes unless set.
@@ -127,6 +131,7 @@ struct Consumer {
     // The node sets these.
     std::uint32_t prefetch = 0;
     std::uint32_t unacknowledged = 0;
+    bool is_paused = false;
 };
 
 struct Delivery {

@@ -48,6 +48,7 @@ QueueRules rules_from(const FieldTable& table, const std::string& prefix) {
         .delivery_limit = number_argument(table, prefix + "delivery-limit",
                                           std::numeric_limits<std::int64_t>::min()),
         .max_length = number_argument(table, prefix + "max-length", 0),
+        .max_length_bytes = number_argument(table, prefix + "max-length-bytes", 0),
         .overflow = text_argument(table, prefix + "overflow"),
         .consumer_timeout = duration_argument(table, prefix + "consumer-timeout")};
     if (rules.overflow && rules.overflow != "drop-head" && rules.overflow != "reject-publish" &&
@@ -56,8 +57,16 @@ QueueRules rules_from(const FieldTable& table, const std::string& prefix) {
     return rules;
 }
 
-QueueSettings queue_settings_from(const FieldTable& arguments) {
-    const std::string type = text_argument(arguments, "x-queue-type").value_or("classic");
+std::optional<std::string> queue_type_argument(const FieldTable& table, const std::string& name) {
+    auto type = text_argument(table, name);
+    if (type == "undefined") return {};
+    return type;
+}
+
+QueueSettings queue_settings_from(const FieldTable& arguments, QueueType default_type) {
+    const std::string type =
+        queue_type_argument(arguments, "x-queue-type")
+            .value_or(default_type == QueueType::quorum ? "quorum" : "classic");
     if (type == "stream")
         throw Unsupported("redeliver has no stream queues: use a classic or quorum queue");
     if (type != "classic" && type != "quorum")

@@ -20,8 +20,10 @@ bool flag_argument(const FieldTable& table, const std::string& name);
 
 /// The prefix is `x-` for arguments, and empty for a policy.
 QueueRules rules_from(const FieldTable& table, const std::string& prefix);
-/// Sets only what the arguments say.
-QueueSettings queue_settings_from(const FieldTable& arguments);
+/// Nothing if it is absent or `undefined`, which RabbitMQ accepts and exports for "not set".
+std::optional<std::string> queue_type_argument(const FieldTable& table, const std::string& name);
+/// Sets only what the arguments say, and the type.
+QueueSettings queue_settings_from(const FieldTable& arguments, QueueType default_type);
 ExchangeSettings exchange_settings_from(const std::string& type, const FieldTable& arguments);
 
 }  // namespace redeliver::model::rabbitmq::wire

@@ -1,12 +1,14 @@
 #include "model/rabbitmq/wire/definitions.h"
 
-#include <regex>
+#include <algorithm>
 
 #include "model/rabbitmq/wire/arguments.h"
 #include "model/rabbitmq/wire/json.h"
 
 namespace redeliver::model::rabbitmq::wire {
 namespace {
+
+using Object = IgnoredSettings::Object;
 
 /// The members of an object (`F`) or the elements of an array (`A`), which may be absent.
 FieldTable inside(const Field* field, char type) {
@@ -31,12 +33,46 @@ bool is_durable(const FieldTable& entry) {
     return !find_field(entry, "durable") || flag_argument(entry, "durable");
 }
 
-std::function<bool(const std::string&)> matcher_for(const std::string& pattern) try {
-    return [compiled = std::regex(pattern)](const std::string& name) {
-        return std::regex_search(name, compiled);
-    };
-} catch (const std::regex_error&) {
-    throw std::invalid_argument("the policy pattern " + quote(pattern) + " is not valid");
+std::vector<FieldTable> section_of(const FieldTable& file, const std::string& section) {
+    std::vector<FieldTable> entries;
+    for (const Field& element : inside(find_field(file, section), 'A'))
+        entries.push_back(inside(&element, 'F'));
+    return entries;
+}
+
+/// For notes, which must not fail on a value of the wrong type.
+std::string shown(const FieldTable& entry, const std::string& key) {
+    const Field* const field = find_field(entry, key);
+    return quote(field ? field->text() : "");
+}
+
+/// The model has one virtual host. It is the one with the queues, or else the only one, or else
+/// `/`.
+std::string vhost_to_load(const FieldTable& file) {
+    std::set<std::string> names;
+    for (const FieldTable& queue : section_of(file, "queues")) names.insert(vhost_of(queue));
+    if (names.size() > 1)
+        throw std::invalid_argument("it has queues in several virtual hosts: export only one");
+    if (names.empty())
+        for (const FieldTable& vhost : section_of(file, "vhosts"))
+            names.insert(text_argument(vhost, "name").value_or("/"));
+    return names.size() == 1 ? *names.begin() : "/";
+}
+
+/// Exports have it in the entry, in its metadata, or in both.
+std::string default_queue_type_of(const FieldTable& vhost) {
+    for (const FieldTable& table : {vhost, inside(find_field(vhost, "metadata"), 'F')})
+        if (const Field* const type = find_field(table, "default_queue_type");
+            type && type->type == 'S' && type->bytes != "undefined")
+            return type->bytes;
+    return "classic";
+}
+
+bool restricts_access(const FieldTable& permission) {
+    return std::ranges::any_of(permission, [](const Field& field) {
+        return (field.name == "configure" || field.name == "write" || field.name == "read") &&
+               field.text() != ".*";
+    });
 }
 
 }  // namespace
@@ -54,91 +90,182 @@ Definitions::Definitions(const std::string& text) {
 }
 
 void Definitions::read(const FieldTable& file) {
-    // The model has one virtual host.
-    std::set<std::string> vhosts;
-    for (const Field& queue : inside(find_field(file, "queues"), 'A'))
-        vhosts.insert(vhost_of(inside(&queue, 'F')));
-    if (vhosts.size() > 1)
-        throw std::invalid_argument("it has queues in several virtual hosts: export only one");
+    ignored_.check(Object::file, file, "");
+    const std::string vhost = vhost_to_load(file);
+    // Without queues, nothing shows which virtual host the workers use, so all are merged.
+    const bool merges_vhosts = section_of(file, "queues").empty();
     const auto entries = [&](const std::string& section) {
-        std::vector<FieldTable> all;
-        for (const Field& element : inside(find_field(file, section), 'A'))
-            if (FieldTable entry = inside(&element, 'F');
-                vhosts.empty() || !find_field(entry, "vhost") || vhosts.contains(vhost_of(entry)))
-                all.push_back(std::move(entry));
+        std::vector<FieldTable> all = section_of(file, section);
+        std::erase_if(all, [&](const FieldTable& entry) {
+            if (merges_vhosts || !find_field(entry, "vhost") || vhost_of(entry) == vhost)
+                return false;
+            if (section != "permissions")
+                ignored_.add("the virtual host " + quote(vhost_of(entry)), "");
+            return true;
+        });
         return all;
     };
 
-    for (const FieldTable& entry : entries("policies")) {
-        const Field* const priority = find_field(entry, "priority");
-        policies_.push_back({matcher_for(required(entry, "pattern")),
-                             text_argument(entry, "apply-to").value_or("all"),
-                             priority ? priority->integer().value_or(0) : 0,
-                             rules_from(inside(find_field(entry, "definition"), 'F'), "")});
-    }
-    // An export has everything in the broker, so what the model lacks may be of no concern.
-    std::set<std::string> lacking = {"amq.headers", "amq.match"};
-    const auto skip = [&](const std::string& name, const std::string& why) {
-        lacking.insert(name);
-        skipped_.push_back(quote(name) + " in the definitions file is skipped, because " + why);
-    };
-    for (const FieldTable& entry : entries("exchanges")) {
-        const std::string name = required(entry, "name");
-        if (name.empty() || name.starts_with("amq.")) continue;
-        try {
-            ExchangeSettings settings = exchange_settings_from(
-                required(entry, "type"), inside(find_field(entry, "arguments"), 'F'));
-            settings.is_durable = is_durable(entry);
-            settings.is_auto_delete = flag_argument(entry, "auto_delete");
-            settings.is_internal = flag_argument(entry, "internal");
-            exchanges_[name] = settings;
-        } catch (const Unsupported& unsupported) {
-            skip(name, unsupported.what());
+    // The export of a single virtual host has its settings at the top.
+    read_vhost(file, "");
+    for (const FieldTable& entry : section_of(file, "vhosts")) {
+        const std::string name = text_argument(entry, "name").value_or("/");
+        const std::string owner = "the virtual host " + quote(name);
+        if (name == vhost) {
+            ignored_.check(Object::vhost, entry, owner);
+            read_vhost(entry, owner);
+        } else if (default_queue_type_of(entry) != "classic") {
+            ignored_.add("'default_queue_type'", owner);
         }
     }
-    for (const FieldTable& entry : entries("queues")) {
-        const std::string name = required(entry, "name");
-        FieldTable arguments = inside(find_field(entry, "arguments"), 'F');
-        if (const auto type = text_argument(entry, "type"))
-            arguments.push_back(text_field("x-queue-type", *type));
-        try {
-            QueueSettings settings = queue_settings_from(arguments);
-            settings.is_durable = is_durable(entry);
-            settings.is_auto_delete = flag_argument(entry, "auto_delete");
-            settings.policy = policy_for(name, settings.type);
-            queues_[name] = settings;
-        } catch (const Unsupported& unsupported) {
-            skip(name, unsupported.what());
-        }
+    for (const FieldTable& entry : entries("permissions"))
+        if (restricts_access(entry))
+            ignored_.add("the restricted permissions", "the user " + shown(entry, "user"));
+    // Shovels, federation, limits and operator policies. Their values may hold passwords.
+    for (const FieldTable& entry : entries("parameters"))
+        ignored_.add("the parameters of the component " + shown(entry, "component"), "");
+    for (const FieldTable& entry : entries("policies")) read_policy(entry);
+    for (const FieldTable& entry : entries("exchanges")) read_exchange(entry);
+    for (const FieldTable& entry : entries("queues")) read_queue(entry);
+    for (const FieldTable& entry : entries("bindings")) read_binding(entry);
+    for (const char* const name : {"amq.direct", "amq.fanout", "amq.topic"}) {
+        ExchangeSettings& settings = exchanges_[name] = Exchanges().at(name);
+        settings.alternate_exchange_of_policy = alternate_exchange_for(name);
     }
-    for (const FieldTable& entry : entries("bindings")) {
-        const std::string source = required(entry, "source");
-        const std::string destination = required(entry, "destination");
-        if (text_argument(entry, "destination_type") == "exchange")
-            skipped_.push_back("the binding of " + quote(source) + " to the exchange " +
-                               quote(destination) + " is skipped: redeliver binds only queues");
-        else if (!source.empty() && !lacking.contains(source) && !lacking.contains(destination))
-            bindings_.emplace_back(source, destination,
-                                   text_argument(entry, "routing_key").value_or(""));
+    const std::vector<std::string> ignored = ignored_.notes();
+    notes_.insert(notes_.begin(), ignored.begin(), ignored.end());
+}
+
+void Definitions::read_vhost(const FieldTable& entry, const std::string& owner) {
+    const std::string type = default_queue_type_of(entry);
+    if (type == "quorum")
+        default_queue_type_ = QueueType::quorum;
+    else if (type != "classic")
+        ignored_.add("the default queue type " + quote(type), owner);
+    ignored_.check(Object::vhost, inside(find_field(entry, "metadata"), 'F'), owner);
+}
+
+void Definitions::read_policy(const FieldTable& entry) {
+    const std::string owner =
+        "the policy " + shown(entry, find_field(entry, "name") ? "name" : "pattern");
+    const FieldTable definition = inside(find_field(entry, "definition"), 'F');
+    ignored_.check(Object::policy, entry, owner);
+    ignored_.check(Object::policy_definition, definition, owner);
+    // Unlike a name, a pattern may be longer than 255 bytes.
+    const Field* const pattern = find_field(entry, "pattern");
+    const Field* const priority = find_field(entry, "priority");
+    policies_.push_back(
+        {.pattern =
+             Pattern(pattern && pattern->type == 'S' ? pattern->bytes : required(entry, "pattern")),
+         .applies_to = text_argument(entry, "apply-to").value_or("all"),
+         .priority = priority ? priority->integer().value_or(0) : 0,
+         .rules = rules_from(definition, ""),
+         .alternate_exchange = text_argument(definition, "alternate-exchange")});
+}
+
+void Definitions::read_exchange(const FieldTable& entry) {
+    const std::string name = required(entry, "name");
+    if (name.empty() || name.starts_with("amq.")) return;
+    const FieldTable arguments = inside(find_field(entry, "arguments"), 'F');
+    try {
+        ExchangeSettings settings = exchange_settings_from(required(entry, "type"), arguments);
+        settings.is_durable = is_durable(entry);
+        settings.is_auto_delete = flag_argument(entry, "auto_delete");
+        settings.is_internal = flag_argument(entry, "internal");
+        settings.alternate_exchange_of_policy = alternate_exchange_for(name);
+        exchanges_[name] = settings;
+    } catch (const Unsupported& unsupported) {
+        skip(name, unsupported.what());
+        return;
+    }
+    ignored_.check(Object::exchange, entry, "the exchange " + quote(name));
+    ignored_.check(Object::exchange_arguments, arguments, "the exchange " + quote(name));
+}
+
+void Definitions::read_queue(const FieldTable& entry) {
+    const std::string name = required(entry, "name");
+    FieldTable arguments = inside(find_field(entry, "arguments"), 'F');
+    if (const auto type = text_argument(entry, "type");
+        type && !queue_type_argument(arguments, "x-queue-type"))
+        arguments.insert(arguments.begin(), text_field("x-queue-type", *type));
+    try {
+        queues_[name] = queue_settings(name, arguments,
+                                       {.is_durable = is_durable(entry),
+                                        .is_auto_delete = flag_argument(entry, "auto_delete")});
+    } catch (const Unsupported& unsupported) {
+        skip(name, unsupported.what());
+        return;
+    }
+    ignored_.check(Object::queue, entry, "the queue " + quote(name));
+    ignored_.check(Object::queue_arguments, arguments, "the queue " + quote(name));
+}
+
+void Definitions::read_binding(const FieldTable& entry) {
+    const std::string source = required(entry, "source");
+    const std::string destination = required(entry, "destination");
+    if (text_argument(entry, "destination_type") == "exchange") {
+        notes_.push_back("the binding of " + quote(source) + " to the exchange " +
+                         quote(destination) + " is skipped: redeliver binds only queues");
+    } else if (source == "amq.headers" || source == "amq.match") {
+        ignored_.add("the bindings of the headers exchange " + quote(source), "");
+    } else if (!source.empty() && !skipped_.contains(source) && !skipped_.contains(destination)) {
+        ignored_.check(Object::binding, entry, "a binding to the queue " + quote(destination));
+        bindings_.emplace_back(source, destination,
+                               text_argument(entry, "routing_key").value_or(""));
     }
 }
 
+/// An export has everything in the broker, so what the model lacks may be of no concern.
+void Definitions::skip(const std::string& name, const std::string& why) {
+    skipped_.insert(name);
+    notes_.push_back(quote(name) + " in the definitions file is skipped, because " + why);
+}
+
 void Definitions::declare_in(Node& node) const {
-    for (const auto& [name, settings] : exchanges_) node.exchanges().declare(name, settings);
+    for (const auto& [name, settings] : exchanges_) {
+        node.exchanges().declare(name, settings);
+        // Declaring a built-in exchange again does not apply its policy.
+        node.exchanges().change(name, settings);
+    }
     for (const auto& [name, settings] : queues_) node.declare_queue(name, settings);
     for (const auto& [exchange, queue, key] : bindings_) node.bind(exchange, queue, key);
 }
 
-QueueRules Definitions::policy_for(const std::string& queue, QueueType type) const {
-    const char* const own_kind = type == QueueType::quorum ? "quorum_queues" : "classic_queues";
+QueueSettings Definitions::queue_settings(const std::string& name, const FieldTable& arguments,
+                                          const Lifetime& lifetime) {
+    // As in RabbitMQ, the default type does not apply to a queue that cannot be of that type.
+    const bool may_be_quorum =
+        lifetime.is_durable && !lifetime.is_auto_delete && lifetime.owner == 0;
+    QueueSettings settings =
+        queue_settings_from(arguments, may_be_quorum ? default_queue_type_ : QueueType::classic);
+    settings.is_durable = lifetime.is_durable;
+    settings.is_auto_delete = lifetime.is_auto_delete;
+    settings.owner = lifetime.owner;
+    if (const Policy* const policy = policy_for(
+            name, settings.type == QueueType::quorum ? "quorum_queues" : "classic_queues"))
+        settings.policy = policy->rules;
+    return settings;
+}
+
+std::optional<std::string> Definitions::alternate_exchange_for(const std::string& exchange) {
+    const Policy* const policy = policy_for(exchange, "exchanges");
+    return policy ? policy->alternate_exchange : std::nullopt;
+}
+
+const Definitions::Policy* Definitions::policy_for(const std::string& name, std::string_view kind) {
     const Policy* best = nullptr;
-    for (const Policy& policy : policies_) {
-        const std::string& kind = policy.applies_to;
-        if ((kind == "all" || kind == "queues" || kind == own_kind) && policy.matches(queue) &&
-            (best == nullptr || policy.priority > best->priority))
-            best = &policy;
+    for (Policy& policy : policies_) {
+        const bool applies = policy.applies_to == "all" || policy.applies_to == kind ||
+                             (policy.applies_to == "queues" && kind != "exchanges");
+        if (!applies || (best != nullptr && policy.priority <= best->priority)) continue;
+        const Pattern::Search result = policy.pattern.search(name);
+        if (result == Pattern::Search::found) best = &policy;
+        if (result == Pattern::Search::abandoned && !std::exchange(policy.was_abandoned, true))
+            notes_.push_back("the policy pattern " + quote(policy.pattern.text()) +
+                             " takes too many steps for the name " + quote(name) +
+                             ", so the policy does not apply to it: simplify the pattern");
     }
-    return best ? best->rules : QueueRules();
+    return best;
 }
 
 }  // namespace redeliver::model::rabbitmq::wire

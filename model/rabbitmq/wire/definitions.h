@@ -1,9 +1,9 @@
 #pragma once
 
-#include <functional>
-
 #include "model/rabbitmq/core/node.h"
 #include "model/rabbitmq/wire/codec.h"
+#include "model/rabbitmq/wire/ignored_settings.h"
+#include "model/rabbitmq/wire/pattern.h"
 
 namespace redeliver::model::rabbitmq::wire {
 
@@ -15,27 +15,52 @@ public:
 
     bool has_queues() const { return !queues_.empty(); }
     void declare_in(Node& node) const;
-    /// The rules of the matching policy with the highest priority.
-    QueueRules policy_for(const std::string& queue, QueueType type) const;
-    /// What the file has and the model lacks.
-    const std::vector<std::string>& skipped() const { return skipped_; }
+
+    struct Lifetime {
+        bool is_durable = true;
+        bool is_auto_delete = false;
+        OwnerId owner = 0;
+    };
+    /// The settings of a declaration, with the virtual host's default queue type and the matching
+    /// policy. Throws a Refusal for invalid arguments.
+    QueueSettings queue_settings(const std::string& name, const FieldTable& arguments,
+                                 const Lifetime& lifetime);
+    /// What the matching policy sets as the exchange's alternate exchange.
+    std::optional<std::string> alternate_exchange_for(const std::string& exchange);
+
+    /// What the file has and the model lacks, and the patterns whose search was abandoned.
+    const std::vector<std::string>& notes() const { return notes_; }
 
 private:
     struct Policy {
-        std::function<bool(const std::string&)> matches;
+        Pattern pattern;
         std::string applies_to;
         std::int64_t priority = 0;
         QueueRules rules;
+        std::optional<std::string> alternate_exchange;
+        bool was_abandoned = false;
     };
 
     void read(const FieldTable& file);
+    void read_vhost(const FieldTable& entry, const std::string& owner);
+    void read_policy(const FieldTable& entry);
+    void read_exchange(const FieldTable& entry);
+    void read_queue(const FieldTable& entry);
+    void read_binding(const FieldTable& entry);
+    void skip(const std::string& name, const std::string& why);
+    /// The matching policy with the highest priority, or null. `kind` is a value of `apply-to`.
+    const Policy* policy_for(const std::string& name, std::string_view kind);
 
+    QueueType default_queue_type_ = QueueType::classic;
     std::map<std::string, ExchangeSettings> exchanges_;
     std::map<std::string, QueueSettings> queues_;
     /// Each is an exchange, a queue and a key.
     std::vector<std::tuple<std::string, std::string, std::string>> bindings_;
     std::vector<Policy> policies_;
-    std::vector<std::string> skipped_;
+    /// The exchanges and queues that the model lacks, whose bindings are skipped with them.
+    std::set<std::string> skipped_;
+    IgnoredSettings ignored_;
+    std::vector<std::string> notes_;
 };
 
 }  // namespace redeliver::model::rabbitmq::wire

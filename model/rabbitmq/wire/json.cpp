@@ -1,5 +1,8 @@
 #include "model/rabbitmq/wire/json.h"
 
+#include <algorithm>
+#include <sstream>
+
 #include <nlohmann/json.hpp>
 
 namespace redeliver::model::rabbitmq::wire {
@@ -24,6 +27,40 @@ Field field_of(const std::string& name, const Json& value, int depth) {
     return value.is_object() ? table_field(name, inside) : array_field(name, inside);
 }
 
+bool is_utf16(std::string_view text) {
+    return text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff") ||
+           (text.size() > 1 && (text[0] == '\0') != (text[1] == '\0'));
+}
+
+/// The parser's reason, without its prefix and without its quote from the file, which may hold a
+/// password.
+std::string reason_of(const Json::exception& error) {
+    if (dynamic_cast<const Json::parse_error*>(&error) == nullptr) return "a number is too large";
+    const std::string text = error.what();
+    const std::size_t dash = text.find(" - ");
+    const std::string reason = dash == std::string::npos ? text : text.substr(dash + 3);
+    return reason.substr(0, reason.find("; last read"));
+}
+
+Json parse_file(const std::string& text) {
+    if (is_utf16(text))
+        throw std::invalid_argument(
+            "found UTF-16, allowed is UTF-8; save the file with the encoding UTF-8");
+    // Not every exception has a position, but the stream knows where the parser stopped.
+    std::istringstream in(text);
+    try {
+        return Json::parse(in);
+    } catch (const Json::exception& error) {
+        const std::streamoff read = in.rdbuf()->pubseekoff(0, std::ios::cur, std::ios::in);
+        const char line_end = text.find('\n') == std::string::npos ? '\r' : '\n';
+        const auto line =
+            1 + std::count(text.begin(), text.begin() + std::max<std::streamoff>(read - 1, 0),
+                           line_end);
+        throw std::invalid_argument("line " + std::to_string(line) +
+                                    " is not valid JSON: " + reason_of(error));
+    }
+}
+
 }  // namespace
 
 std::string json_object(const Broker::Fields& members) {
@@ -37,7 +74,7 @@ std::string json_object(const Broker::Fields& members) {
 }
 
 FieldTable table_of_json(const std::string& text) {
-    const Json root = Json::parse(text, nullptr, false);
+    const Json root = parse_file(text);
     if (!root.is_object()) throw std::invalid_argument("it is not a JSON object");
     return Reader(field_of("", root, 0).bytes).fields('F');
 }

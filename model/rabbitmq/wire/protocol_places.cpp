@@ -57,9 +57,7 @@ std::string RabbitmqProtocol::why_cannot_publish() const {
            (options_.queues.empty() ? "--queue" : "the first --queue");
 }
 
-std::vector<std::string> RabbitmqProtocol::notes() const {
-    return {server_.notes().begin(), server_.notes().end()};
-}
+std::vector<std::string> RabbitmqProtocol::notes() const { return server_.notes(); }
 
 Item RabbitmqProtocol::publish(const Fields& fields) {
     Node& node = server_.node();

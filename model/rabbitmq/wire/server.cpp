@@ -71,7 +71,6 @@ Server::Server(const Options& options) : options_(options), definitions_(options
         if (name.empty() || name.size() > 255 || name.starts_with("amq."))
             throw std::invalid_argument(
                 quote(name) + " cannot name a queue: use 1 to 255 bytes, without the prefix amq.");
-    for (const std::string& sentence : definitions_.skipped()) note(sentence);
     reset();
 }
 
@@ -107,6 +106,18 @@ void Server::release(Connection& connection) {
 
 void Server::note(const std::string& sentence) {
     if (notes_.size() < most_sentences) notes_.insert(sentence);
+}
+
+std::vector<std::string> Server::notes() const {
+    const std::vector<std::string>& of_file = definitions_.notes();
+    const std::size_t shown = std::min(of_file.size(), most_sentences);
+    std::vector<std::string> all(of_file.begin(),
+                                 of_file.begin() + static_cast<std::ptrdiff_t>(shown));
+    if (shown < of_file.size())
+        all.push_back(std::to_string(of_file.size() - shown) +
+                      " more notes about the definitions file are not shown");
+    all.insert(all.end(), notes_.begin(), notes_.end());
+    return all;
 }
 
 void Server::report(const std::string& problem, bool ends_test) {

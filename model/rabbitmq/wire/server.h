@@ -60,7 +60,8 @@ public:
     Connection& connection_of(ChannelId channel) { return connections_.at(channel >> 16U); }
     /// Forgets all that clients have declared and published. None may be connected.
     void reset();
-    /// Creates a durable classic queue, whose settings the first declaration may change.
+    /// Creates a durable queue of the default type, whose settings the first declaration may
+    /// change.
     void guess_queue(const std::string& name);
 
     Connection& open(std::uint16_t port);
@@ -89,7 +90,7 @@ public:
 
     /// The queues that are not temporary and that clients have read, in order of the first read.
     const std::vector<std::string>& read_queues() const { return read_queues_; }
-    const std::set<std::string>& notes() const { return notes_; }
+    std::vector<std::string> notes() const;
     const std::vector<std::string>& refusals() const { return refusals_; }
 
 private:

@@ -17,7 +17,7 @@ const std::string& queue_name(const Channel& channel, const Command& command) {
 }  // namespace
 
 void Server::guess_queue(const std::string& name) {
-    node_.declare_queue(name, {.policy = definitions_.policy_for(name, QueueType::classic)});
+    node_.declare_queue(name, definitions_.queue_settings(name, {}, {}));
     guessed_queues_.insert(name);
 }
 
@@ -27,8 +27,10 @@ void Server::assume_queue(const std::string& name) {
         name.empty() || name.starts_with("amq.") || node_.queues().size() >= max_queues)
         return;
     guess_queue(name);
+    const bool is_quorum = node_.queues().at(name).settings.type == QueueType::quorum;
     note("no worker declared the queue " + quote(name) +
-         " before using it, so redeliver created it as a durable classic queue");
+         " before using it, so redeliver created it as a " +
+         (is_quorum ? "quorum queue" : "durable classic queue"));
 }
 
 void Server::assume_exchange(const std::string& name) {
@@ -36,7 +38,9 @@ void Server::assume_exchange(const std::string& name) {
     if (!options_.is_test || definitions_.has_queues() || node_.exchanges().contains(name) ||
         name.starts_with("amq."))
         return;
-    node_.exchanges().declare(name, {ExchangeType::topic});
+    node_.exchanges().declare(
+        name, {.type = ExchangeType::topic,
+               .alternate_exchange_of_policy = definitions_.alternate_exchange_for(name)});
     guessed_exchanges_.insert(name);
     note("no worker declared the exchange " + quote(name) +
          " before using it, so redeliver created it as a topic exchange: give its type and "
@@ -63,6 +67,7 @@ void Server::declare_exchange(Connection& connection, const Command& command) {
     settings.is_durable = command.bit(1);
     settings.is_auto_delete = command.bit(2);
     settings.is_internal = command.bit(3);
+    settings.alternate_exchange_of_policy = definitions_.alternate_exchange_for(name);
     if (guessed_exchanges_.erase(name) > 0 && node_.exchanges().contains(name))
         node_.exchanges().change(name, settings);
     node_.exchanges().declare(name, settings);
@@ -80,18 +85,18 @@ void Server::declare_queue(Connection& connection, Channel& channel, const Comma
         if (name.empty()) name = "amq.gen-" + std::to_string(++last_name_);
         if (node_.queues().size() >= max_queues && !node_.queues().contains(name))
             throw Refusal(Code::precondition_failed, "the limit of 10000 queues is reached");
-        QueueSettings settings = queue_settings_from(command.table);
-        settings.is_durable = command.bit(1);
-        settings.owner = command.bit(2) ? connection.id : 0;
-        settings.is_auto_delete = command.bit(3);
-        settings.policy = definitions_.policy_for(name, settings.type);
+        const QueueSettings settings =
+            definitions_.queue_settings(name, command.table,
+                                        {.is_durable = command.bit(1),
+                                         .is_auto_delete = command.bit(3),
+                                         .owner = command.bit(2) ? connection.id : 0});
         if (guessed_queues_.contains(name) && node_.queues().contains(name)) {
             Node().declare_queue(name, settings);  // It refuses invalid settings.
             node_.change_queue(name, settings);
         }
         guessed_queues_.erase(name);
         node_.declare_queue(name, settings);
-        for (const char* const ignored : {"x-max-priority", "x-max-length-bytes", "x-expires"})
+        for (const char* const ignored : {"x-max-priority", "x-expires"})
             if (find_field(command.table, ignored) && !is_temporary(node_.queues().at(name)))
                 note(std::string("redeliver ignores ") + ignored + " of the queue " + quote(name));
     }

@@ -66,7 +66,7 @@ class WrongModel:
         server = [file.read_text() for pattern in SERVER for file in sorted(ROOT.glob(pattern))]
         core = [self.text() if file.name == self.file else file.read_text() for file in CORE.glob("*.cpp")]
         objects = [compiled("".join(server) + MAIN), compiled("".join(core))]
-        run_compiler(*objects, "-Wl,--gc-sections", "-lfmt", "-o", BUILD / "server")
+        run_compiler(*objects, "-Wl,--gc-sections", "-lfmt", "-lpcre2-8", "-o", BUILD / "server")
         return BUILD / "server"
 
 
