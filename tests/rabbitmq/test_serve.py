@@ -7,6 +7,7 @@ import socket
 import ssl
 import struct
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -60,12 +61,28 @@ OPENING = b"".join(
     ]
 )
 PUBLISH = method(1, spec.Basic.Publish(routing_key="raw"))
+SLOW_NAME = "a" * 40 + "b"
+CLASSIC = {"x-queue-type": "classic"}
+# What RabbitMQ exports besides the topology. None of it gets a note.
+EXPORT = {
+    "rabbit_version": "4.2.5",
+    "rabbitmq_version": "4.2.5",
+    "product_name": "RabbitMQ",
+    "users": [{"name": "guest", "password_hash": "secret", "tags": ["administrator"], "limits": {}}],
+    "permissions": [{"user": "guest", "vhost": "/", "configure": ".*", "write": ".*", "read": ".*"}],
+    "topic_permissions": [],
+    "parameters": [],
+    "global_parameters": [{"name": "cluster_name", "value": "rabbit@shop"}],
+    "vhosts": [{"name": "/", "limits": [], "metadata": {"tags": [], "default_queue_type": "quorum"}}],
+}
 
 
 class Served(unittest.TestCase):
+    definitions = DEFINITIONS
+
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (self.folder / "definitions.json").write_text(json.dumps(DEFINITIONS))
+        (self.folder / "definitions.json").write_text(json.dumps(self.definitions))
         command = [*SERVE, "--definitions", self.folder / "definitions.json"]
         errors = self.enterContext((self.folder / "errors").open("w"))
         self.server = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors))
@@ -160,6 +177,109 @@ class Clients(Served):
         self.assertEqual(len(self.lines()), 4)
 
 
+class AppliedSettings(Served):
+    definitions = EXPORT | {
+        "policies": [
+            {"pattern": "shop$|^amq", "apply-to": "exchanges", "definition": {"alternate-exchange": "rest"}},
+            {"pattern": "^small$", "definition": {"max-length-bytes": 10, "overflow": "reject-publish"}},
+            {"pattern": "(?i)^billing", "definition": {"max-length": 3, "ha-mode": "all"}},
+            {"pattern": "^(a+)+$", "definition": {"max-length": 1}},
+        ],
+        "exchanges": [{"name": "shop", "type": "direct"}, {"name": "rest", "type": "fanout"}],
+        "queues": [
+            {"name": "catch"},
+            {"name": "small", "arguments": CLASSIC},
+            {"name": "old", "type": "classic", "arguments": {"x-queue-type": "undefined"}},
+        ],
+        "bindings": [{"source": "rest", "destination": "catch"}],
+    }
+
+    def length_after(self, queue, *bodies):
+        for body in bodies:
+            self.channel.basic_publish("", queue, body)
+        return self.channel.queue_declare(queue, passive=True).method.message_count
+
+    def test_an_export_gets_no_notes(self):
+        self.assertEqual(self.lines(), [])
+
+    def test_alternate_exchange_of_a_policy_gives_way_to_the_argument(self):
+        self.channel.exchange_declare("shop", "direct", durable=True)
+        self.channel.exchange_declare("new-shop")
+        self.channel.exchange_declare("own-shop", arguments={"alternate-exchange": "missing"})
+        for exchange in ("shop", "new-shop", "amq.direct", "own-shop"):
+            self.channel.basic_publish(exchange, "nobody", b"")
+        self.assertEqual(self.length_after("catch"), 3)
+
+    def test_max_length_bytes_counts_ready_messages(self):
+        self.assertEqual(self.length_after("small", *[b"12345678"] * 5), 1)
+        self.channel.queue_declare("own", durable=True, arguments=CLASSIC | {"x-max-length-bytes": 4})
+        self.assertEqual(self.length_after("own", b"aa", b"bb", b"cc"), 2)
+        got, _, body = self.channel.basic_get("own")
+        self.assertEqual((body, self.length_after("own", b"dd")), (b"bb", 2))
+        self.channel.basic_reject(got.delivery_tag)
+        self.assertEqual(self.channel.basic_get("own")[2], b"cc")
+
+    def test_default_queue_type(self):
+        self.channel.queue_declare("", exclusive=True)
+        self.channel.queue_declare("old", durable=True, arguments=CLASSIC)
+        self.channel.queue_declare("new", durable=True)
+        self.channel.queue_declare("new", durable=True, arguments={"x-queue-type": "undefined"})
+        self.channel.basic_publish("", "new", b"")
+        deliveries = 0
+        while deliveries < 100 and (got := self.channel.basic_get("new")[0]):
+            deliveries += 1
+            self.channel.basic_nack(got.delivery_tag)
+        self.assertEqual(deliveries, 21)
+
+    def test_patterns(self):
+        for name, length in {"BILLING": 3, "aaa": 1, SLOW_NAME: 5}.items():
+            self.channel.queue_declare(name)
+            self.assertEqual(self.length_after(name, *[b""] * 5), length)
+        self.assertIn("'^(a+)+$' takes too many steps", self.last_line())
+
+
+class IgnoredSettings(Served):
+    definitions = EXPORT | {
+        "from_the_future": [1],
+        "vhosts": [{"name": "/", "limits": {"max-queues": 1}}],
+        "permissions": [{"user": "shop", "vhost": "/", "configure": "^$"}],
+        "parameters": [{"component": "shovel", "value": {"src-uri": "amqp://shop:secret@127.0.0.1"}}],
+        "policies": [{"name": "idle", "pattern": "^(a+)+$", "definition": {"expires": 1}}],
+        "exchanges": [{"name": "elsewhere", "vhost": "other", "type": "topic"}],
+        "queues": [{"name": name, "arguments": {"x-max-priority": 9}} for name in ("first", SLOW_NAME)],
+    }
+    notes = (
+        "ignores 'from_the_future'",
+        "ignores 'limits' of the virtual host '/'",
+        "ignores the restricted permissions of the user 'shop'",
+        "ignores the parameters of the component 'shovel'",
+        "ignores 'expires' of the policy 'idle'",
+        "ignores the virtual host 'other'",
+        "ignores 'x-max-priority' of the queue 'first' and of 1 more",
+        "takes too many steps",
+    )
+
+    def assert_has_notes(self, output):
+        for note in self.notes:
+            self.assertIn(note, " ".join(output.split()))
+        self.assertNotIn("secret", output)
+
+    def test_serve_prints_them_at_the_start(self):
+        self.assert_has_notes("\n".join(self.lines()))
+        self.assertEqual(len(self.lines()), len(self.notes))
+
+    def test_summary_of_a_test_has_them(self):
+        (self.folder / "done").mkdir()
+        worker = Path(__file__).resolve().parents[1] / "workers/amqp_worker.py"
+        options = ["--definitions", "definitions.json", "--effects", "ls done", "--only", "cancelled"]
+        few = ["--messages", "1", "--workers", "1", "--jobs", "1"]
+        command = [SERVE[0], "test", *options, *few, "--", sys.executable, worker, "right"]
+        ended = subprocess.run(
+            command, cwd=self.folder, capture_output=True, text=True, timeout=120, check=False
+        )
+        self.assert_has_notes(ended.stdout)
+
+
 class BadInput(Served):
     def test_tls(self):
         with socket.create_connection(self.address, timeout=10) as raw, self.assertRaises(OSError):
@@ -216,7 +336,10 @@ class BadInput(Served):
 
     def test_bad_definitions(self):
         for text, words in {
-            "{": "not a JSON object",
+            "[]": "not a JSON object",
+            '{\n"queues": [\n],\n}': "line 4 is not valid JSON",
+            '{\r"a": 1e999\r}': "line 2 is not valid JSON",
+            "{}".encode("utf-16-le").decode(): "found UTF-16",
             '{"queues": 1}': "'queues' must be an array",
             '{"queues": [{}]}': "no 'name'",
             '{"policies": [{"pattern": "("}]}': "pattern '(' is not valid",
