@@ -35,6 +35,8 @@ struct KafkaServer::State {
         std::string name;
         /// A client that retries would otherwise fill the terminal.
         std::string last_problem;
+        /// It has closed its side. What it sent before is still executed.
+        bool has_sent_all = false;
     };
 
     explicit State(Options given) : options(std::move(given)) {}
@@ -112,7 +114,7 @@ void KafkaServer::State::read(Id id, Client& client) try {
     Failure error;
     const std::size_t size = client.socket.socket().read_some(boost::asio::buffer(received), error);
     if (error && error != boost::asio::error::would_block) {
-        client.socket.is_ending = true;
+        client.has_sent_all = true;
         return;
     }
     endpoint.feed(id, {received.data(), size});
@@ -122,10 +124,14 @@ void KafkaServer::State::read(Id id, Client& client) try {
     client.socket.is_ending = true;
 }
 
-/// A request of one client can end the wait of any other.
+/// A request of one client can end the wait of any other. A client with many slow requests must
+/// not keep the others from being read, so the rest is put off when the turn is over.
 void KafkaServer::State::serve_all() {
+    const sim::WallTime turn_ends = now() + std::chrono::milliseconds{20};
     endpoint.advance(now());
-    for (bool has_executed = true; std::exchange(has_executed, false);) {
+    bool has_executed = true;
+    for (bool is_first = true; has_executed && (is_first || now() < turn_ends); is_first = false) {
+        has_executed = false;
         for (auto next = clients.begin(); next != clients.end();) {
             if (serve(next->first, next->second)) has_executed = true;
             if (next->second.socket.is_ending) {
@@ -136,7 +142,7 @@ void KafkaServer::State::serve_all() {
             }
         }
     }
-    if (const auto next = endpoint.next_deadline()) {
+    if (const auto next = has_executed ? now() : endpoint.next_deadline()) {
         deadline.expires_after(*next - now());
         deadline.async_wait([this](Failure error) {
             if (!error) serve_all();
@@ -144,8 +150,8 @@ void KafkaServer::State::serve_all() {
     }
 }
 
-/// True if it has executed a request. A client's next request waits until it has read the last
-/// response, so one that never reads costs the memory of one response.
+/// Executes at most one request, and returns whether it has. A client's next request waits until it
+/// has read the last response, so one that never reads costs the memory of one response.
 bool KafkaServer::State::serve(Id id, Client& client) {
     bool has_executed = false;
     try {
@@ -155,10 +161,13 @@ bool KafkaServer::State::serve(Id id, Client& client) {
                 client.socket.queue(reply->bytes);
                 send(id, client);
                 if (reply->closes) client.socket.is_ending = true;
+            } else if (has_executed) {
+                break;
             } else if (client.socket.unsent() == 0 && endpoint.request(id) != nullptr) {
                 endpoint.execute(id);
                 has_executed = true;
             } else {
+                client.socket.is_ending = client.has_sent_all;
                 break;
             }
         }

@@ -21,8 +21,11 @@
 namespace redeliver::bridge {
 namespace {
 
-/// A client with this much unread output is not served until it reads.
+/// A client with this much unread output gets no more until it reads.
 constexpr std::size_t max_unsent_bytes = std::size_t{1} << 20U;
+/// A client with this much unexecuted input is not read, so TCP slows it down. It must exceed what
+/// a broker needs to parse at once: an AMQP frame, or the header of an HTTP request.
+constexpr std::size_t max_read_ahead_bytes = std::size_t{256} << 10U;
 
 struct SocketEnd {
     std::string address;
@@ -98,9 +101,7 @@ void ProtocolServer::run() {
         std::vector<::pollfd> events = {{signals_.get(), POLLIN, 0},
                                         {now_ < accepts_from_ ? -1 : listener_.get(), POLLIN, 0}};
         for (const Client& client : clients_)
-            events.push_back({client.socket.get(),
-                              static_cast<short>(POLLIN | (client.unsent.empty() ? 0 : POLLOUT)),
-                              0});
+            events.push_back({client.socket.get(), awaited_events(client), 0});
         ::poll(events.data(), events.size(), timeout_ms());
         if (events[0].revents != 0) return;
         set_time();
@@ -114,6 +115,12 @@ void ProtocolServer::run() {
             return client.lingers_until && *client.lingers_until <= now_;
         });
     }
+}
+
+/// `poll` reports a broken connection even if it is not asked for input.
+short ProtocolServer::awaited_events(const Client& client) const {
+    const bool reads = client.lingers_until || broker_.buffered(client.id) < max_read_ahead_bytes;
+    return static_cast<short>((reads ? POLLIN : 0) | (client.unsent.empty() ? 0 : POLLOUT));
 }
 
 void ProtocolServer::report_news() {
@@ -175,17 +182,22 @@ void ProtocolServer::serve_all() {
     for (bool has_changed = true; std::exchange(has_changed, false);)
         for (Client& client : clients_)
             if (serve(client)) has_changed = true;
-    for (Client& client : clients_) send(client);
+    // The output of a client that is behind stays, so that POLLOUT wakes the loop to serve it
+    // again.
+    for (Client& client : clients_)
+        if (client.lingers_until || client.unsent.size() < max_unsent_bytes) send(client);
 }
 
 /// Does one thing for the client. Returns false if there is nothing to do.
 bool ProtocolServer::serve(Client& client) try {
     if (client.lingers_until) return false;
     if (client.unsent.size() >= max_unsent_bytes) send(client);
-    if (client.unsent.size() >= max_unsent_bytes) return false;
-    if (queue(client, broker_.unasked(client.id))) return true;
+    const bool is_behind = client.unsent.size() >= max_unsent_bytes;
+    if (!is_behind && queue(client, broker_.unasked(client.id))) return true;
     const model::Request* const request = broker_.request(client.id);
     if (request == nullptr || !is_due(client, *request)) return false;
+    // A client may publish a lot before it reads what its own consumer has been sent.
+    if (is_behind && !request->is_unanswered) return false;
     client.waits_until.reset();
     broker_.execute(client.id);
     if (const auto reply = broker_.reply(client.id)) queue(client, *reply);

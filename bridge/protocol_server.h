@@ -50,6 +50,7 @@ private:
         std::optional<sim::WallTime> lingers_until = {};
     };
 
+    short awaited_events(const Client& client) const;
     void report_news();
     void set_time();
     int timeout_ms();

@@ -278,7 +278,8 @@ Ctrl-C, or Redis also with SHUTDOWN.
 
 Redis supports streams, consumer groups, the other commands that workers need, RESP2 and RESP3.
 Kafka is one node with both group protocols, idempotent producers and transactions. It creates
-topics on first use. --redis-version, --max-* and --enable-debug-command are only for Redis.
+topics on first use. --redis-version, --max-clients, --max-output, --max-request and
+--enable-debug-command are only for Redis.
 RabbitMQ is one node that speaks AMQP 0-9-1. SQS speaks the JSON protocol, and its --queue also
 takes attributes: NAME:Attribute=value,...
 

@@ -61,11 +61,13 @@ ExitCode serve_kafka(const ServeOptions& options, Output& out, Output& err) {
 
 std::unique_ptr<model::Broker> queue_broker(const ServeOptions& options) try {
     if (options.broker == ServeOptions::Broker::sqs)
-        return model::sqs::wire::sqs_protocol({.queues = options.queues, .is_test = false});
+        return model::sqs::wire::sqs_protocol(
+            {.queues = options.queues, .is_test = false, .max_memory = options.max_memory});
     return model::rabbitmq::wire::rabbitmq_protocol(
         {.queues = options.queues,
          .definitions = options.definitions ? read_file(*options.definitions) : "",
-         .is_test = false});
+         .is_test = false,
+         .max_memory = options.max_memory});
 } catch (const std::invalid_argument& error) {
     throw UsageError(error.what());
 }

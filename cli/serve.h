@@ -22,6 +22,8 @@ struct ServeOptions {
     /// 0 picks a free one.
     std::uint16_t port = 6379;
     Remote remote = Remote::refused;
+    /// The most bytes of data that the broker holds.
+    std::size_t max_memory = std::size_t{512} << 20U;
     model::redis::resp::Settings settings = {};
     model::kafka::wire::Settings kafka = {};
     /// RabbitMQ and SQS: the values of --queue.

@@ -49,6 +49,8 @@ ServeArguments::ServeArguments(Syntax command) {
     command.option("--port", "N", port_, "TCP port; 0 picks a free one (default: see below)");
     command.option("--address", "IP", address_, "IP address to listen on (default 127.0.0.1)");
     command.flag("--allow-remote", remote_, "allow an address that other machines can reach");
+    command.option("--max-memory", "BYTES", memory_,
+                   "refuse more data than this (default 536870912)");
     command.option("--redis-version", "VERSION", version_, "6.2, 7.0, 7.2 or 7.4 (default 7.0)");
     command.option("--max-clients", "N", clients_, "maximum number of connections (default 10000)");
     command.option("--max-output", "BYTES", output_,
@@ -131,6 +133,8 @@ ServeOptions ServeArguments::options() const {
         options.port = static_cast<std::uint16_t>(parse_number("--port", *port_, port_bounds));
     if (address_) options.address = *address_;
     if (remote_) options.remote = ServeOptions::Remote::allowed;
+    if (memory_) options.max_memory = parse_number("--max-memory", *memory_, bytes_bounds);
+    settings.max_memory = options.kafka.max_memory = options.max_memory;
     if (version_) settings.server.version = version(*version_);
     if (clients_) settings.max_clients = parse_number("--max-clients", *clients_, clients_bounds);
     if (output_) settings.max_output = parse_number("--max-output", *output_, bytes_bounds);

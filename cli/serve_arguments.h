@@ -27,6 +27,7 @@ private:
     std::optional<std::string> broker_;
     std::optional<std::string> port_;
     std::optional<std::string> address_;
+    std::optional<std::string> memory_;
     std::optional<std::string> version_;
     std::optional<std::string> clients_;
     std::optional<std::string> output_;

@@ -75,6 +75,7 @@ add_folder_library(redis
         resp/inline_words.cpp
         resp/integer.cpp
         resp/key_commands.cpp
+        resp/memory_bound.cpp
         resp/process_answers.cpp
         resp/read_command.cpp
         resp/reply_writer.cpp

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/crc.hpp>
+#include <utility>
 
 #include "model/kafka/wire/bytes.h"
 
@@ -84,6 +85,11 @@ std::uint32_t crc32c(std::string_view bytes) {
 }
 
 WireBatch read_batch(std::string_view bytes) {
+    std::size_t work = 0;
+    return read_batch(bytes, work);
+}
+
+WireBatch read_batch(std::string_view bytes, std::size_t& work) {
     ByteReader outer(bytes);
     outer.take(8);  // The base offset.
     ByteReader in(outer.take(outer.integer(4)));
@@ -106,8 +112,13 @@ WireBatch read_batch(std::string_view bytes) {
     const std::int64_t count = in.integer(4);
     if (count < 1 || count != last_offset_delta + 1) throw Malformed("its record count is wrong");
     const auto compression = static_cast<Compression>(attributes & compression_bits);
-    batch.records = read_records(decompress(compression, in.rest(), max_decompressed_bytes), count,
-                                 base_timestamp);
+    // A failure does not say how far the reading got, so it costs the most that it could have.
+    const std::size_t before = std::exchange(work, work + max_decompressed_bytes);
+    const std::string records = decompress(compression, in.rest(), max_decompressed_bytes);
+    batch.records = read_records(records, count, base_timestamp);
+    work = before + records.size();
+    for (const WireRecord& record : batch.records)
+        work += sizeof record + record.headers.size() * sizeof(WireRecord::Header);
     return batch;
 }
 

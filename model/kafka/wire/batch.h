@@ -41,6 +41,8 @@ struct WireBatch {
 
 /// The bytes must be exactly one batch, with consecutive offsets. Throws Malformed.
 WireBatch read_batch(std::string_view bytes);
+/// Also adds what the reading has cost to `work`, in bytes of memory, even if it throws.
+WireBatch read_batch(std::string_view bytes, std::size_t& work);
 /// Without compression, and at offset 0.
 std::string write_batch(const WireBatch& batch);
 /// The control batch that ends a transaction.

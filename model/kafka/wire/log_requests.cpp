@@ -11,6 +11,20 @@ namespace {
 /// `fetch.max.bytes` of the broker.
 constexpr std::int64_t max_fetch_bytes = std::int64_t{55} << 20U;
 
+/// A small request can name many batches that each decompress to 64 MiB. After this much work, in
+/// the units of `read_batch`, its other partitions time out, and the client retries them.
+constexpr std::size_t max_work_of_request = std::size_t{128} << 20U;
+
+bool is_out_of_time(const Call& call, std::size_t work) {
+    if (work < max_work_of_request) return false;
+    if (call.reply.problem.empty())
+        call.reply.problem =
+            "sends a " + std::string(call.request.name()) +
+            " request that needs more than 128 MiB of records, so some of its "
+            "partitions time out: use fewer partitions in one request, or smaller batches";
+    return true;
+}
+
 Partition* partition_named(Node& node, const Value& topic, const Value& index) {
     const std::optional<TopicPartition> which = node.locate(topic.text(), index.int32());
     return which ? node.partition(*which) : nullptr;
@@ -35,7 +49,8 @@ Error verify_in_transaction(const Call& call, TopicPartition which, const WireBa
                                          which);
 }
 
-AppendResult produce_to(const Call& call, const std::string& topic, const Value& data) {
+AppendResult produce_to(const Call& call, const std::string& topic, const Value& data,
+                        std::size_t& work) {
     Node& node = call.node;
     if (const std::int32_t acks = call.body["Acks"].int32(); acks < -1 || acks > 1)
         return {.error = invalid_required_acks};
@@ -43,9 +58,16 @@ AppendResult produce_to(const Call& call, const std::string& topic, const Value&
     if (!which) return {.error = Error::unknown_topic_or_partition};
     const std::string& bytes = data["Records"].text();
     if (bytes.size() > node.topic(topic)->max_batch_bytes) return {.error = message_too_large};
+    if (!node.can_store(bytes)) {
+        call.reply.problem =
+            "produces to " + quote(topic) +
+            ", but the logs are at their limit: delete a topic, or raise --max-memory";
+        return {.error = kafka_storage_error};
+    }
+    if (is_out_of_time(call, work)) return {.error = Error::request_timed_out};
     WireBatch batch;
     try {
-        batch = read_batch(bytes);
+        batch = read_batch(bytes, work);
     } catch (const Malformed& error) {
         call.reply.problem = "sends a record batch to " + quote(topic) +
                              " that is refused, because " + error.what() +
@@ -99,12 +121,12 @@ Error fetch_from(const Partition& partition, const Value& wanted, Isolation isol
 
 /// Sets the first record below `end` that has this timestamp or a later one, if there is one.
 void find_by_timestamp(const Partition& partition, std::int64_t timestamp, Offset end,
-                       Value& result) {
+                       Value& result, std::size_t& work) {
     for (const auto& [base_offset, stored] : partition.batches) {
         if (base_offset >= end) return;
         if (stored.max_timestamp_ms < timestamp) continue;
         Offset offset = base_offset;
-        for (const WireRecord& record : read_batch(stored.bytes).records) {
+        for (const WireRecord& record : read_batch(stored.bytes, work).records) {
             if (record.timestamp_ms >= timestamp) {
                 result.set("Offset", offset).set("Timestamp", record.timestamp_ms);
                 result.set("LeaderEpoch", only_leader_epoch);
@@ -116,7 +138,7 @@ void find_by_timestamp(const Partition& partition, std::int64_t timestamp, Offse
 }
 
 void find_offset(const Partition& partition, std::int64_t timestamp, Isolation isolation,
-                 Value& result) {
+                 Value& result, std::size_t& work) {
     constexpr std::int64_t latest = -1;
     constexpr std::int64_t earliest = -2;
     constexpr std::int64_t largest_timestamp = -3;
@@ -128,21 +150,23 @@ void find_offset(const Partition& partition, std::int64_t timestamp, Isolation i
         result.set("LeaderEpoch", only_leader_epoch);
         return;
     }
+    work += partition.batches.size() * sizeof(Partition::Stored);
     if (timestamp == largest_timestamp)
         for (const auto& [base_offset, stored] : partition.batches)
             timestamp = std::max(timestamp, stored.max_timestamp_ms);
-    if (timestamp >= 0) find_by_timestamp(partition, timestamp, end, result);
+    if (timestamp >= 0) find_by_timestamp(partition, timestamp, end, result, work);
 }
 
 }  // namespace
 
 Value produce(const Call& call) {
     Value response;
+    std::size_t work = 0;
     for (const Value& topic : call.body["TopicData"].items()) {
         const std::string& name = topic["Name"].text();
         Value& results = response.add("Responses").set("Name", name);
         for (const Value& data : topic["PartitionData"].items()) {
-            const AppendResult appended = produce_to(call, name, data);
+            const AppendResult appended = produce_to(call, name, data, work);
             Value& result = results.add("PartitionResponses").set("Index", data["Index"]);
             result.set("ErrorCode", appended.error).set("BaseOffset", appended.base_offset);
             if (appended.error == Error::none) {
@@ -184,16 +208,20 @@ Fetched fetch(Node& node, const Value& body) {
 
 Value list_offsets(const Call& call) {
     Value response;
+    std::size_t work = 0;
     for (const Value& topic : call.body["Topics"].items()) {
         Value& results = response.add("Topics").set("Name", topic["Name"]);
         for (const Value& wanted : topic["Partitions"].items()) {
             const Value& index = wanted["PartitionIndex"];
             Value& result = results.add("Partitions").set("PartitionIndex", index);
-            if (const Partition* const partition = partition_named(call.node, topic["Name"], index))
-                find_offset(*partition, wanted["Timestamp"].number(), isolation_in(call.body),
-                            result);
-            else
+            const Partition* const partition = partition_named(call.node, topic["Name"], index);
+            if (partition == nullptr)
                 result.set("ErrorCode", Error::unknown_topic_or_partition);
+            else if (is_out_of_time(call, work))
+                result.set("ErrorCode", Error::request_timed_out);
+            else
+                find_offset(*partition, wanted["Timestamp"].number(), isolation_in(call.body),
+                            result, work);
         }
     }
     return response;

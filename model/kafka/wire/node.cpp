@@ -10,6 +10,9 @@ namespace {
 /// The first twelve bytes of every topic's UUID. Its id follows.
 constexpr std::string_view uuid_prefix = "redeliver-id";
 
+/// With an estimate of the entries that the log keeps for it.
+std::size_t memory_of(std::string_view batch) { return batch.size() + 256; }
+
 }  // namespace
 
 bool is_valid_topic_name(std::string_view name) {
@@ -37,7 +40,8 @@ Node::Node(const Settings& settings, Instant now)
     : groups(settings.groups),
       now_(now),
       default_partitions_(settings.default_partitions),
-      first_offset_(settings.first_offset) {
+      first_offset_(settings.first_offset),
+      max_memory_(settings.max_memory) {
     for (const auto& [name, partitions] : settings.topics) grow(reserve(name), partitions);
 }
 
@@ -126,10 +130,16 @@ void Node::grow(HostedTopic& topic, std::int32_t partitions) {
 
 void Node::remove(HostedTopic& topic) {
     partition_count_ -= static_cast<std::int32_t>(topic.partitions.size());
+    for (const Partition& each : topic.partitions)
+        for (const auto& [offset, stored] : each.batches) memory_ -= memory_of(stored.bytes);
     topic.partitions.clear();
     topic_ids_.erase(topic.name);
     groups.set_partitions(topic.id, 0);
     ++log_changes_;
+}
+
+bool Node::can_store(std::string_view batch) const {
+    return memory_ + memory_of(batch) <= max_memory_;
 }
 
 AppendResult Node::append(Partition& partition, const WireBatch& batch, std::string bytes,
@@ -141,6 +151,7 @@ AppendResult Node::append(Partition& partition, const WireBatch& batch, std::str
     if (result.error != Error::none || result.is_duplicate) return result;
     Partition::Stored& stored = partition.batches[result.base_offset];
     stored.bytes = std::move(bytes);
+    memory_ += memory_of(stored.bytes);
     place_batch(stored.bytes, result.base_offset, only_leader_epoch);
     if (!marker)
         for (const WireRecord& record : batch.records)

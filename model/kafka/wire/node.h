@@ -34,6 +34,7 @@ inline constexpr Error invalid_partitions{37};
 inline constexpr Error invalid_replication_factor{38};
 inline constexpr Error invalid_config{40};
 inline constexpr Error operation_not_attempted{55};
+inline constexpr Error kafka_storage_error{56};
 inline constexpr Error invalid_record{87};
 inline constexpr Error unknown_topic_id{100};
 
@@ -113,6 +114,8 @@ public:
     /// A later topic of the same name gets another id, and so no committed offsets.
     void remove(HostedTopic& topic);
 
+    /// Whether the logs stay within `Settings::max_memory` with one more batch.
+    bool can_store(std::string_view batch) const;
     /// `bytes` is `batch` as it is on the wire. A transactional batch must be verified first.
     AppendResult append(Partition& partition, const WireBatch& batch, std::string bytes,
                         std::optional<TransactionResult> marker = {});
@@ -123,6 +126,8 @@ private:
     Instant now_;
     std::int32_t default_partitions_;
     std::int32_t first_offset_;
+    std::size_t max_memory_;
+    std::size_t memory_ = 0;
     std::deque<HostedTopic> topics_;
     std::map<std::string, TopicId> topic_ids_;
     std::int32_t partition_count_ = 0;

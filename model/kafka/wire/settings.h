@@ -24,6 +24,8 @@ struct Settings {
     GroupConfig groups = {.initial_rebalance_delay = {},
                           .consumer_heartbeat_interval = std::chrono::milliseconds{500},
                           .consumer_assignment_interval = {}};
+    /// The most bytes that all logs may hold. Beyond it, Produce fails as it does on a full disk.
+    std::size_t max_memory = SIZE_MAX;
 };
 
 bool is_valid_topic_name(std::string_view name);

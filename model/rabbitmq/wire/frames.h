@@ -25,6 +25,8 @@ enum class Method : std::uint32_t {
     connection_open = 10'040,
     connection_close = 10'050,
     connection_close_ok = 10'051,
+    connection_blocked = 10'060,
+    connection_unblocked = 10'061,
     connection_update_secret = 10'070,
     channel_open = 20'010,
     channel_flow = 20'020,

@@ -80,6 +80,8 @@ const Request* RabbitmqProtocol::request(ConnectionId connection) {
         const ConsumerId offered = client.offered;
         std::optional<Request> next =
             client.command ? describe(*client.connection, *client.command) : describe_push(client);
+        if (client.command && server_.blocks(*client.connection, *client.command))
+            next->role = Request::Role::waiting;
         const bool is_same = client.request && client.offered == offered;
         if (next) next->identity = is_same ? client.request->identity : ++last_identity_;
         client.request = std::move(next);
@@ -149,8 +151,13 @@ std::optional<Response> RabbitmqProtocol::reply(ConnectionId connection) {
 }
 
 Response RabbitmqProtocol::unasked(ConnectionId connection) {
+    Connection& own = *clients_.at(connection).connection;
+    if (own.is_congested && own.output.empty()) {
+        server_.set_congested(own, false);
+        finish_change();
+    }
     Response response;
-    take_output(*clients_.at(connection).connection, response);
+    take_output(own, response);
     return response;
 }
 

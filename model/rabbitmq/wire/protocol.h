@@ -18,6 +18,9 @@ struct Options {
     /// In a test, deliveries are requests that the trial loop executes, and an unknown queue is
     /// created on first use. Otherwise, consumers take turns and an unknown queue is an error.
     bool is_test = true;
+    /// The most bytes that all queues may hold. Beyond it, publishers are blocked. In a test, which
+    /// would then wait for ever, their connections are closed.
+    std::size_t max_memory = std::size_t{512} << 20U;
 };
 
 /// One RabbitMQ node that speaks AMQP 0-9-1. Throws std::invalid_argument for bad options.

@@ -25,8 +25,15 @@ Request RabbitmqProtocol::describe(const Connection& connection, const Command& 
     Request request{.role = Role::setup, .name = name_of(command.method)};
     request.shape = {request.name};
     const auto found = connection.channels.find(command.channel);
-    if (!options_.is_test || found == connection.channels.end()) return request;
+    if (found == connection.channels.end()) return request;
     const Channel& channel = found->second;
+    if (!options_.is_test) {
+        const bool may_be_returned = command.bit(0);
+        request.is_unanswered =
+            command.method == Method::basic_ack ||
+            (command.method == Method::basic_publish && !channel.confirms && !may_be_returned);
+        return request;
+    }
     const auto queue_name = [&] {
         return command.texts[0].empty() ? channel.last_queue : command.texts[0];
     };

@@ -14,8 +14,9 @@ constexpr std::size_t most_sentences = 100;
 
 Writer start_arguments() {
     FieldTable capabilities;
-    for (const char* const name : {"publisher_confirms", "basic.nack", "consumer_cancel_notify",
-                                   "authentication_failure_close", "per_consumer_qos"})
+    for (const char* const name :
+         {"publisher_confirms", "basic.nack", "consumer_cancel_notify",
+          "authentication_failure_close", "per_consumer_qos", "connection.blocked"})
         capabilities.push_back(flag_field(name, true));
     // Celery decides by the product and its version what basic.qos means.
     return Writer()
@@ -178,9 +179,11 @@ void Server::on_connection(Connection& connection, const Command& command) {
         proceed(State::started, State::tuning);
         connection.product = library_of(command.table);
         if (const Field* const all = find_field(command.table, "capabilities");
-            all && all->type == 'F')
-            connection.understands_cancel =
-                flag_argument(Reader(all->bytes).fields('F'), "consumer_cancel_notify");
+            all && all->type == 'F') {
+            const FieldTable capabilities = Reader(all->bytes).fields('F');
+            connection.understands_cancel = flag_argument(capabilities, "consumer_cancel_notify");
+            connection.understands_blocked = flag_argument(capabilities, "connection.blocked");
+        }
         // A test skips time, and heartbeats limit how much.
         return connection.send(0, Method::connection_tune,
                                Writer()

@@ -32,6 +32,11 @@ struct Connection {
     sim::WallTime last_heartbeat{};
     sim::WallTime last_input{};
     bool understands_cancel = false;
+    bool understands_blocked = false;
+    /// Its next basic.publish waits for memory.
+    bool is_blocked = false;
+    /// Its consumers are paused until it has read its output.
+    bool is_congested = false;
     /// The client's name for its library.
     std::string product = {};
     std::string output = {};
@@ -70,6 +75,11 @@ public:
     void execute(Connection& connection, const Command& command);
     /// Returns false if the consumer can get nothing.
     bool deliver(ConsumerId consumer);
+    /// RabbitMQ's memory alarm: whether the command is a basic.publish that must wait until
+    /// consumers have made room. It tells the client when the wait starts and ends.
+    bool blocks(Connection& connection, const Command& command);
+    /// Pauses or resumes the connection's consumers.
+    void set_congested(Connection& connection, bool is_congested);
     /// Tells clients what the node has done, and delivers what needs no step. Call it after any
     /// change. Returns the events since the last call.
     std::vector<Event> flush();
@@ -121,7 +131,8 @@ private:
     void send_content(ChannelId channel, const Queue& queue, const Delivery& delivery);
     void send_cancel(ChannelId channel, const std::string& tag);
     void note_read(const Queue& queue);
-    void check_memory(std::size_t added);
+    std::size_t memory_needed(const Command& publish) const;
+    bool has_room_for(std::size_t bytes) const;
 
     Options options_;
     Definitions definitions_;
@@ -133,8 +144,6 @@ private:
     std::set<std::string> guessed_queues_;
     std::set<std::string> guessed_exchanges_;
     std::vector<std::string> read_queues_;
-    /// An upper bound of the bytes in all queues.
-    std::size_t stored_bytes_ = 0;
     std::set<std::string> notes_;
     std::vector<std::string> refusals_;
 };

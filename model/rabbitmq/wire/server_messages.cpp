@@ -23,9 +23,8 @@ void send_confirm(Connection& connection, std::uint16_t number, Method method) {
         connection.send(number, method, Writer().number(++channel.published, 8).number(0, 1));
 }
 
-std::size_t bytes_of(const Message& message) {
-    return sizeof(Queue::Entry) + message.body.size() + message.properties.size();
-}
+/// Beyond this, messages stay in their queue, where they count towards its limits.
+constexpr std::size_t max_undelivered_output = std::size_t{1} << 20U;
 
 }  // namespace
 
@@ -70,11 +69,13 @@ bool Server::deliver(ConsumerId consumer) {
     const auto delivery = node_.deliver(consumer);
     if (!delivery) return false;
     const Consumer& to = node_.consumers().at(consumer);
+    Connection& connection = connection_of(to.channel);
     Writer out;
-    connection_of(to.channel)
-        .send(static_cast<std::uint16_t>(to.channel), Method::basic_deliver,
-              describe(out.short_text(to.tag), *delivery));
+    connection.send(static_cast<std::uint16_t>(to.channel), Method::basic_deliver,
+                    describe(out.short_text(to.tag), *delivery));
     send_content(to.channel, node_.queues().at(to.queue), *delivery);
+    if (!options_.is_test && connection.output.size() >= max_undelivered_output)
+        set_congested(connection, true);
     return true;
 }
 
@@ -110,15 +111,41 @@ void Server::settle(Connection& connection, const Command& command) {
     }
 }
 
-void Server::check_memory(std::size_t added) {
-    constexpr std::size_t most = std::size_t{512} << 20U;
-    if (stored_bytes_ + added <= most) return;
-    stored_bytes_ = 0;
-    for (const auto& [name, queue] : node_.queues())
-        for (const auto& [number, entry] : queue.messages.entries())
-            stored_bytes_ += bytes_of(entry.payload.message);
-    if (stored_bytes_ + added > most)
-        throw Refusal(Code::resource_error, "the queues would exceed redeliver's limit of 512 MiB");
+std::size_t Server::memory_needed(const Command& publish) const {
+    const std::size_t copies = node_.exchanges().route(publish.texts[0], publish.texts[1]).size();
+    return copies * (memory_of({}) + publish.body.size() + publish.properties.size());
+}
+
+bool Server::has_room_for(std::size_t bytes) const {
+    for (const auto& [name, queue] : node_.queues()) bytes += queue.memory;
+    return bytes <= options_.max_memory;
+}
+
+bool Server::blocks(Connection& connection, const Command& command) {
+    if (options_.is_test || command.method != Method::basic_publish) return false;
+    const std::size_t bytes = memory_needed(command);
+    // A message that can never fit is refused instead.
+    const bool waits = connection.state == Connection::State::open &&
+                       bytes <= options_.max_memory && !has_room_for(bytes);
+    // The server does not read the heartbeats of a blocked client, so it must not miss them.
+    if (waits || connection.is_blocked) connection.last_input = node_.now();
+    if (std::exchange(connection.is_blocked, waits) == waits) return waits;
+    if (waits)
+        report("is blocked, because the queues are at their limit of " +
+                   std::to_string(options_.max_memory) +
+                   " bytes: consume messages, or raise --max-memory",
+               false);
+    if (connection.understands_blocked)
+        connection.send(0, waits ? Method::connection_blocked : Method::connection_unblocked,
+                        waits ? Writer().short_text("low on memory") : Writer());
+    return waits;
+}
+
+void Server::set_congested(Connection& connection, bool is_congested) {
+    connection.is_congested = is_congested;
+    for (const auto& [number, channel] : connection.channels)
+        for (const auto& [tag, consumer] : channel.consumers)
+            node_.set_paused(consumer, is_congested);
 }
 
 void Server::publish(Connection& connection, const Command& command) {
@@ -136,9 +163,9 @@ void Server::publish(Connection& connection, const Command& command) {
         assume_queue(key);
     else
         assume_exchange(exchange);
-    const std::size_t bytes = bytes_of(message) * node_.exchanges().route(exchange, key).size();
-    check_memory(bytes);
-    stored_bytes_ += bytes;
+    if (!has_room_for(memory_needed(command)))
+        throw Refusal(Code::resource_error, "the queues would exceed redeliver's limit of " +
+                                                std::to_string(options_.max_memory) + " bytes");
 
     const Routed routed = node_.publish(message);
     if (routed.queues == 0 && is_mandatory) {

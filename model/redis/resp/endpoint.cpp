@@ -15,8 +15,13 @@ constexpr std::string_view debug_refused =
     "can run it from a local connection, otherwise you need to set this option in the "
     "configuration file, and then restart the server.";
 
+/// The log holds a copy of every recent write. Under a memory limit it is kept only for DEBUG
+/// LOADAOF, which is the only way for a client to see it.
 Settings recording(Settings settings) {
-    settings.server.record = Configuration::Record::propagated;
+    const bool is_needed =
+        !settings.max_memory || settings.debug_command == Settings::DebugCommand::allowed;
+    settings.server.record =
+        is_needed ? Configuration::Record::propagated : Configuration::Record::nothing;
     return settings;
 }
 
@@ -151,6 +156,12 @@ void Endpoint::execute(Connection& connection, const Words& words, sim::WallTime
         command = flaw(debug_refused);
     if (entry && entry->name == "shutdown" && connection.queued)
         command = flaw("ERR Command not allowed inside a transaction");
+    if (entry && process_->settings.max_memory && !is_refused_at_once(command)) {
+        if (is_out_of_memory(words, entry->access, now))
+            command = flaw(text(Refused{Refusal::out_of_memory}));
+        else if (exceeds_buffer_limits(connection, words, command))
+            return close(connection.session, now, out);
+    }
     connection.command = entry ? entry->name : "";
     connection.fate = is_refused_at_once(command) ? Connection::Fate::refused_at_once
                                                   : Connection::Fate::executed;
@@ -163,6 +174,34 @@ void Endpoint::execute(Connection& connection, const Words& words, sim::WallTime
     const SessionId session = connection.session;
     deliver(output_, now, out);
     follow_transaction(session);
+}
+
+bool Endpoint::is_out_of_memory(const Words& words, Access access, sim::WallTime now) {
+    if (access != Access::grows) {
+        if (access != Access::reads) memory_.may_have_shrunk();
+        return false;
+    }
+    if (memory_.exceeds(process_->settings.max_memory.value_or(SIZE_MAX), process_->server, now))
+        return true;
+    memory_.may_have_grown(memory_of(words));
+    return false;
+}
+
+/// Whether a transaction outgrows `--max-request`, or a reply would outgrow `--max-output`.
+/// Checking the reply only after it is built would be too late.
+bool Endpoint::exceeds_buffer_limits(Connection& connection, const Words& words,
+                                     const Command& command) {
+    const Settings& settings = process_->settings;
+    if (!connection.queued) {
+        connection.queued_bytes = connection.queued_reply_bytes = 0;
+        return copied_bytes(process_->server, command) > settings.max_output;
+    }
+    // A measurement since they were queued has dropped the queued writes from the estimate.
+    if (std::holds_alternative<Exec>(command)) memory_.may_have_grown(connection.queued_bytes);
+    connection.queued_bytes += memory_of(words);
+    connection.queued_reply_bytes += copied_bytes(process_->server, command);
+    return connection.queued_bytes > settings.limits.buffered_bytes ||
+           connection.queued_reply_bytes > settings.max_output;
 }
 
 /// EXEC needs to know what was queued until its answer has been counted.

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/redis/resp/memory_bound.h"
 #include "model/redis/resp/process.h"
 #include "model/redis/resp/settings.h"
 #include "model/redis/server/server.h"
@@ -63,6 +64,8 @@ private:
     void read_resumed(sim::WallTime now, Traffic& out);
     void take(Connection& connection, const Request& request, sim::WallTime now, Traffic& out);
     void execute(Connection& connection, const Words& words, sim::WallTime now, Traffic& out);
+    bool is_out_of_memory(const Words& words, Access access, sim::WallTime now);
+    bool exceeds_buffer_limits(Connection& connection, const Words& words, const Command& command);
     bool execute_at_once(Connection& connection, const Words& words, std::string_view name,
                          sim::WallTime now, Traffic& out);
     void shut_down(Connection& connection, const Words& words, Traffic& out);
@@ -80,6 +83,7 @@ private:
     std::deque<SessionId> resumed_;
     /// What the requests at work have caused in the server.
     Output output_;
+    MemoryEstimate memory_;
 };
 
 }  // namespace redeliver::model::redis::resp

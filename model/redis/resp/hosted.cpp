@@ -51,6 +51,7 @@ Reply answer(HostedCall& call) {
 }
 
 void rewrite_log(Process& process, sim::WallTime now) {
+    if (process.settings.server.record == Configuration::Record::nothing) return;
     const bool as_data = process.settings.rewrite_as == Settings::RewriteAs::data;
     process.server.rewrite_log(as_data ? LogForm::snapshot : LogForm::commands, now);
 }

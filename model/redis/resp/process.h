@@ -47,6 +47,9 @@ struct Connection {
     Fate fate = Fate::executed;
     /// The commands queued since MULTI; nothing outside a transaction.
     std::optional<std::vector<std::string>> queued = {};
+    /// What those commands take, and what they will copy into the reply of EXEC.
+    std::size_t queued_bytes = 0;
+    std::size_t queued_reply_bytes = 0;
 };
 
 /// What the commands about connections and the process act on.

@@ -19,6 +19,8 @@ struct Settings {
     std::uint64_t max_clients = 10'000;
     /// Bytes that a client may be owed before it is cut off.
     std::size_t max_output = 64 * 1024 * 1024;
+    /// Bytes of data above which writes fail with OOM, whatever `maxmemory` is.
+    std::optional<std::size_t> max_memory = {};
     /// Where clients reach it, as CONFIG and INFO tell.
     std::uint16_t port = 6379;
     /// Whether DEBUG LOADAOF has a log to load. (What the server propagates is always kept.)

@@ -106,6 +106,8 @@ Server::KeyCounts Server::key_counts() const {
     return {.keys = keys.keys().size(), .expiring = keys.expiring()};
 }
 
+const Keyspace& Server::keys() const { return state_->keys; }
+
 std::size_t Server::blocked_sessions() const { return state_->blocked.size(); }
 
 }  // namespace redeliver::model::redis

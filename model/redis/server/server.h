@@ -19,6 +19,8 @@
 
 namespace redeliver::model::redis {
 
+class Keyspace;
+
 /// A redis-server 7.0.15 as a pure state machine: commands and the time in, replies and events out.
 ///
 /// `now` is always the server's own wall clock. It may go backwards; deadlines are absolute times
@@ -96,6 +98,7 @@ public:
         std::uint64_t expiring = 0;
     };
     KeyCounts key_counts() const;
+    const Keyspace& keys() const;
     bool is_blocked(SessionId session) const;
     bool is_in_transaction(SessionId session) const;
 

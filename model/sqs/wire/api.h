@@ -84,6 +84,8 @@ private:
     Json execute_batch(const Call& call, const std::string& queue, const Json& request);
     Json execute_entry(const Call& call, const std::string& queue, const Json& entry);
     Json send_message(const std::string& queue, const Json& entry);
+    /// Throws ApiError if the queues have no room for the message.
+    void claim_memory(const Message& message);
     Json receive_messages(const Call& call, const std::string& queue, const Json& request);
     std::map<std::string, std::string> system_attributes(const std::string& queue,
                                                          const StoredMessage& stored) const;
@@ -97,6 +99,10 @@ private:
     std::set<std::string> created_on_first_use_;
     /// Messages that the fault `delivered_twice` will deliver again, even after a delete.
     std::set<MessageId> owed_duplicates_;
+    /// At least the bytes in all queues. It is corrected when it reaches the limit.
+    std::size_t claimed_memory_ = 0;
+    /// The messages in `claimed_memory_`. If the queues hold as many, it is exact.
+    std::size_t claimed_messages_ = 0;
     sim::Duration clock_offset_ = {};
     /// Makes message ids differ between runs, because a worker may have stored earlier ones.
     std::optional<sim::WallTime> started_at_;

@@ -43,6 +43,14 @@ void add_message_attributes(Json& message, MessageAttributes attributes,
     }
 }
 
+/// With an estimate of the entries that the service keeps for it and for its attributes.
+std::size_t memory_of(const Message& message) {
+    constexpr std::size_t per_message = 1024;
+    constexpr std::size_t per_attribute = 128;
+    return static_cast<std::size_t>(size_of(message)) + message.trace_header.size() + per_message +
+           per_attribute * message.attributes.size();
+}
+
 }  // namespace
 
 std::string Api::public_id(MessageId id) const {
@@ -120,6 +128,30 @@ Json Api::execute_entry(const Call& call, const std::string& queue, const Json& 
     return Json::object();
 }
 
+void Api::claim_memory(const Message& message) {
+    const std::size_t needed = memory_of(message);
+    const auto fits = [&] { return claimed_memory_ + needed <= options_.max_memory; };
+    if (!fits()) {
+        std::size_t messages = 0;
+        for (const auto& [name, queue] : service.queues())
+            messages += queue.messages().entries().size();
+        if (std::exchange(claimed_messages_, messages) != messages) {
+            claimed_memory_ = 0;
+            for (const auto& [name, queue] : service.queues())
+                for (const auto& [number, entry] : queue.messages().entries())
+                    claimed_memory_ += memory_of(entry.payload.message);
+        }
+    }
+    // SQS is never full. Throttling is how it refuses for now, and the SDKs back off and retry.
+    if (!fits())
+        throw ApiError("RequestThrottled",
+                       fmt::format("The queues are at redeliver's limit of {} bytes: delete "
+                                   "messages, or raise --max-memory.",
+                                   options_.max_memory));
+    claimed_memory_ += needed;
+    ++claimed_messages_;
+}
+
 Json Api::send_message(const std::string& queue, const Json& entry) {
     const auto refuse = [](const std::string& why) {
         throw ApiError("InvalidParameterValue", why);
@@ -144,6 +176,7 @@ Json Api::send_message(const std::string& queue, const Json& entry) {
         refuse("Only a FIFO queue takes a MessageDeduplicationId.");
     }
 
+    claim_memory(message);
     Json response = {{"MD5OfMessageBody", md5(message.body)}};
     if (!message.attributes.empty())
         response["MD5OfMessageAttributes"] = md5_of_attributes(message.attributes);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -15,6 +16,8 @@ struct Options {
     std::vector<std::string> queues = {};
     /// In a test, an unknown queue is created on first use, and `orders` is the default queue.
     bool is_test = true;
+    /// The most bytes that all queues may hold. Beyond it, a send is throttled.
+    std::size_t max_memory = SIZE_MAX;
 };
 
 /// Amazon SQS over its JSON 1.0 protocol. It checks no signatures. Throws std::invalid_argument
