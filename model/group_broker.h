@@ -2,6 +2,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 
 #include "model/protocol.h"
@@ -15,6 +17,16 @@ class GroupBroker : public Broker {
 public:
     /// Whether every partition that a group wants has an owner that has asked for its records.
     virtual bool is_balanced() = 0;
+    struct Unfetched {
+        std::uint16_t owner = 0;
+        std::string topic;
+        std::int32_t partition = 0;
+    };
+    /// A partition of a stable group whose owner has not asked for its records.
+    virtual std::optional<Unfetched> unfetched_partition() = 0;
+    /// The groups that have subscribed to the topic for the messages, and whether they have
+    /// members.
+    virtual std::map<std::string, bool> groups_of_source() const = 0;
     virtual bool is_member(std::uint16_t port) = 0;
     /// As if the sessions of this worker had timed out.
     virtual void end_sessions(std::uint16_t port) = 0;

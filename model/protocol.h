@@ -201,6 +201,8 @@ public:
     virtual std::vector<Socket> sockets() const { return {}; }
     /// Whether the server still works on a request of a client that is gone.
     virtual bool has_orphaned_requests() { return false; }
+    /// Whether a client waits for the server's next word outside any request, as during a login.
+    virtual bool owes_reply() const { return false; }
     /// Whether a running request waits for another client's lock. Nothing if that is unknown.
     virtual std::optional<bool> waits_for_lock(ConnectionId /*connection*/) { return {}; }
 
@@ -239,6 +241,8 @@ public:
     virtual bool can_publish() const = 0;
     /// Why they have not, and what to do about it.
     virtual std::string why_cannot_publish() const = 0;
+    /// All streams, topics or queues in which the workers wait for messages.
+    virtual std::vector<std::string> inputs() const { return {}; }
     /// Returns the item that holds the message.
     virtual Item publish(const Fields& fields) = 0;
 
@@ -253,6 +257,9 @@ public:
     virtual std::optional<sim::WallTime> next_deadline() { return {}; }
     /// A longer step of the clock would make a client miss the broker's heartbeats.
     virtual std::optional<std::chrono::milliseconds> longest_time_step() const { return {}; }
+    /// This much time has passed for the clients. Sends the heartbeats that are due, closes the
+    /// connections of clients that have missed theirs, and returns the ports of those.
+    virtual std::vector<std::uint16_t> pass_client_time(sim::Duration /*time*/) { return {}; }
     /// False if the server ignores `set_time` and follows the machine's clock.
     virtual bool has_own_clock() = 0;
     /// The broker's clock moves only by this call.

@@ -1,5 +1,6 @@
 #include "bridge/postgres/proxy.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -72,6 +73,7 @@ public:
         const std::string greeting = client.reader.take_greeting();
         has_plain_client_ |= !greeting.empty();
         client.server.send(greeting);
+        if (!greeting.empty()) client.greeted_at = std::chrono::steady_clock::now();
         if (!client.next) return nullptr;
         model::Request& request = client.next->request;
         request.continues_transaction = client.answers.is_in_transaction();
@@ -119,6 +121,13 @@ public:
         return !orphans_.empty();
     }
 
+    bool owes_reply() const override {
+        // A server that never answers must not stop the workers' time for ever.
+        const auto oldest = std::chrono::steady_clock::now() - std::chrono::seconds{2};
+        return std::ranges::any_of(
+            clients_, [&](const auto& each) { return each.second.greeted_at > oldest; });
+    }
+
     /// A slow query looks the same from here, so only the server can tell.
     std::optional<bool> waits_for_lock(ConnectionId connection) override {
         if (!can_ask_) return {};
@@ -150,10 +159,13 @@ private:
         PostgresAnswers answers = {};
         std::optional<PostgresReader::Batch> next = {};
         std::string received = {};
+        /// Set from a message of the login until the server's answer.
+        std::optional<std::chrono::steady_clock::time_point> greeted_at = {};
     };
 
     static void receive(Client& client) {
         const std::string bytes = client.server.receive();
+        if (!bytes.empty()) client.greeted_at.reset();
         client.answers.feed(bytes);
         client.received += bytes;
         if (client.received.size() > model::max_input_bytes)

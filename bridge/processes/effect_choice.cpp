@@ -25,8 +25,12 @@ std::string_view prefix_of(std::string_view name) {
 
 /// A counter of attempts is meant to grow with every delivery.
 bool counts_attempts(const EffectPlace& place) {
-    for (const char* const word : {"attempt", "tries", "retry", "deliveries", "begun", "started"})
-        if (place.name.find(word) != std::string::npos) return !is_call(place);
+    const std::string& name = place.name;
+    for (const char* const word :
+         {"attempt", "tries", "retry", "retries", "deliveries", "begun", "started"})
+        for (auto at = name.find(word); at != std::string::npos; at = name.find(word, at + 1))
+            // A word must begin here: `entries` counts no tries.
+            if (at == 0 || name[at - 1] < 'a' || name[at - 1] > 'z') return !is_call(place);
     return false;
 }
 
@@ -43,7 +47,7 @@ std::size_t EffectCounter::expected_in(const Tally& tally) const {
         expected_, [&](std::uint32_t message) { return tally.effects.contains(message); }));
 }
 
-EffectCounter::Places EffectCounter::candidates(const Tallies& tallies) const {
+EffectCounter::Places EffectCounter::candidates(const Tallies& tallies, Names names) const {
     Places places;
     std::size_t most = 0;
     for (const auto& [place, tally] : tallies) {
@@ -60,8 +64,10 @@ EffectCounter::Places EffectCounter::candidates(const Tallies& tallies) const {
     leave_out([&](const EffectPlace& place) {
         return !is_call(place) && expected_in(tallies.at(place)) < most;
     });
-    leave_out([](const EffectPlace& place) { return processes::is_for_failures(place.name); });
-    leave_out(counts_attempts);
+    if (names == Names::count) {
+        leave_out([](const EffectPlace& place) { return processes::is_for_failures(place.name); });
+        leave_out(counts_attempts);
+    }
     // A queue library keeps its own records beside its queue, under the same prefix.
     leave_out([&](const EffectPlace& place) {
         return setup_.publish && std::ranges::any_of(queues_, [&](const std::string& queue) {
@@ -91,6 +97,14 @@ std::set<std::string> EffectCounter::calls_without_key() {
 void EffectCounter::choose(processes::Record& first) {
     const Tallies tallies = tally_places();
     if (!command_ && !pattern_) chosen_ = candidates(tallies);
+    if (!command_ && !pattern_)
+        for (const EffectPlace& place : candidates(tallies, Names::ignored))
+            if (std::ranges::count(chosen_, place) == 0) {
+                Watched& watched = watched_[place];
+                watched.has_all = expected_in(tallies.at(place)) == expected_.size();
+                for (const auto& [message, times] : tallies.at(place).effects)
+                    if (expected_.contains(message)) watched.most = std::max(watched.most, times);
+            }
     for (const EffectPlace& place : chosen_) {
         const Tally& tally = tallies.at(place);
         if (chosen_.size() > 1 && expected_in(tally) < expected_.size()) optional_.insert(place);
@@ -115,6 +129,18 @@ void EffectCounter::choose(processes::Record& first) {
             "file, a stream or HTTP calls with --effects or --effects-in, or leave {{k}} out",
             source()));
     list_unchecked(tallies);
+}
+
+void EffectCounter::compare_watched(const Tallies& tallies, const processes::Record& record) {
+    disputed_.clear();
+    for (const auto& [place, watched] : watched_) {
+        const processes::Effects shown =
+            tallies.contains(place) ? tallies.at(place).effects : processes::Effects();
+        for (const std::uint32_t message : expected_)
+            if (shown.contains(message) ? shown.at(message) > watched.most
+                                        : watched.has_all && record.effects.contains(message))
+                disputed_.insert(place);
+    }
 }
 
 void EffectCounter::refuse_ambiguity(const Tallies& tallies) const {

@@ -77,6 +77,7 @@ void EffectCounter::next_trial() {
     expected_.clear();
     output_lines_.clear();
     expired_.clear();
+    disputed_.clear();
 }
 
 void EffectCounter::add_message(std::string key, bool is_expected) {
@@ -107,6 +108,7 @@ std::string EffectCounter::count(processes::Record& record, const std::function<
     if (!command_ && !pattern_) {
         const Tallies tallies = tally_places();
         fill_in(tallies, is_chosen_ ? chosen_ : candidates(tallies), record);
+        compare_watched(tallies, record);
         return {};
     }
     if (command_) {

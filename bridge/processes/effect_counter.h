@@ -61,15 +61,25 @@ public:
     std::string source() const;
     /// Sentences about places that may show effects and are not checked.
     const std::vector<std::string>& unchecked() const { return unchecked_; }
+    /// Places that were left out because of their name, and that showed a duplicate or a loss at
+    /// the last count.
+    const std::set<processes::EffectPlace>& disputed() const { return disputed_; }
     /// The --effects-in that checks the place with this text, or the only place for an empty text.
     std::optional<std::string> option_for(const std::string& place) const;
 
 private:
     using Places = std::vector<processes::EffectPlace>;
+    enum class Names : std::uint8_t { count, ignored };
+    /// What the first trial showed in a place that was left out only because of its name.
+    struct Watched {
+        std::uint32_t most = 0;
+        bool has_all = false;
+    };
 
     std::vector<std::string> new_lines() const;
     processes::Tallies tally_places();
-    Places candidates(const processes::Tallies& tallies) const;
+    Places candidates(const processes::Tallies& tallies, Names names = Names::count) const;
+    void compare_watched(const processes::Tallies& tallies, const processes::Record& record);
     std::size_t expected_in(const processes::Tally& tally) const;
     void fill_in(const processes::Tallies& tallies, const Places& places,
                  processes::Record& record);
@@ -96,6 +106,8 @@ private:
     std::set<processes::EffectPlace> optional_;
     /// What one effect adds to a counter, or 0 if its value is not a count.
     std::map<processes::EffectPlace, std::uint32_t> units_;
+    std::map<processes::EffectPlace, Watched> watched_;
+    std::set<processes::EffectPlace> disputed_;
     std::vector<std::string> unchecked_;
     bool shows_order_ = true;
     bool may_expire_ = true;

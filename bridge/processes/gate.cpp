@@ -39,6 +39,7 @@ ClientId Gate::add_client(std::shared_ptr<const processes::WorkerLog> log) {
 std::uint16_t Gate::listen(ClientId client, model::Protocol& protocol, NetworkFence* fence) {
     std::uint16_t port = 0;
     Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
+    ports_.insert(port);
     clients_.at(client).listeners.push_back({std::move(socket), &protocol, port});
     return port;
 }
@@ -93,7 +94,10 @@ void Gate::end_outage() {
 bool Gate::has_input() const {
     std::vector<::pollfd> events;
     for (const auto& [id, socket] : sockets_)
-        if (!socket.has_left) events.push_back({socket.descriptor.get(), POLLIN, 0});
+        if (!socket.has_left)
+            events.push_back({socket.descriptor.get(),
+                              static_cast<short>(POLLIN | (socket.output.empty() ? 0 : POLLOUT)),
+                              0});
     for (const auto& [id, client] : clients_)
         for (const Listener& listener : client.listeners)
             if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
@@ -106,6 +110,13 @@ bool Gate::has_input(ClientId client, const model::Protocol& protocol) const {
         if (socket.client == client && socket.protocol == &protocol && !socket.has_left)
             events.push_back({socket.descriptor.get(), POLLIN, 0});
     return ::poll(events.data(), events.size(), 0) > 0;
+}
+
+void Gate::send_unasked(const model::Protocol& protocol) {
+    std::vector<ConnectionId> ids;
+    for (const auto& [id, socket] : sockets_)
+        if (socket.protocol == &protocol && socket.state == State::reading) ids.push_back(id);
+    for (const ConnectionId id : ids) hear_server(id);
 }
 
 void Gate::add_skipped_time(Moment::duration time) {
@@ -185,6 +196,10 @@ void Gate::read(ConnectionId id) try {
         socket.protocol->feed(id, {block.data(), static_cast<std::size_t>(size)});
         received += static_cast<std::size_t>(size);
     }
+    // Nagle's algorithm holds a client's next write until this one is acknowledged. If that were
+    // delayed, the client would look asleep, and the clock would jump past its timeout.
+    const int on = 1;
+    ::setsockopt(socket.descriptor.get(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
     if (socket.protocol->buffered(id) > max_input_bytes)
         throw ProtocolViolation(
             fmt::format("sent {} more than {} MiB without waiting for a reply, which is the limit",

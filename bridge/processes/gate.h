@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,6 +56,7 @@ public:
     /// Returns the port, which is inside the fence if there is one.
     std::uint16_t listen(ClientId client, model::Protocol& protocol, NetworkFence* fence = nullptr);
     std::uint16_t port_of(ClientId client, const model::Protocol& protocol) const;
+    bool has_listened_on(std::uint16_t port) const { return ports_.contains(port); }
     /// Waits for the connections of a killed process to close. False if one stays open.
     bool await_disconnect(ClientId client, std::chrono::milliseconds timeout);
     /// Resets the client's connections and closes its ports.
@@ -68,7 +70,10 @@ public:
     /// Accepts, reads and writes what it can. First it waits up to `timeout` for a socket or for
     /// one of the other descriptors.
     void poll(std::chrono::microseconds timeout, const std::vector<int>& others);
-    /// Whether a client has sent something that `poll` has yet to read.
+    /// Sends at once what `poll` would send without a request, such as heartbeats.
+    void send_unasked(const model::Protocol& protocol);
+    /// Whether a client has sent something that `poll` has yet to read, or has made room for the
+    /// rest of a long reply.
     bool has_input() const;
     bool has_input(ClientId client, const model::Protocol& protocol) const;
     void add_skipped_time(Moment::duration time);
@@ -123,6 +128,7 @@ private:
 
     std::map<ClientId, Client> clients_;
     std::map<ConnectionId, Socket> sockets_;
+    std::set<std::uint16_t> ports_;
     std::uint32_t last_client_ = 0;
     std::uint64_t last_connection_ = 0;
     std::uint64_t last_request_ = 0;

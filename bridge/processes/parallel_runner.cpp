@@ -124,6 +124,8 @@ std::set<std::string> ParallelRunner::troubles_of(const TrialPlan& plan,
 bool ParallelRunner::is_violation(const TrialPlan& plan, const Record& record) const {
     // If only some of several faults fired, the trials of those alone decide.
     if (!record.was_struck && !plan.then.empty()) return false;
+    // Workers that could not start in one job, as with a fixed port, cannot restart in another.
+    if (failure_ && !record.ended.empty()) return false;
     const TrialPlan fired = record.was_struck ? plan : TrialPlan();
     return std::ranges::any_of(judge(record, alone_.expected()),
                                [&](const auto& breach) { return !known_.has(breach, fired); });

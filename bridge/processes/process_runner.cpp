@@ -120,8 +120,12 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     seen_.futile_waits.insert(theirs.futile_waits.begin(), theirs.futile_waits.end());
     seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
     seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
-    seen_.unread_retry_topics.insert(theirs.unread_retry_topics.begin(),
-                                     theirs.unread_retry_topics.end());
+    seen_.other_servers.insert(theirs.other_servers.begin(), theirs.other_servers.end());
+    seen_.inputs.insert(theirs.inputs.begin(), theirs.inputs.end());
+    seen_.reached.insert(theirs.reached.begin(), theirs.reached.end());
+    seen_.taken_for_dead_letters.insert(theirs.taken_for_dead_letters.begin(),
+                                        theirs.taken_for_dead_letters.end());
+    seen_.disputed_effects.insert(theirs.disputed_effects.begin(), theirs.disputed_effects.end());
     for (const auto& [topic, delay] : theirs.retry_delays) {
         auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
         shortest = std::min(shortest, delay);
@@ -169,7 +173,9 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     Record record = run_trial(plan, messages);
     // Timers and races can keep a step away, and some steps come only in a new process.
     for (const Processes which : {plan.processes, Processes::kept, Processes::fresh}) {
-        if (!plan.fault || record.was_struck || record.ending == Record::Ending::undecided) break;
+        if (!plan.fault || must_repeat_ || record.was_struck ||
+            record.ending == Record::Ending::undecided)
+            break;
         // Another attempt would hide a violation that needed no fault.
         if (plan.then.empty() && plan.messages == 0 && !judge(record, expected()).empty()) break;
         prepare(which);
@@ -258,11 +264,29 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (matches_batches) trial.match_batches();
     Record record = trial.run();
     must_repeat_ |= trial.must_be_repeated();
+    seen_.other_servers.insert(pool_.other_servers().begin(), pool_.other_servers().end());
     if (messages == 0) return record;
     record.start = start_;
+    if (has_outrun_a_timer(record, messages)) {
+        must_repeat_ = true;
+        can_keep_ = false;
+    } else if (record.ending != Record::Ending::undecided) {
+        seen_.disputed_effects.insert(effects_.disputed().begin(), effects_.disputed().end());
+    }
     used_places_ = trial.used_places();
     if (trial.has_marked_workers()) can_keep_ = false;
     return record;
+}
+
+/// A worker may begin a wait that the clock does not know only after a fault. Skipping past that
+/// wait makes a right worker look wrong, so the workers get the machine's clock from then on.
+bool ProcessRunner::has_outrun_a_timer(const Record& record, std::uint32_t messages) {
+    processes::Effects published = expected();
+    published.erase(published.upper_bound(messages), published.end());
+    if (!pool_.has_clock() || record.skipped.count() == 0 || judge(record, published).empty())
+        return false;
+    pool_.check_waits();
+    return !pool_.has_clock();
 }
 
 void ProcessRunner::start_all() {
@@ -335,8 +359,14 @@ bool ProcessRunner::is_hasty() const {
 }
 
 processes::Usage ProcessRunner::usage() const {
+    std::map<std::string, bool> untested = seen_.inputs;
+    std::erase_if(untested, [&](const auto& input) { return seen_.reached.contains(input.first); });
     return {.skipped = seen_.requests.skipped(),
             .servers = seen_.servers,
+            .other_servers = seen_.other_servers,
+            .untested_inputs = std::move(untested),
+            .taken_for_dead_letters = seen_.taken_for_dead_letters,
+            .disputed_effects = seen_.disputed_effects,
             .was_restarted = seen_.was_restarted,
             .unchecked_effects = effects_.unchecked(),
             .commits_by_timer = seen_.commit_delay > std::chrono::milliseconds{700}};
@@ -359,11 +389,6 @@ std::vector<std::string> ProcessRunner::notes() const {
         notes.push_back(fmt::format(
             "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",
             server));
-    for (const std::string& topic : seen_.unread_retry_topics)
-        notes.push_back(
-            fmt::format("no worker reads '{}', so messages that were forwarded there count neither "
-                        "as lost nor as done",
-                        topic));
     for (const auto& [topic, delay] : seen_.retry_delays)
         notes.push_back(fmt::format("a message in '{}' is retried after about {}", topic,
                                     processes::time_text(delay)));

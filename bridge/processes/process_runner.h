@@ -70,6 +70,7 @@ private:
     processes::Record run_first(const processes::TrialPlan& plan, std::uint32_t messages);
     processes::Record run_with_faults_at_start(const processes::TrialPlan& plan,
                                                std::uint32_t messages);
+    bool has_outrun_a_timer(const processes::Record& record, std::uint32_t messages);
     void prepare(processes::Processes which);
     void start_all();
     void start_missing();

@@ -56,6 +56,7 @@ processes::Record Trial::run() {
         if (message_count_ == 0 && is_tracked()) wake_readers(worker, false);
     }
     record_.broker = broker.name();
+    if (groups) first_groups_ = groups->groups_of_source();
     page_.skip_output(record_);
     name_messages();
 
@@ -65,6 +66,8 @@ processes::Record Trial::run() {
     while (!is_over_) {
         attend(waiting_for_);
         serve();
+        note_missed_heartbeats();
+        if (!seen.has_baseline) pool.find_other_servers(true);
         if (poll_timeout_ > 0ms && turns_.empty() && to_publish_.empty() && !is_over_)
             groups ? settle_groups() : settle();
         if (now() - began_ > limit && !is_over_)
@@ -75,6 +78,11 @@ processes::Record Trial::run() {
     if (resumed_ && resumed_->first->child) resumed_->first->child->signal(SIGCONT);
     gate.end_outage();
     if (groups) pool.stop(pool.spare());
+    pool.find_other_servers(is_baseline());
+    for (const model::Protocol* const protocol : protocols)
+        if (const auto* const each = dynamic_cast<const model::Broker*>(protocol))
+            for (std::string& input : each->inputs())
+                seen.inputs.emplace(std::move(input), each == &broker);
     record_.has_worker_clock = has_clock();
     record_.broker_redelivers = broker.tracks_deliveries();
     record_.is_of_producer = setup.is_producer;
@@ -199,6 +207,8 @@ bool Trial::awaits_next_request(const Worker& worker) const {
 void Trial::tick() {
     const Moment moment = now();
     const auto elapsed = moment - std::exchange(ticked_, moment);
+    // While redeliver itself does not run, it may be what keeps a worker silent.
+    pass_worker_time(std::min<Moment::duration>(elapsed, 100ms));
     if (!clock_runs_) return;
     set_broker_time(broker_time_ + std::chrono::duration_cast<sim::Duration>(elapsed));
     if (plan_.clock != processes::Clock::runs || !seen.shortest_threshold) return;
@@ -317,7 +327,7 @@ bool Trial::has_marked_workers() const {
     if (groups && !has_clock() && !disturbed_.empty()) return true;
     // A worker may still be busy with a message that was left.
     return !probes_.empty() || has_lost_data_ || has_given_up_on_members_ ||
-           record_.ending == processes::Record::Ending::undecided ||
+           has_missed_heartbeats_ || record_.ending == processes::Record::Ending::undecided ||
            ((!is_tracked() || groups || broker.tracks_deliveries()) &&
             record_.ending == processes::Record::Ending::unfinished);
 }

@@ -212,6 +212,8 @@ private:
     bool awaits_lasting_fault();
     bool awaits_processes();
     bool has_started(Worker& worker);
+    /// Why the workers cannot be tested, if that lies with another broker than `broker`.
+    std::optional<std::string> trouble_with_other_broker() const;
     bool has_producer_started(const Worker& worker) const;
 
     // trial_outages.cpp
@@ -221,6 +223,10 @@ private:
     bool awaits_outage();
     void end_outage();
     std::size_t connections_to(const Worker& worker, const model::Protocol& server) const;
+
+    // trial_heartbeats.cpp
+    void pass_worker_time(Moment::duration time);
+    void note_missed_heartbeats();
 
     // trial_listening.cpp: whether workers still take messages.
     void note_read(Worker& worker, const model::Request& request, bool is_new);
@@ -265,6 +271,8 @@ private:
     /// Workers that run and are in no group.
     std::vector<Worker*> strangers();
     bool awaits_members();
+    std::optional<std::string> unfetched_partition();
+    void note_new_group(const Messages& missing, Messages& left);
     bool recount_effects();
     Messages missing_effects() const;
     bool may_work_unseen(const Messages& missing);
@@ -279,10 +287,11 @@ private:
     // trial_forwarding.cpp: retry topics, dead-letter topics and the poison message.
     void note_forwarding(const Exchange& exchange, const model::Request& request);
     bool measures_retry_delay() const;
+    bool is_named_for_failures(const processes::Location& location) const;
     bool is_set_aside(std::uint32_t number);
     void follow_missing(const Messages& missing);
     void check_poison();
-    void leave_poison_looping();
+    void leave_looping(std::uint32_t number);
 
     // trial_clock.cpp: skipping time on all clocks.
     bool has_clock() const { return pool.has_clock(); }
@@ -376,6 +385,10 @@ private:
     Moment terminated_at_{};
     std::uint32_t restarts_ = 0;
     std::set<ClientId> disturbed_;
+    /// Of workers that have just missed their heartbeats, and how often that has cost each message.
+    std::vector<std::uint16_t> silent_ports_;
+    std::map<std::uint32_t, std::uint32_t> lost_attempts_;
+    bool has_missed_heartbeats_ = false;
 
     Moment began_{};
     /// When a worker last made progress.
@@ -423,6 +436,7 @@ private:
 
     // With consumer groups.
     std::optional<HeldRequest> held_;
+    std::map<std::string, bool> first_groups_;
     /// Records whose commit a worker has sent since it last fetched them.
     std::set<std::string> offered_;
     std::map<std::uint32_t, Forwarding> forwarded_;

@@ -166,6 +166,9 @@ void Trial::advance(Milliseconds least, Milliseconds most) {
     }
     skip_time(step);
     gate.add_skipped_time(step);
+    // The broker's heartbeat must be there before the workers look for it.
+    pass_worker_time(step);
+    if (broker.pushes()) gate.send_unasked(broker);
     std::vector<const Worker*> answered;
     for (Worker& worker : pool.workers())
         if (worker.is_served() && prepare_for_step(worker, step, step - deadline > 500ms))
@@ -256,7 +259,8 @@ bool Trial::are_all_asleep() {
         worker.is_spinning |= waited > (is_polling ? 20ms : outage_ ? 250ms : 1s + work_time());
         if (!worker.is_spinning || (!is_polling && waited < 2ms)) return false;
     }
-    if (std::ranges::none_of(pool.workers(), &Worker::is_spinning) && gate.has_input())
+    if (std::ranges::none_of(pool.workers(), &Worker::is_spinning) &&
+        (gate.has_input() || std::ranges::any_of(protocols, &model::Protocol::owes_reply)))
         return false;
     for (const Worker& worker : pool.workers()) repeats_at_skip_[worker.client] = worker.repeats;
     return are_asleep_ = true;

@@ -30,6 +30,17 @@ struct Observations {
     processes::RequestHistory requests;
     /// The servers that any worker has connected to.
     std::set<std::string> servers;
+    /// The addresses of those that redeliver does not stand in front of.
+    std::set<std::string> other_servers;
+    /// The streams, topics and queues that workers read, and whether each is in the tested broker.
+    std::map<std::string, bool> inputs;
+    /// Those that have held a message, and the places where messages were first put.
+    std::set<std::string> reached;
+    std::set<std::string> sources;
+    /// Places where only the name said that a message may stay.
+    std::set<std::string> taken_for_dead_letters;
+    /// Places that were not chosen for effects because of their name, and showed a violation.
+    std::set<processes::EffectPlace> disputed_effects;
 
     // From trials without faults.
     bool has_baseline = false;
@@ -60,8 +71,6 @@ struct Observations {
 
     /// With consumer groups: the longest time from the work to its commit, without faults.
     Milliseconds commit_delay{0};
-    /// Retry topics that got a message, and that no worker reads.
-    std::set<std::string> unread_retry_topics;
     /// How long messages wait in each topic that a worker has forwarded them to.
     std::map<std::string, Milliseconds> retry_delays;
     /// A producer has sent a message more than once.

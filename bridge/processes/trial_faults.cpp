@@ -305,6 +305,22 @@ bool Trial::has_producer_started(const Worker& worker) const {
            (worker.repeats >= 3 || !worker.child->runs());
 }
 
+std::optional<std::string> Trial::trouble_with_other_broker() const {
+    if (setup.broker || !broker.inputs().empty()) return {};
+    const bool uses_broker = seen.servers.contains(std::string(broker.name()));
+    for (const model::Protocol* const protocol : protocols) {
+        const auto* const other = dynamic_cast<const model::Broker*>(protocol);
+        if (!other || other == &broker || !seen.servers.contains(std::string(other->name())) ||
+            (other->inputs().empty() && (uses_broker || setup.publish)))
+            continue;
+        if (!other->can_publish())
+            return fmt::format("on {}, {}", other->name(), other->why_cannot_publish());
+        return fmt::format("the workers read from {}: choose that broker with --broker",
+                           other->name());
+    }
+    return {};
+}
+
 bool Trial::has_started(Worker& worker) {
     if (worker.is_ready) return true;
     if (!worker.connected && gate.has_connected(worker.client, broker)) worker.connected = now();
@@ -321,7 +337,11 @@ bool Trial::has_started(Worker& worker) {
     const auto timeout =
         setup.start_timeout.value_or(std::max<std::chrono::seconds>(60s, setup.patience));
     if (now() - worker.started <= timeout) return false;
-    if (groups && worker.connected)
+    if (const auto trouble = trouble_with_other_broker())
+        give_up(*trouble);
+    else if (groups && !broker.can_publish() && !broker.inputs().empty())
+        give_up(broker.why_cannot_publish());
+    else if (groups && worker.connected)
         give_up(
             fmt::format(
                 "{} did not join a consumer group within {} s of its start: if it subscribes by a "

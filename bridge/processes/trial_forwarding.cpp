@@ -30,7 +30,7 @@ void Trial::note_forwarding(const Exchange& exchange, const model::Request& requ
                 forwarded_.erase(found);
             }
         }
-        if (request.produces && !processes::is_for_failures(request.target))
+        if (request.produces && !processes::is_for_failures(request.target, seen.sources))
             forwarded_[number] = {request.target, trial_time()};
     }
 }
@@ -44,52 +44,63 @@ bool Trial::measures_retry_delay() const {
     });
 }
 
+bool Trial::is_named_for_failures(const Location& location) const {
+    return processes::is_for_failures(location.place, seen.sources);
+}
+
+/// Whether it is in a topic that no worker reads, and that healthy messages do not reach. A worker
+/// may also read its dead-letter topic, and then only the name tells that from a retry topic.
 bool Trial::is_set_aside(std::uint32_t number) {
-    return std::ranges::any_of(locations_[number], processes::is_for_failures, &Location::place);
+    return std::ranges::any_of(locations_[number], [&](const Location& location) {
+        if (seen.resting.contains(location.pattern)) return false;
+        if (location.state == model::Item::State::untracked) return true;
+        if (!is_named_for_failures(location)) return false;
+        seen.taken_for_dead_letters.insert(location.place);
+        return true;
+    });
 }
 
 /// Finds out where the messages without an effect have gone.
 void Trial::follow_missing(const Messages& missing) {
     for (const std::uint32_t number : missing)
         for (const Location& location : locations_[number]) {
-            if (processes::is_for_failures(location.place))
+            if (seen.resting.contains(location.pattern)) continue;
+            const bool is_unread = location.state == model::Item::State::untracked;
+            if (is_unread) record_.in_unread_topic.insert(number);
+            if (is_unread ||
+                (is_named_for_failures(location) && !record_.in_unread_topic.contains(number)))
                 record_.last_seen_in[number] = location.place;
-            // Another program will retry it, so nothing can be said about it here.
-            if (location.state == model::Item::State::untracked && !is_set_aside(number) &&
-                plan_.fault && processes::is_for_retries(location.place)) {
-                record_.unpublished.insert(number);
-                seen.unread_retry_topics.insert(location.place);
-            }
         }
 }
 
 /// The poison message must reach another topic, and must not keep the others waiting meanwhile.
 void Trial::check_poison() {
     if (record_.poison == 0 || record_.unpublished.contains(record_.poison)) return;
-    const auto is_kept = [&](const Location& location) {
-        return location.state != model::Item::State::settled ||
-               processes::is_for_failures(location.place);
+    const auto is_kept = [](const Location& location) {
+        return location.state != model::Item::State::settled;
     };
     const bool was_processed = record_.effects.contains(record_.poison);
     record_.is_poison_dropped = !was_processed && !has_lost_data_ &&
-                                std::ranges::none_of(locations_[record_.poison], is_kept);
+                                std::ranges::none_of(locations_[record_.poison], is_kept) &&
+                                !is_set_aside(record_.poison);
     // Messages that must keep their order have to wait, and so do all after a fault.
     constexpr auto longest_hold = 1min;
     if (is_baseline() && !message.is_ordered() && first_effect_ > longest_hold)
         record_.held_up = *first_effect_;
 }
 
-/// Ends a trial in which the poison message is requeued at once, for ever.
-void Trial::leave_poison_looping() {
+/// Ends a trial in which this message comes again and again, and gets no further.
+void Trial::leave_looping(std::uint32_t number) {
     count_effects({});
     relocate();
-    // The trial ends early, so it says nothing about the messages that are not done yet.
-    for (const std::uint32_t number : expected_)
-        if (!record_.effects.contains(number)) record_.unpublished.insert(number);
+    // The trial ends early, so it says nothing about the other messages that are not done yet.
+    for (const std::uint32_t other : expected_)
+        if (other != number && !record_.effects.contains(other)) record_.unpublished.insert(other);
+    record_.is_cut_short = true;
     record_.waited = {};
-    record_.left = {record_.poison};
-    for (const Location& location : locations_[record_.poison])
-        if (is_unfinished(location)) record_.last_seen_in[record_.poison] = location.place;
+    record_.left = {number};
+    for (const Location& location : locations_[number])
+        if (is_unfinished(location)) record_.last_seen_in[number] = location.place;
     record_.ending = processes::Record::Ending::unfinished;
     is_over_ = true;
 }

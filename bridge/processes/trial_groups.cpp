@@ -57,6 +57,9 @@ void Trial::settle_group_start_up() {
     if (!seen.has_baseline && skips_ == 0) pool.check_clock();
     clock_runs_ = !has_clock();
     if (awaits_members()) return;
+    if (const auto unfetched = unfetched_partition())
+        return give_up(fmt::format(
+            "the consumer group is stable, but redeliver waited in vain for {}", *unfetched));
     if (!strangers().empty() || !groups->is_balanced())
         return give_up(broker.can_publish()
                            ? "the workers' consumer group never settled with an owner that reads "
@@ -114,7 +117,18 @@ bool Trial::awaits_members() {
     // A member that has gone unnoticed holds up a rebalance until its session ends.
     const Milliseconds limit = std::max(group_horizon(), groups->session_timeout() + 20s);
     has_given_up_on_members_ = !passes_time(limit, "the consumer group to rebalance");
+    waiting_for_ = unfetched_partition().value_or(waiting_for_);
     return !has_given_up_on_members_;
+}
+
+/// What a stable group still lacks, in the form of `waiting_for_`.
+std::optional<std::string> Trial::unfetched_partition() {
+    const auto found = strangers().empty() ? groups->unfetched_partition() : std::nullopt;
+    for (const Worker& worker : pool.workers())
+        if (found && worker.child && port_of(worker) == found->owner)
+            return fmt::format("{}, which owns partition {} of '{}' and never fetches it",
+                               worker.name, found->partition, found->topic);
+    return {};
 }
 
 /// Returns false if something has happened meanwhile.
@@ -183,7 +197,10 @@ bool Trial::awaits_progress(const Messages& missing) {
         return false;
     }
     for (const std::uint32_t number : missing)
-        if (is_with_live_worker(number) && !is_set_aside(number))
+        if (is_with_live_worker(number) &&
+            std::ranges::none_of(locations_[number], [&](const Location& location) {
+                return is_named_for_failures(location);
+            }))
             return passes_time(horizon, "the effect of " + record_.keys[number - 1]);
     return (plan_.fault || !missing.empty()) && passes_time(commit_time(), "late work");
 }
@@ -234,6 +251,7 @@ void Trial::finish_group_trial() {
         return number == record_.poison ? is_set_aside(number)
                                         : std::ranges::count(missing, number) == 0;
     });
+    note_new_group(missing, left);
     follow_missing(missing);
     if (left.empty()) check_poison();
     record_.effects.erase(group_probe_);
@@ -243,6 +261,19 @@ void Trial::finish_group_trial() {
                         "shorten that delay for the test or raise --patience",
                         setup.patience.count()));
     leave_unfinished(left);
+}
+
+/// A worker may take another group at each start. What only a group without members has not
+/// committed is lost, because nobody will read it.
+void Trial::note_new_group(const Messages& missing, Messages& left) {
+    const std::map<std::string, bool> now_reading = groups->groups_of_source();
+    const auto is_new = [&](const auto& group) { return !first_groups_.contains(group.first); };
+    const auto is_deserted = [&](const auto& group) { return !is_new(group) && !group.second; };
+    record_.has_new_group = plan_.fault && std::ranges::any_of(now_reading, is_new);
+    if (!record_.has_new_group || std::ranges::none_of(now_reading, is_deserted)) return;
+    std::erase_if(left, [&](std::uint32_t number) {
+        return std::ranges::count(missing, number) > 0 && !is_with_live_worker(number);
+    });
 }
 
 /// Remembers which commits the workers have tried, and how long after the work they come.

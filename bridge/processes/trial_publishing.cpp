@@ -115,7 +115,10 @@ void Trial::publish_next() {
     relocate();
     log_tables();
     for (const processes::Location& location : locations_[index])
-        if (location.state == model::Item::State::unread) effects.add_queue(location.pattern);
+        if (location.state == model::Item::State::unread) {
+            effects.add_queue(location.pattern);
+            seen.sources.insert(location.pattern);
+        }
 }
 
 void Trial::start_publisher(const Messages& messages) {
@@ -243,7 +246,10 @@ void Trial::learn_publication() {
     // Later, a message is also in the places that show its effect.
     if (seen.has_baseline) return;
     for (const auto& [index, list] : locations_)
-        for (const processes::Location& location : list) effects.add_queue(location.pattern);
+        for (const processes::Location& location : list) {
+            effects.add_queue(location.pattern);
+            seen.sources.insert(location.pattern);
+        }
 }
 
 }  // namespace redeliver::bridge

@@ -176,7 +176,7 @@ bool Trial::wants_turn(const Exchange& exchange, const Worker& worker,
         max_occurrences(exchange))
         return true;
     if (broker.tracks_deliveries() && exchange.messages.front() == record_.poison) {
-        leave_poison_looping();
+        leave_looping(record_.poison);
         return false;
     }
     const bool is_delivery =

@@ -67,7 +67,8 @@ void Trial::find_stranded_records() {
         const auto record = std::ranges::find_if(list, is_record);
         if (record == list.end() || record_.effects.contains(number) ||
             std::ranges::count(record_.left, number) > 0 ||
-            std::ranges::any_of(list, processes::is_for_failures, &Location::place))
+            std::ranges::any_of(list,
+                                [&](const auto& each) { return is_named_for_failures(each); }))
             continue;
         record_.left.push_back(number);
         record_.last_seen_in[number] = record->place;
@@ -107,7 +108,7 @@ void Trial::settle_start_up() {
         const bool all_wait = std::ranges::all_of(
             workers, [](const Worker& worker) { return !worker.child || worker.last_waiting; });
         if (!waits(all_wait ? 2s : setup.patience, "the workers to read messages"))
-            give_up(broker.why_cannot_publish());
+            give_up(trouble_with_other_broker().value_or(broker.why_cannot_publish()));
     } else if (now() - began_ >= plan_.idle_for &&
                std::ranges::none_of(
                    workers, [&](const Worker& each) { return awaits_next_request(each); })) {
@@ -291,7 +292,7 @@ bool Trial::awaits_missing_effects(const Messages& missing, Moment::duration wai
             if (seen.resting.contains(location.pattern)) continue;
             record_.last_seen_in[number] = location.place;
             const bool is_line = location.kind == Kind::list || location.kind == Kind::sorted_set;
-            if (processes::is_for_failures(location.place) || (is_tracked() && !is_line)) continue;
+            if (is_named_for_failures(location) || (is_tracked() && !is_line)) continue;
             lingering.push_back(number);
             if (location.kind == Kind::sorted_set) schedule = &location;
         }
@@ -352,7 +353,9 @@ void Trial::leave_unfinished(const Messages& left) {
     for (const std::uint32_t number : left)
         for (const Location& location : locations_.at(number)) {
             if (!is_unfinished(location)) continue;
-            const bool is_set_aside = !is_tracked() && processes::is_for_failures(location.place);
+            const bool is_set_aside = !is_tracked() && is_named_for_failures(location);
+            if (is_set_aside && record_.effects.contains(number))
+                seen.taken_for_dead_letters.insert(location.pattern);
             if (!is_set_aside && std::ranges::count(record_.left, number) == 0)
                 record_.left.push_back(number);
             if (!is_set_aside || !record_.last_seen_in.contains(number))

@@ -276,6 +276,11 @@ processes::Messages Trial::relocate() {
     are_tables_stale_ = true;
     const Locations before = std::exchange(locations_, tracker_.locate(places));
     for (const std::uint32_t number : record_.unpublished) locations_.erase(number);
+    for (const auto& [number, list] : locations_)
+        for (const Location& location : list)
+            if (!location.is_own && (location.kind == model::Place::Kind::stream ||
+                                     location.state != model::Item::State::untracked))
+                seen.reached.insert(location.place);
     Messages moved;
     for (const std::uint32_t number : published_)
         if (lasting(before, number) != lasting(locations_, number)) moved.push_back(number);

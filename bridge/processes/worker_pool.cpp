@@ -70,6 +70,7 @@ void WorkerPool::start(Worker& worker) {
 void WorkerPool::stop(Worker& worker) {
     worker.state = Worker::State::ended;
     if (!worker.child) return;
+    find_other_servers(worker, false);
     const bool is_gone =
         worker.child->kill() && gate_.await_disconnect(worker.client, std::chrono::seconds{2});
     read_output(worker);
@@ -90,25 +91,71 @@ void WorkerPool::restore_names() {
     for (Worker& worker : workers_) rename(worker);
 }
 
+std::vector<pid_t> WorkerPool::clients_of(const Worker& worker) const {
+    std::vector<pid_t> clients = worker.child->processes();
+    std::erase_if(clients, [&](pid_t process) {
+        return std::ranges::none_of(gate_.connections_of(worker.client), [&](ConnectionId id) {
+            const Gate::Connection& connection = *gate_.find(id);
+            return has_connection({process}, connection.client_port, connection.server_port) ==
+                   true;
+        });
+    });
+    return clients;
+}
+
 void WorkerPool::check_clock() {
     for (const Worker& worker : workers_) {
         if (!worker.clock) continue;
         const std::vector<pid_t> family = worker.child->processes();
         // Launchers and helpers, such as a compiler, have no timers that matter.
-        std::vector<pid_t> clients;
-        for (const pid_t process : family)
-            for (const ConnectionId id : gate_.connections_of(worker.client))
-                if (const Gate::Connection& connection = *gate_.find(id);
-                    std::ranges::count(clients, process) == 0 &&
-                    has_connection({process}, connection.client_port, connection.server_port) ==
-                        true)
-                    clients.push_back(process);
+        std::vector<pid_t> clients = clients_of(worker);
         if (clients.empty() && !family.empty()) clients.push_back(family.back());
         for (const pid_t process : clients) {
             if (is_go_program(process)) worker.clock->add_go_process(process);
             if (std::string why = worker.clock->why_ignored_by(process); !why.empty())
                 return use_real_time(std::move(why));
         }
+    }
+}
+
+void WorkerPool::check_waits() {
+    for (const Worker& worker : workers_) {
+        if (!worker.clock) continue;
+        std::vector<pid_t> clients = clients_of(worker);
+        // A worker that backs off has no connection, and a launcher has children.
+        if (clients.empty())
+            for (const pid_t process : worker.child->processes())
+                if (descendants_of(process).empty()) clients.push_back(process);
+        // It may be between two reads right now.
+        const bool awaits_reply = !worker.waiting.empty() || worker.has_read_since_skip;
+        for (const pid_t process : clients)
+            if (std::string why = worker.clock->why_left_behind(process, awaits_reply);
+                !why.empty())
+                return use_real_time(std::move(why));
+    }
+}
+
+void WorkerPool::find_other_servers(bool looks_at_sockets) {
+    for (Worker& worker : workers_)
+        if (worker.child) find_other_servers(worker, looks_at_sockets);
+}
+
+void WorkerPool::find_other_servers(Worker& worker, bool looks_at_sockets) {
+    std::set<Peer> peers = worker.clock ? worker.clock->peers() : std::set<Peer>();
+    std::optional<SocketUse> use;
+    if (looks_at_sockets && (!worker.clock || worker.clock->has_go_process())) {
+        const std::vector<pid_t> family = worker.child->processes();
+        const std::set<std::string> before = std::exchange(worker.sockets, sockets_of(family));
+        if (!std::ranges::includes(before, worker.sockets)) use = socket_use_of(family);
+        if (use) peers.merge(use->connected);
+    }
+    for (const Peer& peer : peers) {
+        const bool is_ours = peer.is_loopback() && gate_.has_listened_on(peer.port);
+        if (is_ours || !worker.peers.insert(peer).second) continue;
+        if (!use) use = socket_use_of(worker.child->processes());
+        // The C library asks the name service cache about users and hosts.
+        if (!use->is_own_server(peer) && !peer.host.ends_with("/nscd/socket"))
+            other_servers_.insert(peer.text());
     }
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -45,6 +46,9 @@ struct WorkerProcess {
     std::optional<Moment> connected = {};
     /// Connections are numbered as they come. Those up to this one have had `add_to_clock`.
     ConnectionId last_connection{};
+    /// Those that `find_other_servers` has dealt with.
+    std::set<Peer> peers = {};
+    std::set<std::string> sockets = {};
     /// It has finished its start-up.
     bool is_ready = false;
 
@@ -144,6 +148,8 @@ public:
     void use_real_time(std::string why) { options_.why_real_time = std::move(why); }
     /// Calls `use_real_time` unless every process that talks to a server follows the clock.
     void check_clock();
+    /// The same after time was skipped, for waits that have begun since the start.
+    void check_waits();
     /// Lets the process behind this connection follow the clock, if it is a Go program.
     void add_to_clock(Worker& worker, const Gate::Connection& connection) const;
     /// Null unless workers are isolated. Throws NotTestable if the system does not allow that.
@@ -155,6 +161,12 @@ public:
     /// It may go back only while no worker is running.
     void set_ahead(std::chrono::milliseconds ahead);
 
+    /// Looks for servers that the workers use besides redeliver's. Only the preloaded library sees
+    /// every connection. Without it, a connection must be open at a call with `looks_at_sockets`.
+    void find_other_servers(bool looks_at_sockets);
+    /// `127.0.0.1:25`, or the path of a Unix socket.
+    const std::set<std::string>& other_servers() const { return other_servers_; }
+
     void read_output();
     std::vector<int> descriptors() const;
 
@@ -163,6 +175,9 @@ public:
 
 private:
     void read_output(Worker& worker) const;
+    /// Those of its processes that have a connection to redeliver.
+    std::vector<pid_t> clients_of(const Worker& worker) const;
+    void find_other_servers(Worker& worker, bool looks_at_sockets);
 
     Gate& gate_;
     std::vector<model::Protocol*> protocols_;
@@ -170,6 +185,7 @@ private:
     std::vector<Worker> workers_;
     std::uint32_t last_name_ = 0;
     std::chrono::milliseconds ahead_{0};
+    std::set<std::string> other_servers_;
     bool has_checked_reach_ = false;
 };
 

@@ -98,6 +98,25 @@ bool has_timeout(const SystemCall& call) {
     }
 }
 
+/// Waits with a timeout that `has_timeout` leaves out, because threads that have nothing to do with
+/// messages are often in them.
+bool has_rare_timeout(const SystemCall& call) {
+#ifdef SYS_poll
+    if (call.number == SYS_poll) return static_cast<int>(call.arguments[2]) > 0;
+    if (call.number == SYS_select) return call.arguments[4] != 0;
+#endif
+    return call.number == SYS_rt_sigtimedwait && call.arguments[2] != 0;
+}
+
+bool awaits_signal(const SystemCall& call) {
+#ifdef SYS_pause
+    if (call.number == SYS_pause) return true;
+#endif
+    // Where there is no pause(), the C library polls nothing.
+    return call.number == SYS_rt_sigsuspend || call.number == SYS_rt_sigtimedwait ||
+           (call.number == SYS_ppoll && call.arguments[1] == 0 && call.arguments[2] == 0);
+}
+
 Doing activity_of(const std::string& thread) {
     if (is_running(thread)) return Doing::running;
     const std::string place = text_of(thread + "/wchan");
@@ -115,16 +134,6 @@ Doing activity_of(const std::string& thread) {
         if (call.number == SYS_ppoll && call.arguments[1] == 0) return Doing::sleeping;
     }
     return Doing::waiting;
-}
-
-/// The folder with the socket tables of the processes' network namespace.
-std::string network_of(const std::vector<pid_t>& processes) {
-    for (const pid_t pid : processes) {
-        std::string folder = fmt::format("/proc/{}/net", pid);
-        // A process that has ended has no tables.
-        if (::access((folder + "/tcp").c_str(), R_OK) == 0) return folder;
-    }
-    return "/proc/net";
 }
 
 /// `socket:[1234]`, or empty if no process has the socket open.
@@ -145,6 +154,24 @@ std::string socket_name(const std::string& network, std::uint16_t client_port,
 }
 
 }  // namespace
+
+std::string network_of(const std::vector<pid_t>& processes) {
+    for (const pid_t pid : processes) {
+        std::string folder = fmt::format("/proc/{}/net", pid);
+        // A process that has ended has no tables.
+        if (::access((folder + "/tcp").c_str(), R_OK) == 0) return folder;
+    }
+    return "/proc/net";
+}
+
+std::map<int, std::string> open_files_of(pid_t process) {
+    std::map<int, std::string> files;
+    for (const std::string& file : entries_of(process, "fd")) {
+        std::error_code error;
+        files[id_of(file)] = std::filesystem::read_symlink(file, error).string();
+    }
+    return files;
+}
 
 std::vector<pid_t> descendants_of(pid_t pid) {
     std::vector<pid_t> family = {pid};
@@ -179,6 +206,28 @@ std::vector<pid_t> threads_in_timed_waits(pid_t process) {
     for (const std::string& thread : entries_of(process, "task"))
         if (has_timeout(system_call_of(thread))) threads.push_back(id_of(thread));
     return threads;
+}
+
+bool awaits_kernel_timer(pid_t process, bool counts_sockets) {
+    const std::string folder = fmt::format("/proc/{}/", process);
+    const std::map<int, std::string> files = open_files_of(process);
+    for (const auto& [number, target] : files)
+        if (target.ends_with("[timerfd]") &&
+            text_of(fmt::format("{}fdinfo/{}", folder, number)).find("it_value: (0, 0)") ==
+                std::string::npos)
+            return true;
+    const bool has_posix_timer = !text_of(folder + "timers").empty();
+    for (const std::string& thread : entries_of(process, "task")) {
+        const SystemCall call = system_call_of(thread);
+        const auto file = files.find(static_cast<int>(call.arguments[0]));
+        const bool reads_socket = (call.number == SYS_read || call.number == SYS_recvfrom ||
+                                   call.number == SYS_recvmsg) &&
+                                  file != files.end() && file->second.starts_with("socket:");
+        if (has_rare_timeout(call) || (has_posix_timer && awaits_signal(call)) ||
+            (counts_sockets && reads_socket))
+            return true;
+    }
+    return false;
 }
 
 std::vector<pid_t> thread_ids_of(pid_t process) {

@@ -4,7 +4,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -31,6 +33,9 @@ std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 bool is_any_thread_running(pid_t ancestor);
 /// The threads that are in a system call with a timeout.
 std::vector<pid_t> threads_in_timed_waits(pid_t process);
+/// Whether it waits for a timer that does not show in `threads_in_timed_waits`. A timeout of a
+/// socket cannot be seen here, so every blocking read of one counts if `counts_sockets`.
+bool awaits_kernel_timer(pid_t process, bool counts_sockets);
 std::vector<pid_t> thread_ids_of(pid_t process);
 /// As it was when the wait began.
 std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process);
@@ -43,6 +48,11 @@ struct Mapping {
 };
 /// The first range of the process's memory that has this text in its name.
 std::optional<Mapping> mapping_of(pid_t process, std::string_view name);
+
+/// What each descriptor leads to: a path, `socket:[1234]` and so on.
+std::map<int, std::string> open_files_of(pid_t process);
+/// The folder with the socket tables of the processes' network namespace.
+std::string network_of(const std::vector<pid_t>& processes);
 
 /// Whether one of the processes has the client's end of a loopback connection. Nothing if that
 /// cannot be told.

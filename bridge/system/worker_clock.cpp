@@ -64,6 +64,22 @@ std::string WorkerClock::why_ignored_by(pid_t process) const {
     return unknown.empty() ? "" : "the worker has timers that bypass the C library";
 }
 
+std::string WorkerClock::why_left_behind(pid_t process, bool awaits_reply) const {
+    if (is_go_program(process) || !mapping_of(process, page_name)) return {};
+    if (Duration(page_.alarm_ends) > std::chrono::steady_clock::now().time_since_epoch() ||
+        awaits_kernel_timer(process, page_.has_socket_timeouts && !awaits_reply))
+        return "the worker waits for a timer that the clock cannot bring forward";
+    return why_ignored_by(process);
+}
+
+std::set<Peer> WorkerClock::peers() const {
+    std::set<Peer> all;
+    for (const ClockPage::Peer& each : page_.peers)
+        if (const auto peer = each.is_written ? peer_of(each.address) : std::nullopt)
+            all.insert(*peer);
+    return all;
+}
+
 void WorkerClock::prepare_for(Duration ahead) {
     page_.is_moving = 1;
     page_.holds_timeouts = true;

@@ -5,11 +5,13 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "bridge/system/go_clock.h"
 #include "bridge/system/memory_file.h"
+#include "bridge/system/peers.h"
 #include "bridge/system/worker_clock_page.h"
 
 namespace redeliver::bridge {
@@ -30,6 +32,11 @@ public:
     bool has_tried(pid_t process) const;
     /// Why this process does not follow the clock. Empty if it does.
     std::string why_ignored_by(pid_t process) const;
+    /// The same for a worker that has followed the clock so far, and may have begun a wait that the
+    /// clock does not know. A worker that `awaits_reply` is rightly blocked on a socket.
+    std::string why_left_behind(pid_t process, bool awaits_reply) const;
+    /// Where the processes with the preloaded library have connected.
+    std::set<Peer> peers() const;
     /// Whether the worker has set timers that `set_ahead` does not bring forward.
     bool has_kernel_timers() const { return page_.has_kernel_timers; }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/socket.h>
+
 #include <array>
 #include <atomic>
 #include <csignal>
@@ -25,6 +27,12 @@ struct ClockPage {
         std::atomic<std::int64_t> deadline;
     };
 
+    /// An address to which the worker has connected. Unused bytes are zero.
+    struct Peer {
+        std::atomic<bool> is_written;
+        ::sockaddr_storage address;
+    };
+
     /// How far the worker's clocks are ahead of the machine's.
     std::atomic<std::int64_t> ahead;
     /// While this futex is 1, no wait returns. A worker then sees a reply and the new time
@@ -36,7 +44,14 @@ struct ClockPage {
     std::atomic<bool> has_kernel_timers;
     /// A process of the worker has a vDSO that adds `ahead` by itself.
     std::atomic<bool> has_changed_vdso;
+    /// When the last alarm() or setitimer() of a process with a connection ends, on the machine's
+    /// monotonic clock.
+    std::atomic<std::int64_t> alarm_ends;
+    /// The worker has given a socket a timeout, which runs on the machine's clock.
+    std::atomic<bool> has_socket_timeouts;
     std::array<Wait, 1024> waits;
+    std::atomic<std::size_t> peer_count;
+    std::array<Peer, 128> peers;
 };
 
 }  // namespace redeliver::bridge

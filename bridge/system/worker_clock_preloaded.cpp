@@ -1,21 +1,24 @@
 // Preloaded into workers. Their clocks are ahead of the machine's by what the ClockPage says. Every
 // wait with a timeout is cut into slices, and a signal ends the slice when the clock has passed the
-// timeout.
+// timeout. It also notes the timers that it cannot bring forward, and where the worker connects.
 //
 // It is built without the C++ library, and uses whichever C library the worker has.
 
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/select.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <sys/un.h>
 #include <threads.h>
 #include <unistd.h>
 
@@ -25,7 +28,9 @@
 #include <csignal>
 #include <cstdarg>
 #include <cstdlib>
+#include <cstring>
 #include <ctime>
+#include <limits>
 #include <utility>
 
 #include "bridge/system/worker_clock_page.h"
@@ -289,6 +294,31 @@ int wait_one_slice(::clockid_t clock, const ::timespec* time, int timed_out, Att
     return result == timed_out && wait.is_cut_short() ? 0 : result;
 }
 
+/// Launchers have no connection, and their timers do not matter.
+std::atomic<bool> has_connected = false;
+
+void note_peer(const ::sockaddr* peer, std::size_t size) {
+    has_connected = true;
+    // Callers leave garbage in the padding, and behind a path.
+    if (peer->sa_family == AF_INET) size = offsetof(::sockaddr_in, sin_zero);
+    if (constexpr std::size_t path = offsetof(::sockaddr_un, sun_path); peer->sa_family == AF_UNIX)
+        size = path + ::strnlen(reinterpret_cast<const char*>(peer) + path, size - path);
+    ::sockaddr_storage clean{};
+    std::memcpy(&clean, peer, std::min(size, sizeof clean));
+    for (const ClockPage::Peer& known : page->peers)
+        if (known.is_written && std::memcmp(&known.address, &clean, sizeof clean) == 0) return;
+    if (const std::size_t slot = page->peer_count++; slot < page->peers.size()) {
+        page->peers[slot].address = clean;
+        page->peers[slot].is_written = true;
+    }
+}
+
+void note_alarm(Nanoseconds delay, bool repeats) {
+    if (!page || !has_connected) return;
+    page->alarm_ends = delay > 0 && repeats ? std::numeric_limits<Nanoseconds>::max()
+                                            : machine_time(CLOCK_MONOTONIC) + delay;
+}
+
 }  // namespace
 
 // The C library fixes the types of these parameters, and has other names for them.
@@ -333,6 +363,18 @@ int poll(::pollfd* files, ::nfds_t size, int milliseconds) {
     const ::timespec timeout = split(milliseconds * millisecond);
     return ppoll(files, size, milliseconds < 0 ? nullptr : &timeout, nullptr);
 }
+
+// With _FORTIFY_SOURCE, programs call these two in place of poll and ppoll.
+// NOLINTBEGIN(bugprone-reserved-identifier)
+int __poll_chk(::pollfd* files, ::nfds_t size, int milliseconds, std::size_t /*room*/) {
+    return poll(files, size, milliseconds);
+}
+
+int __ppoll_chk(::pollfd* files, ::nfds_t size, const ::timespec* timeout, const ::sigset_t* mask,
+                std::size_t /*room*/) {
+    return ppoll(files, size, timeout, mask);
+}
+// NOLINTEND(bugprone-reserved-identifier)
 
 int pselect(int size, ::fd_set* read, ::fd_set* write, ::fd_set* except, const ::timespec* timeout,
             const ::sigset_t* mask) {
@@ -391,6 +433,11 @@ int nanosleep(const ::timespec* time, ::timespec* rest) {
     return static_cast<int>(with_errno(-clock_nanosleep(CLOCK_MONOTONIC, 0, time, rest)));
 }
 
+int thrd_sleep(const ::timespec* time, ::timespec* rest) {
+    const int error = clock_nanosleep(CLOCK_REALTIME, 0, time, rest);
+    return error == 0 ? 0 : error == EINTR ? -1 : -2;
+}
+
 int usleep(::useconds_t microseconds) {
     const ::timespec time = split(microseconds * microsecond);
     return nanosleep(&time, nullptr);
@@ -444,6 +491,33 @@ int timerfd_settime(int file, int flags, const ::itimerspec* timer, ::itimerspec
     }
     return static_cast<int>(
         with_errno(kernel(SYS_timerfd_settime, file, flags, address(&real), address(old))));
+}
+
+unsigned alarm(unsigned seconds) noexcept {
+    note_alarm(seconds * second, false);
+    return next<::alarm>("alarm")(seconds);
+}
+
+int setitimer(int which, const ::itimerval* timer, ::itimerval* old) noexcept {
+    if (which == ITIMER_REAL && timer)
+        note_alarm(count({timer->it_value.tv_sec, timer->it_value.tv_usec * microsecond}),
+                   timerisset(&timer->it_interval));
+    return static_cast<int>(with_errno(kernel(SYS_setitimer, which, address(timer), address(old))));
+}
+
+int setsockopt(int file, int level, int name, const void* value, ::socklen_t size) noexcept {
+    if (page && level == SOL_SOCKET && name == SO_RCVTIMEO) page->has_socket_timeouts = true;
+    return next<::setsockopt>("setsockopt")(file, level, name, value, size);
+}
+
+int connect(int file, const ::sockaddr* peer, ::socklen_t size) {
+    const int result = next<::connect>("connect")(file, peer, size);
+    if (!page || (result != 0 && errno != EINPROGRESS)) return result;
+    int type = 0;
+    ::socklen_t type_size = sizeof type;
+    kernel(SYS_getsockopt, file, SOL_SOCKET, SO_TYPE, address(&type), address(&type_size));
+    if (type == SOCK_STREAM) note_peer(peer, size);
+    return result;
 }
 
 /// Rust and the C++ library wait for a futex through this function.

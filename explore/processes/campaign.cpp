@@ -278,6 +278,10 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         if (!tried.breaches.empty())
             tried.outcome =
                 std::ranges::all_of(tried.breaches, is_known) ? Outcome::known : Outcome::broken;
+        if (tried.outcome == Outcome::known && record.is_cut_short) {
+            tried.outcome = Outcome::undecided;
+            tried.why = "an accepted message came again and again, which ended the trial early";
+        }
     }
     return tried;
 }

@@ -144,6 +144,37 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
         "no further fault could show anything new");
 }
 
+void list_inputs(const Setup& setup, const Usage& usage, std::vector<Gap>& gaps) {
+    if (usage.untested_inputs.empty()) return;
+    Names names;
+    std::string hint;
+    const char* const option = setup.is_kafka() ? "topic" : setup.is_redis() ? "stream" : "queue";
+    for (const auto& [name, is_in_broker] : usage.untested_inputs) {
+        names.insert(fmt::format("'{}'", name));
+        if (hint.empty() && is_in_broker && !setup.publish)
+            hint = fmt::format(" (use --{} '{}')", option, name);
+    }
+    gaps.push_back(
+        {Gap::Kind::inputs,
+         fmt::format("the workers also read {}, which no message reached{}", listed(names), hint)});
+}
+
+/// A name may choose a default, but the output must show it.
+void list_choices_by_name(const Usage& usage, std::vector<Gap>& gaps) {
+    for (const EffectPlace& place : usage.disputed_effects)
+        gaps.push_back(
+            {Gap::Kind::effects,
+             fmt::format("a message is repeated or missing in {}, which only its name "
+                         "sets apart from the effects: say what counts with --effects-in",
+                         text(place)),
+             true});
+    for (const std::string& place : usage.taken_for_dead_letters)
+        gaps.push_back({Gap::Kind::effects,
+                        fmt::format("what becomes of messages in '{}', which is taken for a "
+                                    "dead-letter queue because of its name",
+                                    place)});
+}
+
 void list_accepted(const CampaignResult& result, const KnownBreaches& known,
                    std::vector<Gap>& gaps) {
     for (const Promise promise : known.given_up())
@@ -183,6 +214,12 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (setup.postgres) check_database(result.baseline.points, usage, gaps);
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});
+    list_choices_by_name(usage, gaps);
+    list_inputs(setup, usage, gaps);
+    if (!usage.other_servers.empty())
+        gaps.push_back(
+            {Gap::Kind::servers, "failures of servers that the workers reach without redeliver: " +
+                                     listed(usage.other_servers)});
     list_requests(result, plan, usage, gaps);
     list_faults(result, plan, left_out, gaps);
     list_options(result, plan, setup, usage, gaps);

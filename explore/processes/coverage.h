@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "explore/processes/campaign.h"
+#include "explore/processes/effects.h"
 #include "explore/processes/request_history.h"
 #include "explore/processes/setup.h"
 
@@ -20,7 +21,9 @@ struct Gap {
         option,
         settlement,
         database,
-        baseline
+        baseline,
+        inputs,
+        servers
     };
     Kind kind = Kind::requests;
     std::string text;
@@ -33,6 +36,15 @@ struct Usage {
     std::map<std::string, RequestHistory::Skipped> skipped = {};
     /// The servers that any worker connected to: `Redis`, `HTTP`, `PostgreSQL`.
     std::set<std::string> servers = {};
+    /// The addresses of servers that they reach directly.
+    std::set<std::string> other_servers = {};
+    /// Streams, topics and queues that they read, and that no message has reached. Each says
+    /// whether it is in the tested broker.
+    std::map<std::string, bool> untested_inputs = {};
+    /// Places where only the name said that a message may stay.
+    std::set<std::string> taken_for_dead_letters = {};
+    /// Places that were not chosen for effects because of their name, and showed a violation.
+    std::set<EffectPlace> disputed_effects = {};
     bool was_restarted = false;
     /// Places that may show effects and are not checked, each with the reason.
     std::vector<std::string> unchecked_effects = {};

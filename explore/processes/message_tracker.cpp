@@ -48,11 +48,12 @@ std::vector<Place> additions(const std::vector<Place>& before, const std::vector
     return added;
 }
 
-bool has_any_word(std::string_view place, std::initializer_list<std::string_view> words) {
-    std::string name(place);
+/// In any letter case.
+std::size_t occurrences(std::string_view word, std::string name) {
     for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return std::ranges::any_of(
-        words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
+    std::size_t count = 0;
+    for (auto at = name.find(word); at != std::string::npos; at = name.find(word, at + 1)) ++count;
+    return count;
 }
 
 }  // namespace
@@ -235,12 +236,16 @@ Locations MessageTracker::locate(const std::vector<Place>& places) {
     return locations;
 }
 
-bool is_for_failures(std::string_view place) {
+bool is_for_failures(const std::string& place, const std::set<std::string>& sources) {
     // `-dlt` and `.DLT` are the names that Spring gives to dead-letter topics.
-    return has_any_word(
-        place, {"dead", "dlq", "-dlt", ".dlt", "failed", "failure", "poison", "error", "reject"});
+    for (const char* const word :
+         {"dead", "dlq", "-dlt", ".dlt", "failed", "failure", "poison", "error", "reject"}) {
+        std::size_t inherited = 0;
+        for (const std::string& source : sources)
+            inherited = std::max(inherited, occurrences(word, source));
+        if (occurrences(word, place) > inherited) return true;
+    }
+    return false;
 }
-
-bool is_for_retries(std::string_view place) { return has_any_word(place, {"retry", "retries"}); }
 
 }  // namespace redeliver::processes

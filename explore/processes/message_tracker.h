@@ -79,8 +79,8 @@ private:
     std::unordered_map<std::string, Messages> cache_;
 };
 
-/// Whether the name suggests a place for messages that could not be processed.
-bool is_for_failures(std::string_view place);
-bool is_for_retries(std::string_view place);
+/// Whether the name suggests a place for messages that could not be processed. Names are often
+/// built from that of the queue, so a word says nothing if it comes from one of the `sources`.
+bool is_for_failures(const std::string& place, const std::set<std::string>& sources = {});
 
 }  // namespace redeliver::processes

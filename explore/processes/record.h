@@ -165,6 +165,14 @@ struct Record {
     bool is_poison_dropped = false;
     /// How long it has held up the messages behind it, if that was too long.
     std::chrono::milliseconds held_up{0};
+    /// The trial ended early, because one message came again and again.
+    bool is_cut_short = false;
+    /// That was because its worker missed its heartbeats at every attempt.
+    bool outlasts_heartbeats = false;
+    /// A worker has started in a consumer group that did not exist before.
+    bool has_new_group = false;
+    /// Messages without an effect that were forwarded to a topic that no worker reads.
+    std::set<std::uint32_t> in_unread_topic = {};
     /// Whether the broker itself redelivers what is not acknowledged.
     bool broker_redelivers = false;
     /// Whether the workers only produce.

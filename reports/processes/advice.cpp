@@ -135,7 +135,18 @@ std::string_view advice_for(const processes::Finding& finding) {
             window.is_about_registry |= each.at.command == processes::idle_step_of(server);
     if (!window.faults.empty() && record.traits.contains(window.faults.back().at))
         window.step = record.traits.at(window.faults.back().at);
-    switch (finding.breach.promise) {
+    const Promise promise = finding.breach.promise;
+    if (record.outlasts_heartbeats && promise == Promise::none_stuck)
+        return "Keep the connection's heartbeats going while the work runs, for example by working "
+               "in another thread. Or set a heartbeat timeout that is longer than the work.";
+    if (record.has_new_group && (promise == Promise::none_lost || promise == Promise::none_twice))
+        return "Give all workers the same fixed group.id. A new group has no offsets, so it starts "
+               "where auto.offset.reset says.";
+    if (promise == Promise::none_lost && record.in_unread_topic.contains(finding.breach.message))
+        return "Retry after an error that can pass, and set aside only records that can never "
+               "succeed. If another program reads that topic, start it in the same command, or use "
+               "--accept.";
+    switch (promise) {
     case Promise::none_twice: return advice_on_duplicate(window);
     case Promise::none_lost: return advice_on_loss(window);
     case Promise::none_stuck: return advice_on_stuck_message(window);

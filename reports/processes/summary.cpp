@@ -170,7 +170,8 @@ std::string_view pattern_of(const processes::PlannedFault& planned,
 
 /// What happens to the message or the worker.
 std::string consequence_of(const processes::Finding& finding) {
-    const auto& [promise, message] = finding.breach;
+    const Promise promise = finding.breach.promise;
+    const std::uint32_t message = finding.breach.message;
     const Record& record = finding.record;
     std::string text(info_of(promise).consequence);
     if (const std::string place = place_of(finding.breach, record); !place.empty())
@@ -187,18 +188,32 @@ std::string consequence_of(const processes::Finding& finding) {
     if (promise == Promise::none_stuck && record.held_up.count() > 0 && message == record.poison)
         return fmt::format("this poison message holds up its partition for {}",
                            processes::time_text(record.held_up));
+    if (promise == Promise::none_stuck && record.outlasts_heartbeats)
+        return "the work on it blocks the connection, so its worker misses its heartbeats and is "
+               "disconnected at every attempt";
+    if (record.has_new_group && (promise == Promise::none_lost || promise == Promise::none_twice))
+        return fmt::format("a worker starts in another consumer group, which {}",
+                           promise == Promise::none_lost ? "skips it" : "processes it again");
     if (promise == Promise::none_lost && record.is_of_producer)
         text = "it never reaches the broker";
     const auto place = record.last_seen_in.find(message);
     const bool has_place = place != record.last_seen_in.end();
     if (promise == Promise::none_lost)
         return text + (has_place ? fmt::format(", and ends up in '{}'", place->second) : "") +
+               (record.in_unread_topic.contains(message) ? ", which no worker reads" : "") +
                (evidence_of(record).empty() ? ""
                                             : fmt::format(" (checked{})", evidence_of(record)));
     if (promise != Promise::none_stuck || !has_place) return text;
     return fmt::format("{} is still unfinished in '{}'{}",
                        message == record.poison ? "this poison message" : "it", place->second,
                        evidence_of(record));
+}
+
+/// The end of the result. It holds for only some of what the workers read, and must say so itself.
+std::string other_inputs(const CampaignWords& words) {
+    const auto gap =
+        std::ranges::find(words.gaps, processes::Gap::Kind::inputs, &processes::Gap::kind);
+    return gap == words.gaps.end() ? "" : "; not tested: " + gap->text;
 }
 
 }  // namespace
@@ -236,7 +251,7 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     std::string text = trial_tables(result, words, look);
     std::string_view label = "not tested";
     for (const processes::Gap& gap : words.gaps)
-        if (gap.kind != processes::Gap::Kind::option)
+        if (gap.kind != processes::Gap::Kind::option && gap.kind != processes::Gap::Kind::inputs)
             text += labelled(std::exchange(label, ""), gap.text, look);
     for (const processes::Gap& gap : words.gaps)
         if (gap.kind == processes::Gap::Kind::option) text += labelled("note", gap.text, look);
@@ -246,21 +261,25 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);
+    else if (!other_inputs(words).empty())
+        text += labelled("result", "failed" + other_inputs(words), look);
     return text;
 }
 
 std::string result_text(const CampaignResult& result, const CampaignWords& words) {
     const std::vector<Tried> all = every_trial(result);
     if (words.passes && all.empty())
-        return "no fault was injected: the kinds that --only names have no injection point";
+        return "no fault was injected: the kinds that --only names have no injection point" +
+               other_inputs(words);
     if (words.passes)
-        return fmt::format("passed: no {}violation in {} with faults",
+        return fmt::format("passed: no {}violation in {} with faults{}",
                            count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
-                           counted(all.size(), "trial"));
+                           counted(all.size(), "trial"), other_inputs(words));
     std::vector<std::string> reasons;
     if (!words.stopped.empty()) reasons.push_back(words.stopped);
     if (std::ranges::any_of(result.findings, &processes::Finding::is_confirmed))
-        return reasons.empty() ? "" : "failed, and incomplete: " + reasons.front();
+        return reasons.empty() ? ""
+                               : "failed, and incomplete: " + reasons.front() + other_inputs(words);
     if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
     if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
         reasons.push_back(counted(missed, "planned fault") + " never fired");
@@ -268,7 +287,7 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
         reasons.push_back(counted(open, "trial") + " undecided");
     for (const processes::Gap& gap : words.gaps)
         if (gap.prevents_pass) reasons.push_back(gap.text);
-    return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
+    return fmt::format("inconclusive: {}{}", fmt::join(reasons, "; "), other_inputs(words));
 }
 
 std::string finding_text(const ToldFinding& told) {

@@ -49,8 +49,9 @@ Json json_of(const Tried& tried) {
 }
 
 Json json_of(const processes::Gap& gap) {
-    constexpr std::array<std::string_view, 7> kinds = {
-        "requests", "faults", "effects", "option", "settlement", "database", "baseline"};
+    constexpr std::array<std::string_view, 9> kinds = {"requests", "faults",     "effects",
+                                                       "option",   "settlement", "database",
+                                                       "baseline", "inputs",     "servers"};
     return {{"kind", kinds.at(static_cast<std::size_t>(gap.kind))},
             {"text", gap.text},
             {"prevents_pass", gap.prevents_pass}};

@@ -9,6 +9,7 @@ import sys
 import threading
 import time
 import urllib.request
+import uuid
 from pathlib import Path
 
 import redis
@@ -17,6 +18,8 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 HABIT = sys.argv[1]
 BROKER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 SETTINGS = {"group.id": "payment", "enable.auto.commit": HABIT.startswith("auto")}
+if HABIT == "takes_a_new_group":
+    SETTINGS["group.id"] += f"-{uuid.uuid4()}"
 consumer = Consumer(BROKER | SETTINGS | dict(each.split("=") for each in sys.argv[2:]))
 
 
@@ -63,6 +66,34 @@ def reads_two_topics():
     for record in records("orders", "refunds"):
         charge(record)
         commit(record)
+
+
+def drops_poison():
+    """It reads the topic in TOPIC. With RETRY, it forwards the poison message there first."""
+    producer, retry = Producer(BROKER), os.environ.get("RETRY")
+    for record in records(*filter(None, (os.environ["TOPIC"], retry))):
+        if not order_of(record).startswith("p-"):
+            charge(record)
+        elif retry and record.topic() != retry:
+            producer.produce(retry, record.value())
+            producer.flush()
+        commit(record)
+
+
+def assigns_by_hand():
+    consumer.assign([TopicPartition("orders", 0, 0)])
+    while True:
+        consumer.poll(1)
+
+
+def never_fetches():
+    def hold(_, partitions):
+        consumer.assign(partitions)
+        consumer.pause(partitions)
+
+    consumer.subscribe(["orders"], on_assign=hold)
+    while True:
+        consumer.poll(1)
 
 
 def auto_commit():
@@ -167,6 +198,7 @@ def copies_in_transactions():
 
 SAME_LOOP = {
     "no_key": right,
+    "takes_a_new_group": right,
     "forwards_to_others": forwards,
     "gives_up": forwards,
     "offsets_in_transaction": copies_in_transactions,

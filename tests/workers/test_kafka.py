@@ -56,10 +56,6 @@ class Verdicts(WithKafka):
         for protocol in ("classic", "consumer"):
             self.gives(0, ["passed"], *ONE, *consumer("right", f"group.protocol={protocol}"))
 
-    def test_topic_without_messages_is_named(self):
-        texts = ["also subscribe to 'refunds'"]
-        self.gives(0, texts, *ONE, *ALONE, *FAILED, "--topic", "orders", *consumer("reads_two_topics"))
-
     def test_several_partitions(self):
         self.gives(
             0, ["passed"], "--topic", "orders:3", *KILLED_AFTER, "--only", "joined", *consumer("right")
@@ -97,7 +93,8 @@ class Verdicts(WithKafka):
         self.assertIn(r"""b'o-1' b'{"order": "o-1",\r\n "note": "\xc3\xa9"}' [('type', b'paid')]""", line)
 
     def test_retry_topic_that_others_read(self):
-        self.gives(0, ["no worker reads 'orders.retry'"], *ONE, *FAILED, *consumer("forwards_to_others"))
+        texts = ["LOST", "ends up in 'orders.retry', which no worker reads", "start it in the same command"]
+        self.gives(1, texts, *ONE, *FAILED, "--first", *consumer("forwards_to_others"))
 
     def test_healthy_message_in_the_dead_letter_topic(self):
         self.gives(1, ["LOST", "ends up in 'orders.dlq'"], *ONE, *FAILED, "--first", *consumer("gives_up"))

@@ -43,11 +43,11 @@ public:
     const std::vector<Place>& places() override;
     std::vector<Table> tables() override;
     void next_trial() override;
-    std::vector<std::string> notes() const override;
     std::vector<std::string> refusals() const override;
 
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override;
+    std::vector<std::string> inputs() const override;
     Item publish(const Fields& fields) override;
     bool has_own_clock() override { return true; }
     void set_time(sim::WallTime now) override;
@@ -60,6 +60,10 @@ public:
     void clear_all() override;
 
     bool is_balanced() override { return memberships_.is_balanced(node()); }
+    std::optional<Unfetched> unfetched_partition() override {
+        return memberships_.unfetched_partition(node());
+    }
+    std::map<std::string, bool> groups_of_source() const override;
     bool is_member(std::uint16_t port) override { return memberships_.is_member(port); }
     void end_sessions(std::uint16_t port) override;
     std::chrono::milliseconds session_timeout() const override { return session_timeout_; }
@@ -73,6 +77,7 @@ private:
         /// The `version_` for which `request` was described.
         std::optional<std::uint64_t> described_for = {};
         bool must_fail = false;
+        bool is_logging_in = false;
         Response result = {};
     };
     /// What an open transaction has written and consumed. Its EndTxn is about the same messages.
@@ -112,8 +117,8 @@ private:
     std::vector<Place> places_;
     std::chrono::milliseconds session_timeout_{45'000};
     std::chrono::milliseconds poll_interval_{0};
-    /// Those from which a worker has fetched a record of a trial.
-    std::set<std::string> tested_topics_;
+    /// Those that a worker has asked for, with or without a group.
+    std::set<std::string> fetched_topics_;
     std::string library_;
     std::set<std::string> refusals_;
 };

@@ -105,6 +105,21 @@ bool Memberships::is_balanced(Node& node) const {
     return !members_.empty();
 }
 
+std::optional<GroupBroker::Unfetched> Memberships::unfetched_partition(Node& node) const {
+    if (std::ranges::any_of(members_, [](const auto& each) { return !each.second.is_stable; }))
+        return {};
+    for (const auto& [key, member] : members_)
+        for (const TopicPartition which : member.owned)
+            if (!member.fetched.contains(which))
+                return {{member.port, node.topics()[which.topic].name, which.partition}};
+    return {};
+}
+
+bool Memberships::has_members(const std::string& group) const {
+    return std::ranges::any_of(members_,
+                               [&](const auto& each) { return each.first.first == group; });
+}
+
 bool Memberships::is_member(std::uint16_t port) const {
     return std::ranges::any_of(members_,
                                [&](const auto& each) { return each.second.port == port; });

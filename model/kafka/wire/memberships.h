@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/group_broker.h"
 #include "model/kafka/wire/node.h"
 
 namespace redeliver::model::kafka::wire {
@@ -27,6 +28,8 @@ public:
     void commit_everything(Node& node) const;
 
     bool is_balanced(Node& node) const;
+    std::optional<GroupBroker::Unfetched> unfetched_partition(Node& node) const;
+    bool has_members(const std::string& group) const;
     bool is_member(std::uint16_t port) const;
     /// In the order in which they were first seen. They outlast their members.
     const std::vector<Subscription>& subscriptions() const { return subscriptions_; }

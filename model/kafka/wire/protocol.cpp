@@ -63,6 +63,11 @@ std::string KafkaProtocol::description() const {
 
 std::string KafkaProtocol::why_cannot_publish() const {
     const auto& all = memberships_.subscriptions();
+    if (all.empty() && !fetched_topics_.empty())
+        return fmt::format(
+            "the workers read {} without a consumer group, and consumers that assign partitions "
+            "themselves cannot be tested: let them subscribe to the topic",
+            quote(*fetched_topics_.begin()));
     if (all.empty())
         return "no worker subscribed to a topic in a consumer group: if they subscribe by a "
                "pattern, create a topic that matches it with --topic";
@@ -140,6 +145,7 @@ void KafkaProtocol::execute(ConnectionId connection) {
     Client& client = clients_.at(connection);
     client.described_for.reset();
     client.result = {};
+    client.is_logging_in = next.name() == "SaslHandshake";
     if (std::exchange(client.must_fail, false)) {
         client.result.line = "a retriable error";
         return endpoint_->answer(connection, retriable_error(next));
@@ -147,7 +153,6 @@ void KafkaProtocol::execute(ConnectionId connection) {
     if (next.name() == "Fetch") {
         for (const std::string& id : step.item_ids)
             records_.note_delivery(id, std::to_string(client.port));
-        tested_topics_.insert(step.target);
         client.result.changed_data = !step.item_ids.empty();
         client.result.line = line_of_words(step.item_ids);
         return endpoint_->answer(connection, fetch(node(), next.body).response);
@@ -166,7 +171,11 @@ void KafkaProtocol::execute(ConnectionId connection) {
         if (next.name() == "EndTxn" || next.name() == "InitProducerId") open = {};
     }
     endpoint_->execute(connection);
+    const std::size_t subscribed = memberships_.subscriptions().size();
     memberships_.update(node(), client.port);
+    // A client may join its group before it has asked for the topic by name.
+    for (std::size_t i = subscribed; i < memberships_.subscriptions().size(); ++i)
+        create_topic(memberships_.subscriptions()[i].second);
     ++version_;
     if (!is_step) return;
     client.result.changed_data =
@@ -177,6 +186,9 @@ void KafkaProtocol::execute(ConnectionId connection) {
 std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
     std::optional<Reply> reply = endpoint_->reply(connection);
     if (!reply) return {};
+    // A client that cannot log in only tries again until its start-up times out.
+    if (clients_.at(connection).is_logging_in && !reply->problem.empty())
+        throw ProtocolViolation(reply->problem);
     constexpr std::size_t most_refusals = 10;
     if (!reply->problem.empty() && refusals_.size() < most_refusals)
         refusals_.insert("a worker " + reply->problem);
@@ -192,15 +204,18 @@ void KafkaProtocol::inject(ServerFault fault, ConnectionId connection) {
     client.must_fail = client.request.faults.contains(fault);
 }
 
-std::vector<std::string> KafkaProtocol::notes() const {
-    std::set<std::string> notes;
-    for (const auto& [group, topic] : memberships_.subscriptions())
-        if (!tested_topics_.contains(topic) && !is_for_retries_or_failures(topic))
-            notes.insert(
-                fmt::format("the workers also subscribe to '{0}', where redeliver put no message: "
-                            "test it with --topic {0}",
-                            topic));
-    return {notes.begin(), notes.end()};
+std::vector<std::string> KafkaProtocol::inputs() const {
+    std::set<std::string> topics = fetched_topics_;
+    for (const auto& [group, topic] : memberships_.subscriptions()) topics.insert(topic);
+    return {topics.begin(), topics.end()};
+}
+
+std::map<std::string, bool> KafkaProtocol::groups_of_source() const {
+    std::map<std::string, bool> groups;
+    if (const auto read = source())
+        for (const std::string& group : memberships_.readers_of(read->second))
+            groups[group] = memberships_.has_members(group);
+    return groups;
 }
 
 std::vector<std::string> KafkaProtocol::refusals() const {

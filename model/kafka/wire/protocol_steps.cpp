@@ -72,6 +72,7 @@ void KafkaProtocol::describe_fetch(const Value& body, Client& client) {
             const auto which = node().locate(topic["Topic"].text(), wanted["Partition"].int32());
             has_news |= !which;
             if (!which) continue;
+            fetched_topics_.insert(topic["Topic"].text());
             const Log& log = node().partition(*which)->replica.log();
             const Offset from = wanted["FetchOffset"].number();
             const Offset end = isolation == Isolation::read_committed ? log.last_stable_offset()

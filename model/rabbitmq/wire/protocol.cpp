@@ -58,7 +58,7 @@ void RabbitmqProtocol::client_paused(std::uint16_t port) {
 void RabbitmqProtocol::feed(ConnectionId connection, std::string_view bytes) {
     Client& client = clients_.at(connection);
     client.reader.feed(bytes);
-    client.connection->last_input = server_.node().now();
+    client.connection->last_input = server_.heartbeat_time();
 }
 
 std::size_t RabbitmqProtocol::buffered(ConnectionId connection) const {
@@ -186,9 +186,17 @@ std::optional<sim::WallTime> RabbitmqProtocol::next_deadline() {
 std::optional<std::chrono::milliseconds> RabbitmqProtocol::longest_time_step() const {
     std::optional<std::chrono::milliseconds> shortest;
     for (const auto& [id, connection] : server_.connections())
-        if (connection.heartbeat.count() > 0 && (!shortest || connection.heartbeat < *shortest))
-            shortest = connection.heartbeat;
+        // Clients look at their timer twice in each timeout, and may send only the second time.
+        if (const auto half = std::chrono::milliseconds{connection.heartbeat} / 2;
+            half.count() > 0 && (!shortest || half < *shortest))
+            shortest = half;
     return shortest;
+}
+
+std::vector<std::uint16_t> RabbitmqProtocol::pass_client_time(sim::Duration time) {
+    std::vector<std::uint16_t> ports = server_.pass_client_time(time);
+    if (!ports.empty()) finish_change();
+    return ports;
 }
 
 }  // namespace redeliver::model::rabbitmq::wire

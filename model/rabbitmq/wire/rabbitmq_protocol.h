@@ -32,6 +32,7 @@ public:
 
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override;
+    std::vector<std::string> inputs() const override { return server_.read_queues(); }
     Item publish(const Fields& fields) override;
     const std::vector<Place>& places() override;
     void clear(const std::vector<Place>& places) override;
@@ -44,6 +45,8 @@ public:
     void rewind(sim::WallTime now) override { server_.clock_ahead = server_.node().now() - now; }
     std::optional<sim::WallTime> next_deadline() override;
     std::optional<std::chrono::milliseconds> longest_time_step() const override;
+    std::vector<std::uint16_t> pass_client_time(sim::Duration time) override;
+    void next_trial() override { server_.forget_silence(); }
     void checkpoint() override {}
     void roll_back() override {}
     bool can_undo() const override { return false; }

@@ -184,12 +184,12 @@ void Server::on_connection(Connection& connection, const Command& command) {
             connection.understands_cancel = flag_argument(capabilities, "consumer_cancel_notify");
             connection.understands_blocked = flag_argument(capabilities, "connection.blocked");
         }
-        // A test skips time, and heartbeats limit how much.
+        // Beside another broker, a test skips time without regard to these heartbeats.
         return connection.send(0, Method::connection_tune,
                                Writer()
                                    .number(max_channel, 2)
                                    .number(max_frame_bytes, 4)
-                                   .number(options_.is_test ? 0 : 60, 2));
+                                   .number(options_.is_test && !has_client_time() ? 0 : 60, 2));
     case Method::connection_tune_ok:
         proceed(State::tuning, State::tuned);
         if (const std::size_t size = command.numbers[1]; size != 0) {
@@ -198,7 +198,7 @@ void Server::on_connection(Connection& connection, const Command& command) {
             connection.frame_max = size;
         }
         connection.heartbeat = std::chrono::seconds{command.numbers[2]};
-        connection.last_heartbeat = connection.last_input = node_.now();
+        connection.last_heartbeat = connection.last_input = heartbeat_time();
         return;
     case Method::connection_open:
         // All virtual hosts are the same one.
@@ -326,14 +326,38 @@ void Server::restart() {
 
 void Server::advance(sim::WallTime now) {
     node_.advance(now);
+    if (!has_client_time()) exchange_heartbeats();
+}
+
+std::vector<std::uint16_t> Server::pass_client_time(sim::Duration time) {
+    client_time_ += time;
+    return has_client_time() ? exchange_heartbeats() : std::vector<std::uint16_t>();
+}
+
+void Server::forget_silence() {
+    for (auto& [id, connection] : connections_) connection.last_input = heartbeat_time();
+}
+
+std::vector<std::uint16_t> Server::exchange_heartbeats() {
+    const sim::WallTime now = heartbeat_time();
+    const bool enforces = !options_.is_test || has_client_time();
+    std::vector<std::uint16_t> dropped;
     for (auto& [id, connection] : connections_) {
         if (!has_heartbeats(connection) || now < heartbeat_due(connection)) continue;
         connection.last_heartbeat = now;
-        if (!options_.is_test && now - connection.last_input > 2 * connection.heartbeat)
-            drop(id);
-        else
+        if (!enforces || now - connection.last_input <= 2 * connection.heartbeat) {
             connection.output += heartbeat_frame();
+            continue;
+        }
+        if (options_.is_test)
+            report("sent nothing for two heartbeat timeouts of " +
+                       std::to_string(connection.heartbeat.count()) +
+                       " s, so RabbitMQ closed its connection",
+                   false);
+        dropped.push_back(connection.port);
+        drop(id);
     }
+    return dropped;
 }
 
 std::optional<sim::WallTime> Server::next_heartbeat() const {

@@ -88,6 +88,12 @@ public:
     sim::Duration clock_ahead{};
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_heartbeat() const;
+    /// The broker under test stops its clock while workers work, so heartbeats have their own.
+    sim::WallTime heartbeat_time() const { return has_client_time() ? client_time_ : node_.now(); }
+    /// Returns the ports of the connections that it has dropped.
+    std::vector<std::uint16_t> pass_client_time(sim::Duration time);
+    /// One trial must not pay for the time that was skipped in the last.
+    void forget_silence();
 
     // Faults.
     void time_out(ChannelId channel, sim::Duration timeout);
@@ -104,6 +110,8 @@ public:
     const std::vector<std::string>& refusals() const { return refusals_; }
 
 private:
+    bool has_client_time() const { return options_.is_test && options_.is_chosen; }
+    std::vector<std::uint16_t> exchange_heartbeats();
     void on_connection(Connection& connection, const Command& command);
     void on_channel(Connection& connection, const Command& command);
     void dispatch(Connection& connection, Channel& channel, const Command& command);
@@ -138,6 +146,7 @@ private:
     Definitions definitions_;
     Node node_;
     std::map<OwnerId, Connection> connections_;
+    sim::WallTime client_time_{};
     OwnerId last_connection_ = 0;
     std::uint64_t last_name_ = 0;
     /// Nobody has declared these, so the first declaration decides their settings.

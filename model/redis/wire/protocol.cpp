@@ -248,14 +248,11 @@ std::vector<Table> RedisProtocol::tables() {
     return all;
 }
 
-std::vector<std::string> RedisProtocol::notes() const {
-    std::set<std::string> notes = notes_;
-    for (const ReadGroup& group : read_groups_)
-        if (source_ && !options_.stream && group.stream != source_->stream)
-            notes.insert(
-                fmt::format("the workers also read the stream '{0}': test it with --stream '{0}'",
-                            group.stream));
-    return {notes.begin(), notes.end()};
+std::vector<std::string> RedisProtocol::inputs() const {
+    std::vector<std::string> streams;
+    streams.reserve(read_groups_.size());
+    for (const ReadGroup& group : read_groups_) streams.push_back(group.stream);
+    return streams;
 }
 
 std::vector<std::string> RedisProtocol::refusals() const {

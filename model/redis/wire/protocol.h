@@ -52,11 +52,12 @@ public:
     const std::vector<Place>& places() override;
     std::vector<Table> tables() override;
     void next_trial() override { trial_began_ = now_; }
-    std::vector<std::string> notes() const override;
+    std::vector<std::string> notes() const override { return {notes_.begin(), notes_.end()}; }
     std::vector<std::string> refusals() const override;
 
     bool can_publish() const override { return source_.has_value(); }
     std::string why_cannot_publish() const override;
+    std::vector<std::string> inputs() const override;
     Item publish(const Fields& fields) override;
     bool has_own_clock() override { return backend_->has_own_clock(); }
     void set_time(sim::WallTime now) override;

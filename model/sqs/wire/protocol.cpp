@@ -237,6 +237,8 @@ public:
     }
     void rewind(sim::WallTime now) override { api_.rewind(now); }
 
+    std::vector<std::string> inputs() const override { return read_queues_; }
+
     void checkpoint() override {}
     void roll_back() override {}
     bool can_undo() const override { return false; }
