@@ -4,7 +4,7 @@
 #
 #   tests/chat_backend.sh REDELIVER
 #
-# Where node, npm or PostgreSQL is missing, nothing is judged, as one line says. The packages come from npm, in
+# Where node, npm or PostgreSQL is missing, it exits with 77, as skipped. The packages come from npm, in
 # the versions that package-lock.json names, and stay out of the tree.
 set -euo pipefail
 [[ $# == 1 ]] || { echo "usage: $0 REDELIVER" >&2; exit 64; }
@@ -12,13 +12,9 @@ shopt -s nullglob
 
 redeliver=$(realpath "$1")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
-versions=(/usr/lib/postgresql /usr/lib/postgresql/*/bin)
-binaries=${versions[-1]}
-for needed in node npm psql "$binaries/initdb"; do
-    command -v "$needed" >/dev/null || { echo "chat back end: skipped, for there is no $needed" && exit 0; }
-done
 source "$root/tests/conformance/servers.sh"
 source "$root/tests/workers/start_postgres.sh"
+need node npm
 
 # make_database FORM: with its tables, and with messages, which the gateway would have stored.
 make_database() {

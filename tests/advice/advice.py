@@ -59,12 +59,17 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("redeliver")
     parser.add_argument("--short", action="store_true", help="a few stories, and fewer seeds")
+    parser.add_argument("--shard", default="1/1", metavar="I/N", help="every Nth story, from the Ith")
     options = parser.parse_args()
+    shard, shards = map(int, options.shard.split("/"))
+    if not 1 <= shard <= shards:
+        parser.error("--shard: I must be between 1 and N")
     stories = {
         story["name"]: story["repaired_by"] is not None
         for story in told(options.redeliver, "list")["stories"]
         if story["breaks"] and (not options.short or story["name"] in FEW)
     }
+    stories = dict(list(stories.items())[shard - 1 :: shards])
     seeds = 50 if options.short else 200
     problems: list[str] = []
     ways_out = 0

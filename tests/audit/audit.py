@@ -23,7 +23,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "results"))
-from section import keep, table  # noqa: E402
+from section import check_lines, keep, table  # noqa: E402
 
 
 class Redeliver:
@@ -171,7 +171,7 @@ def section(
         f"The repaired design keeps all {len(promises)} of its promises under {number(singles)} single faults and in "
         f"{trials[1]} random trials. In those trials, every kind of fault took effect at least "
         f"{number(fewest_hits(log))} times at each place where it can fire. "
-        f"Removing one repair at a time exposes these {len(told['holes'])} holes:",
+        f"Removing one repair at a time exposes these {told['total']} holes:",
         "",
         *table(
             ["hole", "repair", "broke", "smallest case"],
@@ -208,10 +208,16 @@ def main() -> None:
     parser.add_argument("--cases", type=Path, required=True)
     parser.add_argument("--log", type=Path, required=True)
     parser.add_argument("--short", action="store_true", help="check the first two holes only")
+    parser.add_argument("--shard", default="1/1", metavar="I/N", help="check every Nth repair, from the Ith")
     arguments = parser.parse_args()
+    shard, shards = map(int, arguments.shard.split("/"))
+    if not 1 <= shard <= shards or (shards > 1 and arguments.write):
+        parser.error("--shard needs --check, and I must be between 1 and N")
     if (arguments.write is None) == (arguments.check is None):
         parser.error("one of --write and --check is needed")
     told = json.loads((HERE / "holes.json").read_text())
+    told["total"] = len(told["holes"])
+    told["holes"], told["spare"] = told["holes"][shard - 1 :: shards], told["spare"][shard - 1 :: shards]
     if arguments.short:
         told["holes"], told["spare"] = told["holes"][:2], []
     story = told["story"]
@@ -237,7 +243,10 @@ def main() -> None:
             told, promises, results, spared, repaired["tried"], arguments.log.read_text()
         )
         how = "--write" if arguments.write else "--check"
-        keep(how, arguments.write or arguments.check, "audit", lines)
+        if shards > 1:
+            check_lines(arguments.check, "audit", lines)
+        else:
+            keep(how, arguments.write or arguments.check, "audit", lines)
     for path, content in written.items():
         if arguments.write:
             path.write_text(content)

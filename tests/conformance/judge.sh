@@ -4,6 +4,7 @@
 # by answer. `./dev test --conformance` builds what this needs.
 #
 #   judge.sh [--only redis|postgresql] [--short] [--commands N] [--interleavings N] [--seed N] [--fuzz N] [--write-page]
+#   judge.sh --only MODEL --step NAME [--shard I/N]
 #
 #   --only MODEL        judge the model of that server alone
 #   --short             only compare, and less: some seconds for each server
@@ -13,16 +14,18 @@
 #   --fuzz N            inputs to try on the RESP endpoint (30000)
 #   --write-page        write what came of it into docs/results.md, instead
 #                       of checking that it says the same
+#   --step NAME         run one step, such as differential, and check only its rows of that page
+#   --shard I/N         with a step that tries wrong models: try every Nth, starting with the Ith
 set -euo pipefail
 
 readonly here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 readonly root=$(realpath "$here/../..")
 readonly build=$root/build/release results=$root/build/conformance
 readonly models=(redis postgresql)
-only='' short=false commands=300000 interleavings=20000 seed=1 inputs=30000 page=--check
+only='' short=false commands=300000 interleavings=20000 seed=1 inputs=30000 page=--check step='' shard=1/1
 
 usage() {
-    echo "judge.sh: $1; known are --only MODEL, --short, --commands N, --interleavings N, --seed N, --fuzz N and --write-page" >&2
+    echo "judge.sh: $1; known are --only MODEL, --short, --commands N, --interleavings N, --seed N, --fuzz N, --write-page, --step NAME and --shard I/N" >&2
     exit 64
 }
 while [[ $# -gt 0 ]]; do
@@ -30,11 +33,15 @@ while [[ $# -gt 0 ]]; do
     --write-page) page=--write && shift && continue ;;
     --short) short=true && shift && continue ;;
     --only) [[ " ${models[*]} " == *" ${2-} "* ]] || usage "--only needs one of ${models[*]}, not '${2-}'" ;;
+    --step) [[ -n ${2-} ]] || usage "--step needs a name" ;;
+    --shard) [[ ${2-} =~ ^[1-9][0-9]*/[1-9][0-9]*$ ]] || usage "--shard needs I/N, not '${2-}'" ;;
     --commands | --interleavings | --seed | --fuzz) [[ ${2-} =~ ^[0-9]+$ ]] || usage "$1 needs a number, not '${2-}'" ;;
     *) usage "unknown argument '$1'" ;;
     esac
     case $1 in
     --only) only=$2 ;;
+    --step) step=$2 ;;
+    --shard) shard=$2 ;;
     --commands) commands=$2 ;;
     --interleavings) interleavings=$2 ;;
     --seed) seed=$2 ;;
@@ -42,10 +49,14 @@ while [[ $# -gt 0 ]]; do
     esac
     shift 2
 done
+[[ -z $step || -n $only ]] || usage "--step needs --only"
+[[ $shard == 1/1 || -n $step ]] || usage "--shard needs --step"
+[[ $page == --check || -z $step ]] || usage "--write-page needs all steps"
 mkdir -p "$results"
 
 # judge NAME COMMAND...: shows and keeps what it says.
 judge() {
+    [[ -z $step || $1 == "$step" || $1 == *page ]] || return 0
     local began=$SECONDS
     echo "--- $1"
     "${@:2}" 2>&1 | tee "$results/$1.txt"
@@ -74,12 +85,12 @@ judge_redis() {
     judge suite "$here/redis_suite.sh" "$build/redeliver" "$build/corrupt_log_server"
     judge differential "$build/redis_conformance" --table --commands "$commands" --seed "$seed" \
         --json "$results/differential.json"
-    judge mutations "$here/mutations.sh" "$build" "$here/mutations.txt" --no-shrink --seed "$seed"
+    judge mutations "$here/mutations.sh" --shard "$shard" "$build" "$here/mutations.txt" --no-shrink --seed "$seed"
     judge clients "$here/real_clients.sh" "$build/redeliver" "$build/hiredis_worker"
     judge lab-check "$build/lab_check"
     judge fuzz fuzz
     if [[ $commands == 300000 && $seed == 1 && $inputs == 30000 ]]; then
-        judge page /usr/bin/python3 "$here/write_page.py" "$page" "$results" "$root/docs/results.md"
+        judge page /usr/bin/python3 "$here/write_page.py" "$page" "$results" "$root/docs/results.md" ${step:+"$step"}
     fi
 }
 
@@ -91,12 +102,12 @@ judge_postgresql() {
     judge postgresql "$build/postgresql_conformance" --interleavings "$interleavings" --seed "$seed" \
         --json "$results/postgresql.json"
     judge postgresql-stories "$build/postgresql_stories"
-    judge postgresql-mutations "$here/mutations.sh" "$build" "$here/postgresql/mutations.txt" \
+    judge postgresql-mutations "$here/mutations.sh" --shard "$shard" "$build" "$here/postgresql/mutations.txt" \
         --no-shrink --seed "$seed"
-    judge postgresql-verdicts "$here/mutations.sh" "$build" "$here/postgresql/verdicts.txt"
+    judge postgresql-verdicts "$here/mutations.sh" --shard "$shard" "$build" "$here/postgresql/verdicts.txt"
     if [[ $interleavings == 20000 && $seed == 1 ]]; then
         judge postgresql-page /usr/bin/python3 "$here/postgresql/write_page.py" "$page" "$results" \
-            "$root/docs/results.md"
+            "$root/docs/results.md" ${step:+"$step"}
     fi
 }
 

@@ -2,7 +2,9 @@
 # Is a judge worth anything? For each wrong model of a list: build it from a copy of the one source
 # that is changed, and let the judge, with the budget it has in CI, find out.
 #
-#   mutations.sh BUILD_FOLDER LIST [arguments of the judge, such as --seed]
+#   mutations.sh [--shard I/N] BUILD_FOLDER LIST [arguments of the judge, such as --seed]
+#
+# --shard tries every Nth wrong model, starting with the Ith.
 #
 # LIST, such as mutations.txt, begins with the judge, what in its answer tells how the mutant was
 # caught, and a line for each attempt: arguments for the judge, which are
@@ -11,6 +13,11 @@
 set -euo pipefail
 
 readonly usage_error=64
+shard=1 shards=1
+if [[ ${1-} == --shard ]]; then
+    shard=${2%/*} shards=${2#*/}
+    shift 2
+fi
 if [[ $# -lt 2 || ! -e $1/build.ninja || ! -e $2 ]]; then
     echo "mutations.sh: give the build folder, with the judge built in it, and a list of mutations" >&2
     exit "$usage_error"
@@ -45,7 +52,7 @@ mutate() {
 build_mutant() {
     local merged object compile link
     merged=$(grep --files-with-matches --fixed-strings "\"$root/$1\"" \
-        "$build/model/redis/CMakeFiles/redeliver_redis"*".dir/Unity/"*.cxx)
+        "$build"/model/*/CMakeFiles/*.dir/Unity/*.cxx)
     object=${merged#"$build/"}.o
     compile=$(command_for "$object")
     mutate "$merged" "\"$root/$1\"" "\"$2\"" "$3/merged.cpp"
@@ -108,8 +115,9 @@ tell_next() {
 }
 
 name='' what='' file='' from='' to='' judge='' tells='^caught by (.*)$' attempts=()
+listed=0
 flush() {
-    if [[ -n $name ]]; then
+    if [[ -n $name ]] && ((listed++ % shards + 1 == shard)); then
         [[ $((${#judged[@]} - told)) -lt $(nproc) ]] || tell_next
         judge_mutant "$name" "$what" "$file" "${from%$'\n'}" "${to%$'\n'}" >"$folder/said-${#judged[@]}" 2>&1 &
         judged+=($!)
@@ -135,4 +143,5 @@ flush
 while [[ $told -lt ${#judged[@]} ]]; do tell_next; done
 
 echo "mutations: $judge told $caught of $told wrong models from the right one"
-[[ $caught == "$told" ]]
+echo "listed: $listed"
+[[ $told -gt 0 && $caught == "$told" ]]

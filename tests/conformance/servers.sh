@@ -17,6 +17,16 @@ fail() {
     exit 1
 }
 
+# need PROGRAM...: ends as skipped if one is missing, so that `./dev judge` does not record a pass.
+need() {
+    local program
+    for program in "$@"; do
+        command -v "$program" >/dev/null && continue
+        echo "$(basename "$0"): skipped, because $program is missing"
+        exit 77
+    done
+}
+
 free_port() {
     /usr/bin/python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'
 }

@@ -1,8 +1,9 @@
 """Writes what the judges of the broker model said into docs/results.md, or checks that it says so.
 
-    write_page.py --write | --check RESULTS PAGE
+    write_page.py --write | --check RESULTS PAGE [STEP]
 
-RESULTS is the folder that judge.sh fills, with a text for each judge.
+RESULTS is the folder that judge.sh fills, with a text for each judge. With STEP, only the rows of that
+step of judge.sh are checked.
 """
 
 import re
@@ -10,7 +11,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "results"))
-from section import keep, table  # noqa: E402
+from section import check_lines, keep, table  # noqa: E402
 
 # What was tried, whose text tells of it, and the lines that say what came of it: what is the same
 # each time that this judge runs.
@@ -44,12 +45,24 @@ def said(results: Path, judges: list[tuple[str, str, str]]) -> list[str]:
     """A row for each judge. One that said nothing of the kind is an error."""
     rows = []
     for tried, name, pattern in judges:
-        lines = re.findall(pattern, (results / f"{name}.txt").read_text(), re.MULTILINE)
+        text = (results / f"{name}.txt").read_text()
+        # The page counts the whole list of wrong models. Every shard of it must catch all of its own.
+        if listed := re.search(r"^listed: (\d+)$", text, re.MULTILINE):
+            text = re.sub(r"told (\d+) of \1 ", f"told {listed[1]} of {listed[1]} ", text)
+        lines = re.findall(pattern, text, re.MULTILINE)
         if not lines:
             sys.exit(f"{results}/{name}.txt does not say what came of: {tried}")
         rows.append([tried, "; ".join(steady(line.strip()) for line in lines)])
     return table(["tried", "came of it"], rows)
 
 
+def of_step(judges: list[tuple[str, str, str]], step: str) -> list[tuple[str, str, str]]:
+    return [judge for judge in judges if judge[1] == step] or sys.exit(f"judge.sh has no step {step}")
+
+
 if __name__ == "__main__":
-    keep(sys.argv[1], Path(sys.argv[3]), "broker", said(Path(sys.argv[2]), JUDGES))
+    results, page = Path(sys.argv[2]), Path(sys.argv[3])
+    if len(sys.argv) > 4:
+        check_lines(page, "broker", said(results, of_step(JUDGES, sys.argv[4])))
+    else:
+        keep(sys.argv[1], page, "broker", said(results, JUDGES))

@@ -5,8 +5,8 @@
 #   tests/lint/check.sh
 #
 # The linters also read tests that were added after the second release. The type checkers do not, except for
-# the programs that check others: here, in tests/released and in tests/speed. Files that are frozen in the
-# subfolders of tests/released are never read.
+# the programs that check others: here, in tests/judges, tests/released and tests/speed. Files that are frozen in
+# the subfolders of tests/released are never read.
 # Git tells what is new, and not a list, which everyone who adds a file would have to change. A shallow
 # clone fetches the one commit that this needs. Tools come from PyPI and npm in the versions that stand in
 # this folder, and stay in build/lint.
@@ -95,7 +95,7 @@ for commit in "$released" "$tests_linted_after"; do
         fail "git has no commit $commit, so it cannot tell which files are new"
 done
 mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
-mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{lint,released,speed}/'*.py' ':!tests/released/*/*')
+mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{judges,lint,released,speed}/'*.py' ':!tests/released/*/*')
 mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
 mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart')
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
@@ -109,7 +109,7 @@ judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}
 judge "ruff format" "$bin/ruff" format --quiet --diff --config "$here/ruff.toml" -- "${python[@]}"
 # The starters of exercises import the client that lies beside them. Package builders import from
 # packaging/, and the example test imports the wheel's helper.
-MYPYPATH=scenarios/exercises:packaging:packaging/python \
+MYPYPATH=scenarios/exercises:packaging:packaging/python:tests/judges \
     judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
 judge eslint "$node/eslint" --config "$tools/eslint.config.mjs" -- "${javascript[@]}"
 judge tsc check_types_of_javascript -- "${typed_javascript[@]}"

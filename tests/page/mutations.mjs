@@ -1,6 +1,8 @@
 // Leaves out one thing that a page does at a time, and wants a test of readers.mjs to notice.
 //
-//     node tests/page/mutations.mjs CHROMIUM REPORT.html...
+//     [SHARD=I/N] node tests/page/mutations.mjs CHROMIUM REPORT.html...
+//
+// SHARD tries the Ith of N shares of the things.
 //
 // The things are found in the page itself, so that one which is added later needs a test too: every
 // listener by the place in the script that sets it, every key, every list that opens, every address
@@ -15,6 +17,10 @@ import {Browser} from "./browser.mjs";
 import {complaint, names} from "./readers.mjs";
 
 const [program, ...reports] = process.argv.slice(2);
+const [shard, shards] = (process.env.SHARD ?? "1/1").split("/").map(Number);
+
+/** Goes by the title, because a thing that several pages have must be in the same shard for all of them. */
+const in_shard = (title) => Buffer.from(title).reduce((sum, byte) => sum + byte, 0) % shards === shard - 1;
 
 /**
  * Runs in a page before its own script. Tells on the console which listeners are set and which are
@@ -139,7 +145,7 @@ async function share(things, work) {
 /** Tries each of the things: what it is, and how to leave it out. */
 const try_without = (things) =>
     share(things, async ({title, tests, prepare}, browser, place) => {
-        if (seen.get(title)) return;
+        if (!in_shard(title) || seen.get(title)) return;
         const {address, options} = prepare(place);
         let by;
         for (const test of [...tests])
@@ -197,4 +203,4 @@ for (const browser of browsers) await browser.stop();
 const unnoticed = [...seen].filter(([, by]) => !by).map(([name]) => name);
 for (const name of unnoticed) console.log(`NO TEST NOTICES THE ABSENCE OF ${name}`);
 console.log(`${seen.size} things left out, ${unnoticed.length} unnoticed`);
-process.exitCode = unnoticed.length === 0 ? 0 : 1;
+process.exitCode = seen.size > 0 && unnoticed.length === 0 ? 0 : 1;

@@ -21,6 +21,16 @@ def keep(how: str, page: Path, name: str, lines: list[str]) -> None:
     print(f"{page.name}: section {name} says what came of it")
 
 
+def check_lines(page: Path, name: str, lines: list[str]) -> None:
+    """Ends with an error unless the section has these lines. For a run that makes only some of its lines."""
+    rest = page.read_text().partition(f"<!-- {name}: begin -->\n")[2]
+    present = rest.partition(f"<!-- {name}: end -->\n")[0].splitlines()
+    missing = [line for line in lines if line not in present]
+    if missing:
+        sys.exit(f"{page}, section {name}, is out of date. It lacks these lines:\n" + "\n".join(missing))
+    print(f"{page.name}: section {name} agrees with this run")
+
+
 def table(head: list[str], rows: list[list[str]]) -> list[str]:
     lines = [head, ["---"] * len(head), *rows]
     return ["| " + " | ".join(cells) + " |" for cells in lines]

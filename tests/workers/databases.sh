@@ -4,17 +4,13 @@
 #
 #   tests/workers/databases.sh REDELIVER [--short]
 #
-# Where PostgreSQL is missing, nothing is judged, as one line says. psycopg comes from PyPI, and stays out of the
-# tree.
+# Where PostgreSQL is missing, it exits with 77, as skipped. psycopg comes from PyPI, and stays out of the tree.
 set -euo pipefail
 [[ $# == 1 || ${2-} == --short ]] || { echo "usage: $0 REDELIVER [--short]" >&2; exit 64; }
 shopt -s nullglob
 
 redeliver=$(realpath "$1")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
-for needed in psql "$(printf '%s\n' /usr/lib/postgresql/*/bin/initdb | tail -1)"; do
-    command -v "$needed" >/dev/null || { echo "databases: skipped, for there is no PostgreSQL" && exit 0; }
-done
 source "$root/tests/conformance/servers.sh"
 source "$root/tests/workers/start_postgres.sh"
 

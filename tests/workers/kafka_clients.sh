@@ -1,31 +1,29 @@
 #!/usr/bin/env bash
 # Tests consumers on the common Kafka clients, and the situations that invite false alarms. It needs Python,
-# Node, Go, Maven and a JDK, and builds the workers in a temporary folder. --short runs nothing.
+# Node, Go, Maven and a JDK, and builds the workers in build/workers. The arguments select tests, as
+# tests/judges/unittests.py describes.
 #
-#   tests/workers/kafka_clients.sh REDELIVER [--short]
+#   tests/workers/kafka_clients.sh REDELIVER NAME... [--without NAME...]
 
-# shellcheck disable=SC1091,SC2154  # The sourced file sets scratch.
+# shellcheck disable=SC1091,SC2154  # The sourced file sets installed.
 set -euo pipefail
-[[ $# == 1 || ${2-} == --short ]] || { echo "usage: $0 REDELIVER [--short]" >&2; exit 64; }
-[[ ${2-} != --short ]] || exit 0
+[[ $# -ge 2 ]] || { echo "usage: $0 REDELIVER NAME... [--without NAME...]" >&2; exit 64; }
 
 REDELIVER=$(realpath "$1")
 here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 source "$here/../conformance/servers.sh"
-export REDELIVER KAFKA_CLIENTS=$scratch/clients
+source "$here/install_once.sh"
+need node npm go mvn javac
 
-# build FOLDER COMMAND...
-build() {
-    (cd "$KAFKA_CLIENTS/$1" && "${@:2}") >"$scratch/build.log" 2>&1 || fail "$2: $(<"$scratch/build.log")"
+build_clients() {
+    cp --recursive "$here/kafka_clients/." . &&
+        (cd python && python3 -m venv venv && venv/bin/pip install --requirement requirements.txt) &&
+        (cd node && npm ci --no-audit --no-fund) &&
+        (cd go && go build -buildvcs=false -o worker .) &&
+        (cd java && mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=jars) &&
+        (cd java && javac -classpath 'jars/*' Worker.java)
 }
+install_once kafka-clients "$(find "$here/kafka_clients" -type f -exec sha256sum {} + | sort)" build_clients
 
-cp --recursive "$here/kafka_clients" "$KAFKA_CLIENTS"
-build python python3 -m venv venv
-build python venv/bin/pip install --requirement requirements.txt
-build node npm ci --no-audit --no-fund
-build go go build -o worker .
-build java mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=jars
-build java javac -classpath 'jars/*' Worker.java
-
-cd "$here"
-python3 -B -m unittest test_kafka_clients test_kafka_alarms
+export REDELIVER KAFKA_CLIENTS=$installed
+python3 -B "$here/../judges/unittests.py" "$here" "${@:2}"

@@ -1,20 +1,15 @@
 #!/usr/bin/env bash
 # Builds the consumers in examples/orders and checks the verdicts that their README gives, on a private PostgreSQL.
-# --short does nothing, because building them takes too long.
 #
-#   tests/workers/orders.sh REDELIVER [--short]
+#   tests/workers/orders.sh REDELIVER go | go-retries | spring | spring-retries
 set -euo pipefail
-[[ $# == 1 || ($# == 2 && $2 == --short) ]] || { echo "usage: $0 REDELIVER [--short]" >&2; exit 64; }
-[[ ${2-} != --short ]] || exit 0
+[[ $# == 2 && $2 =~ ^(go|spring)(-retries)?$ ]] ||
+    { echo "usage: $0 REDELIVER go | go-retries | spring | spring-retries" >&2; exit 64; }
 shopt -s nullglob
 
 redeliver=$(realpath "$1")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 PATH=$PATH:/usr/local/go/bin
-versions=(/usr/lib/postgresql/*/bin/initdb)
-for needed in psql "${versions[0]-initdb}" go mvn javac; do
-    command -v "$needed" >/dev/null || { echo "orders: skipped, because $needed is missing" && exit 0; }
-done
 source "$root/tests/conformance/servers.sh"
 source "$root/tests/workers/start_postgres.sh"
 
@@ -26,8 +21,13 @@ ln --symbolic "$redeliver" "$scratch/bin/redeliver"
 PATH=$scratch/bin:$PATH
 cd "$scratch/orders"
 start_postgres
-(cd go && go build -o bin/ ./...) >"$scratch/build.log" 2>&1 || fail "go build: $(<"$scratch/build.log")"
-(cd spring && mvn --quiet --batch-mode package) >"$scratch/build.log" 2>&1 || fail "mvn: $(<"$scratch/build.log")"
+if [[ $2 == go* ]]; then
+    need go
+    (cd go && go build -o bin/ ./...) >"$scratch/build.log" 2>&1 || fail "go build: $(<"$scratch/build.log")"
+else
+    need mvn javac
+    (cd spring && mvn --quiet --batch-mode package) >"$scratch/build.log" 2>&1 || fail "mvn: $(<"$scratch/build.log")"
+fi
 export DATABASE_URL=$postgres/postgres
 psql --quiet --set ON_ERROR_STOP=1 "$DATABASE_URL" --file schema.sql
 
@@ -43,29 +43,36 @@ run() {
 # expect REGEX: the summary of the last run must match.
 expect() { [[ $summary =~ $1 ]] || fail "the summary does not match '$1': $output"; }
 
-run 1 go tutorial
-expect 'TWICE o-[0-9]+ in [0-9]+ trials'
-expect 'ENDED in [0-9]+ trials'
-run 0 go repaired
-expect 'passed: no violation in [0-9]{2,} trials'
-
-run 1 go tutorial --restart --faults 2 --only failed --only request-lost
-expect 'LOST o-[0-9]+ in [^:]*:[^:]*before Produce orders.retry.1m'
-run 0 go repaired --faults 2 --only failed --only request-lost
-expect 'then Produce orders.retry.1m'
-
 poison=(--poison 'order=o-{n} cents=0' --workers 1 --only published-twice)
-run 0 go repaired "${poison[@]}"
-expect "'orders.retry.1m' is retried after about 6[0-9] s"
-expect "'orders.retry.10m' is retried after about 10 minutes"
+case $2 in
+go)
+    run 1 go tutorial
+    expect 'TWICE o-[0-9]+ in [0-9]+ trials'
+    expect 'ENDED in [0-9]+ trials'
+    run 0 go repaired
+    expect 'passed: no violation in [0-9]{2,} trials'
+    ;;
+go-retries)
+    run 1 go tutorial --restart --faults 2 --only failed --only request-lost
+    expect 'LOST o-[0-9]+ in [^:]*:[^:]*before Produce orders.retry.1m'
+    run 0 go repaired --faults 2 --only failed --only request-lost
+    expect 'then Produce orders.retry.1m'
 
-run 0 spring tutorial "${poison[@]}"
-expect "'orders-retry' is retried after about 3[0-9] s"
-run 0 spring repaired "${poison[@]}"
-expect "'orders-retry-60000' is retried after about 6[0-9] s"
-expect "'orders-retry-600000' is retried after about 10 minutes"
-
-run 1 spring tutorial --first --only answer-lost
-expect 'TWICE o-[0-9]+ in [^:]*: the connection breaks after POST /charges'
-run 0 spring repaired
-expect 'passed: no violation in [0-9]{2,} trials'
+    run 0 go repaired "${poison[@]}"
+    expect "'orders.retry.1m' is retried after about 6[0-9] s"
+    expect "'orders.retry.10m' is retried after about 10 minutes"
+    ;;
+spring)
+    run 1 spring tutorial --first --only answer-lost
+    expect 'TWICE o-[0-9]+ in [^:]*: the connection breaks after POST /charges'
+    run 0 spring repaired
+    expect 'passed: no violation in [0-9]{2,} trials'
+    ;;
+spring-retries)
+    run 0 spring tutorial "${poison[@]}"
+    expect "'orders-retry' is retried after about 3[0-9] s"
+    run 0 spring repaired "${poison[@]}"
+    expect "'orders-retry-60000' is retried after about 6[0-9] s"
+    expect "'orders-retry-600000' is retried after about 10 minutes"
+    ;;
+esac

@@ -5,7 +5,8 @@
 # name of a database.
 start_postgres() {
     local versions=(/usr/lib/postgresql/*/bin)
-    local as=() data=$scratch/postgres binaries=${versions[-1]} port
+    local as=() data=$scratch/postgres binaries=${versions[*]: -1} port
+    need psql "$binaries/initdb"
     mkdir "$data"
     if [[ $(id -u) == 0 ]]; then
         as=(setpriv --reuid postgres --regid postgres --init-groups)

@@ -2,12 +2,11 @@
 # Lets `redeliver test` judge workers that read a stream, in Python and in Node. Each has one mistake that people make,
 # which must be found; nothing may be found in their right twins, whatever is tried.
 #
-#   tests/workers/streams.sh REDELIVER [--short]
+#   tests/workers/streams.sh REDELIVER python | node | --short
 #
-# Where node or npm is missing, only those in Python are judged, as one line says. ioredis comes from npm, in the
-# version that package-lock.json names, and stays out of the tree.
+# ioredis comes from npm, in the version that package-lock.json names, and stays out of the tree.
 set -euo pipefail
-[[ $# == 1 || ${2-} == --short ]] || { echo "usage: $0 REDELIVER [--short]" >&2; exit 64; }
+[[ $# == 2 && $2 =~ ^(python|node|--short)$ ]] || { echo "usage: $0 REDELIVER python | node | --short" >&2; exit 64; }
 
 redeliver=$(realpath "$1")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
@@ -57,14 +56,12 @@ if [[ ${2-} == --short ]]; then
     judge none 0 faults --without outage --without published-twice
     exit 0
 fi
-judge_all
-
-for needed in node npm; do
-    command -v "$needed" >/dev/null || { echo "streams: Node is left out, for there is no $needed" && exit 0; }
-done
-cp "$root"/tests/workers/ioredis/* .
-npm ci --silent --no-audit --no-fund >npm.log 2>&1 || fail "npm ci: $(<npm.log)"
-options=(--message 'order=o-{n} cents=999')
-poison=(--poison 'order=x-{n} cents=none')
-worker=(node worker.mjs)
+if [[ $2 == node ]]; then
+    need node npm
+    cp "$root"/tests/workers/ioredis/* .
+    npm ci --silent --no-audit --no-fund >npm.log 2>&1 || fail "npm ci: $(<npm.log)"
+    options=(--message 'order=o-{n} cents=999')
+    poison=(--poison 'order=x-{n} cents=none')
+    worker=(node worker.mjs)
+fi
 judge_all

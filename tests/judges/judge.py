@@ -1,0 +1,206 @@
+"""Runs parts of the slow suites in parts.toml, and records each pass in tests/judged.txt.
+
+With --changed or --within, each chosen suite that does not run whole also runs its short form.
+"""
+
+from __future__ import annotations
+
+import argparse
+import math
+import subprocess
+import sys
+import textwrap
+import time
+from collections import defaultdict
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import NoReturn
+
+from parts import TABLE, Files, Part, Pass, TableError, read_record, read_table, update_record
+
+EXIT_USAGE = 64
+EXIT_SKIPPED = 77  # As in Automake and CTest.
+EXIT_INTERRUPTED = 130
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        self.exit(EXIT_USAGE, f"{self.prog}: {message}\n")
+
+
+def make_parser() -> Parser:
+    parser = Parser(prog="./dev judge", description=__doc__, allow_abbrev=False)
+    add = parser.add_argument
+    add("names", nargs="*", metavar="SUITE[/PART]", help="default: all suites")
+    add("--changed", action="store_true", help="run only stale parts, the oldest first")
+    add("--within", type=int, metavar="MINUTES", help="run as many parts as fit, the oldest first")
+    add("--reliable", action="store_true", help="leave out parts that have not passed or can fail by chance")
+    add("--list", action="store_true", help="print the state of each part, and run nothing")
+    add("--plan", action="store_true", help="print the parts that would run, and run nothing")
+    return parser
+
+
+def say(text: str) -> None:
+    print(text, flush=True)
+
+
+class Run:
+    def __init__(self, root: Path, options: argparse.Namespace) -> None:
+        self.root = root
+        self.options = options
+        self.table = read_table(root)
+        self.record = read_record(root)
+        self.minutes = math.inf if options.within is None else options.within
+        names = set(options.names)
+        self.selected = [part for part in self.table.parts if not names or names & {part.suite, part.name}]
+        # The hashes are taken before anything is built, so they describe what is tested.
+        files = Files(root, self.table)
+        self.hashes = {part.name: files.hash_of(part) for part in self.selected if part.inputs}
+        self.prepared: dict[str, bool] = {}
+        self.outcomes: dict[str, list[str]] = defaultdict(list)
+
+    def is_fresh(self, part: Part) -> bool:
+        return part.name in self.record and self.record[part.name].hash == self.hashes.get(part.name)
+
+    def last_pass(self, part: Part) -> str:
+        return self.record[part.name].time if part.name in self.record else ""
+
+    def is_reliable(self, part: Part) -> bool:
+        return part.reliable and all(self.table.needs[name].reliable for name in part.needs)
+
+    def estimate(self, part: Part, paid: set[str]) -> float:
+        """Minutes for the part, and for those of its builds that no earlier part has paid for."""
+        return part.minutes + sum(self.table.needs[name].minutes for name in set(part.needs) - paid)
+
+    def choose_long_parts(self) -> list[Part]:
+        parts = [part for part in self.selected if not part.short]
+        if self.options.changed:
+            parts = [part for part in parts if not self.is_fresh(part)]
+        if self.options.reliable:
+            parts = [part for part in parts if self.last_pass(part) and self.is_reliable(part)]
+        if self.options.changed or self.options.within is not None:
+            parts.sort(key=lambda part: (self.is_fresh(part), self.last_pass(part)))
+        chosen = []
+        paid: set[str] = set()
+        left = self.minutes
+        for part in parts:
+            if (minutes := self.estimate(part, paid)) <= left:
+                chosen.append(part)
+                paid.update(part.needs)
+                left -= minutes
+        return chosen
+
+    def choose_short_forms(self, long_parts: list[Part]) -> list[Part]:
+        """Returns the short forms that were asked for by name, or that stand in for parts that do not run."""
+        options = self.options
+        incomplete = set()
+        if options.changed or options.reliable or options.within is not None:
+            incomplete = {part.suite for part in self.selected if not part.short and part not in long_parts}
+        return [
+            part
+            for part in self.selected
+            if part.short
+            and (part.suite in incomplete or part.name in options.names)
+            and not (options.changed and self.is_fresh(part))
+        ]
+
+    def print_list(self) -> None:
+        width = max(len(part.name) for part in self.selected)
+        say(f"{'part':{width}}  state   last pass   minutes  with builds")
+        for part in self.selected:
+            state = "fresh" if self.is_fresh(part) else "stale" if part.inputs else "always"
+            date = self.last_pass(part)[:10] or ("never" if part.inputs else "")
+            minutes = "" if part.short else f"{part.minutes:7g}  {self.estimate(part, set()):11g}"
+            note = "" if part.short or self.is_reliable(part) else "not reliable"
+            say(f"{part.name:{width}}  {state:6}  {date:10}  {minutes}  {note}".rstrip())
+
+    def call(self, *command: str) -> int:
+        return subprocess.call(command, cwd=self.root, stdin=subprocess.DEVNULL)
+
+    def prepare(self, need: str) -> bool:
+        if need not in self.prepared:
+            self.prepared[need] = self.call("./dev", "judge", "--prepare", need) == 0
+        return self.prepared[need]
+
+    def run_part(self, part: Part) -> float:
+        """Runs and records a part, and returns its minutes without those of its builds."""
+        say(f"--- {part.name}")
+        for need in part.needs:
+            if not self.prepare(need):
+                say(f"--- {part.name} failed, because '{need}' could not be installed or built")
+                self.outcomes["failed"].append(part.name)
+                return 0
+        began = time.monotonic()
+        code = self.call("bash", "-euo", "pipefail", "-c", part.run)
+        seconds = time.monotonic() - began
+        outcome = {0: "passed", EXIT_SKIPPED: "skipped"}.get(code, "failed")
+        self.outcomes[outcome].append(part.name)
+        say(f"--- {part.name} {outcome} after {seconds:.0f} s")
+        if part.inputs and outcome == "failed":
+            update_record(self.root, part.name, None)
+        elif part.inputs and outcome == "passed":
+            self.record_pass(part)
+        return seconds / 60
+
+    def record_pass(self, part: Part) -> None:
+        if Files(self.root, self.table).hash_of(part) != self.hashes[part.name]:
+            say(f"--- {part.name} is not recorded, because its files changed during the run")
+            return
+        now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        update_record(self.root, part.name, Pass(self.hashes[part.name], now))
+
+    def run_all(self) -> None:
+        started = []
+        spent = 0.0
+        for part in self.choose_long_parts():
+            # The estimates are those of an idle machine.
+            if spent + part.minutes > self.minutes:
+                say(f"--- {part.name} no longer fits, because earlier parts took longer than estimated")
+                continue
+            started.append(part)
+            spent += self.run_part(part)
+        for part in self.choose_short_forms(started):
+            self.run_part(part)
+
+    def print_summary(self) -> None:
+        self.record = read_record(self.root)
+        stale = [part.name for part in self.selected if not part.short and not self.is_fresh(part)]
+        lists = {title: self.outcomes[title] for title in ("passed", "failed", "skipped")}
+        say("")
+        for title, names in (lists | {"still stale": stale}).items():
+            line = f"{title}: {' '.join(names) or 'none'}"
+            say(textwrap.fill(line, 110, subsequent_indent="  ", break_on_hyphens=False))
+
+
+def main(root: Path) -> int:
+    parser = make_parser()
+    options = parser.parse_intermixed_args()
+    if options.within is not None and options.within < 0:
+        parser.error("--within needs a number of minutes that is not negative")
+    run = Run(root, options)
+    suites = dict.fromkeys(part.suite for part in run.table.parts)
+    for name in options.names:
+        if name not in suites and all(part.name != name for part in run.selected):
+            parser.error(f"there is no '{name}'; the suites are {', '.join(suites)}; --list prints the parts")
+    if options.list:
+        run.print_list()
+        return 0
+    if options.plan:
+        parts = run.choose_long_parts()
+        for part in parts + run.choose_short_forms(parts):
+            say(part.name)
+        return 0
+    try:
+        run.run_all()
+    except KeyboardInterrupt:
+        return EXIT_INTERRUPTED
+    finally:
+        run.print_summary()
+    return 1 if run.outcomes["failed"] else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main(Path.cwd()))
+    except TableError as error:
+        sys.exit(f"{TABLE}: {error}")

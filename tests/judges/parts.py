@@ -1,0 +1,161 @@
+"""Reads the table of parts, hashes what each part depends on, and keeps the record of passes."""
+
+from __future__ import annotations
+
+import fcntl
+import hashlib
+import os
+import subprocess
+import tomllib
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+TABLE = "tests/judges/parts.toml"
+RECORD = "tests/judged.txt"
+
+
+class TableError(Exception):
+    """The table of parts has a mistake."""
+
+
+@dataclass(frozen=True)
+class Need:
+    """Something that `./dev judge --prepare NAME` installs or builds."""
+
+    minutes: float = 0
+    reliable: bool = True
+
+
+@dataclass(frozen=True)
+class Part:
+    name: str
+    run: str
+    needs: tuple[str, ...]
+    inputs: tuple[str, ...] = ()
+    minutes: float = 0
+    reliable: bool = True
+    short: bool = False
+
+    @property
+    def suite(self) -> str:
+        return self.name.partition("/")[0]
+
+
+@dataclass(frozen=True)
+class Table:
+    parts: list[Part]
+    needs: dict[str, Need]
+    groups: dict[str, list[str]]
+
+
+def read_table(root: Path) -> Table:
+    try:
+        document = tomllib.loads((root / TABLE).read_text())
+        needs = {name: Need(**fields) for name, fields in document["needs"].items()}
+    except (tomllib.TOMLDecodeError, TypeError) as error:
+        raise TableError(error) from error
+    parts = []
+    for suite, entries in document["suites"].items():
+        shared = {key: value for key, value in entries.items() if not isinstance(value, dict)}
+        for name, own in entries.items():
+            if name in shared:
+                continue
+            short = name == "short" or name.startswith("short-")
+            fields = shared | own
+            fields["needs"] = (*shared.get("needs", ()), *own.get("needs", ()))
+            # A short form without inputs of its own is never recorded, so it runs every time.
+            fields["inputs"] = (*(() if short else shared.get("inputs", ())), *own.get("inputs", ()))
+            try:
+                part = Part(name=f"{suite}/{name}", short=short, **fields)
+            except TypeError as error:
+                raise TableError(f"{suite}/{name}: {error}") from error
+            if not short and not (part.minutes and part.inputs):
+                raise TableError(f"{part.name} must have minutes and inputs")
+            if unknown := set(part.needs) - needs.keys():
+                raise TableError(f"{part.name} needs {', '.join(sorted(unknown))}, which is not in [needs]")
+            parts.append(part)
+    return Table(parts, needs, document["groups"])
+
+
+class Files:
+    """The files of the clone, committed or not. Each is read once, so make a new object to see changes."""
+
+    def __init__(self, root: Path, table: Table) -> None:
+        self.root = root
+        self.groups = table.groups
+        command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+        listed = os.fsdecode(subprocess.check_output(command, cwd=root)).split("\0")
+        self.paths = {path for path in listed if (root / path).is_file()}
+        self.matches: dict[str, set[str]] = {}
+        self.digests: dict[str, str] = {}
+
+    def matching(self, pattern: str) -> set[str]:
+        if pattern not in self.matches:
+            if pattern.startswith("@"):
+                found = self.expand(*self.groups.get(pattern[1:], ()))
+            elif "#" in pattern:
+                found = {pattern} if self.read(pattern) else set()
+            else:
+                found = {path for path in self.paths if fnmatchcase(f"{path}/", f"{pattern}/*")}
+            # Otherwise a renamed folder would silently drop out of the hash.
+            if not found:
+                raise TableError(f"'{pattern}' matches no file")
+            self.matches[pattern] = found
+        return self.matches[pattern]
+
+    def expand(self, *patterns: str) -> set[str]:
+        found: set[str] = set()
+        for pattern in patterns:
+            if pattern.startswith("!"):
+                found -= self.matching(pattern[1:])
+            else:
+                found |= self.matching(pattern)
+        return found
+
+    def read(self, name: str) -> bytes:
+        """Returns a file, or for PAGE#SECTION the section that tests/results/section.py maintains."""
+        if name in self.paths:
+            return (self.root / name).read_bytes()
+        page, _, section = name.partition("#")
+        text = self.read(page) if page in self.paths else b""
+        rest = text.partition(f"<!-- {section}: begin -->".encode())[2]
+        return rest.partition(f"<!-- {section}: end -->".encode())[0]
+
+    def hash_of(self, part: Part) -> str:
+        names = sorted(self.expand(*part.inputs))
+        for name in names:
+            if name not in self.digests:
+                self.digests[name] = hashlib.sha256(self.read(name)).hexdigest()
+        text = "\0".join([part.run, *(f"{name}\0{self.digests[name]}" for name in names)])
+        return hashlib.sha256(os.fsencode(text)).hexdigest()[:16]
+
+
+@dataclass(frozen=True)
+class Pass:
+    hash: str
+    time: str  # ISO 8601 in UTC, so that it sorts as text.
+
+
+def read_record(root: Path) -> dict[str, Pass]:
+    path = root / RECORD
+    rows = [line.split() for line in path.read_text().splitlines()] if path.exists() else []
+    return {row[0]: Pass(row[1], row[2]) for row in rows if len(row) == 3}
+
+
+def update_record(root: Path, name: str, passed: Pass | None) -> None:
+    """Sets or removes the line of one part. Other runs may do the same at the same time."""
+    path = root / RECORD
+    # The file is replaced, so the lock is on its folder.
+    lock = os.open(path.parent, os.O_RDONLY)
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        record = read_record(root)
+        record.pop(name, None)
+        if passed:
+            record[name] = passed
+        new = path.with_suffix(".new")
+        new.write_text("".join(f"{key} {each.hash} {each.time}\n" for key, each in sorted(record.items())))
+        new.replace(path)
+    finally:
+        os.close(lock)
