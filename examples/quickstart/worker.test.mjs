@@ -1,7 +1,8 @@
 import {test} from "node:test";
 import {fileURLToPath} from "node:url";
-import {checkWorker} from "redeliver";
+import {checkWorkerAsync} from "redeliver";
 
 const worker = fileURLToPath(new URL("worker.mjs", import.meta.url));
 
-test("each order is charged once", () => checkWorker(["--effects-in", "paid:{}", "--", "node", worker]));
+test("each order is charged once", ({signal}) =>
+    checkWorkerAsync(["--effects-in", "paid:{}", "--", "node", worker], {signal}));

@@ -7,6 +7,11 @@ export interface CheckOptions {
     out?: string;
 }
 
+export interface AsyncCheckOptions extends CheckOptions {
+    /** Stops the run. The promise is rejected with the signal's reason after the workers have ended. */
+    signal?: AbortSignal;
+}
+
 /** The worker did not pass. The message has the findings, or the reason why there is no result. */
 export class WorkerTestError extends Error {
     constructor(message: string, exitCode: number, folder: string);
@@ -20,8 +25,17 @@ export class WorkerTestError extends Error {
 export const programPath: string;
 
 /**
+ * Runs `redeliver test` with these arguments, and rejects with WorkerTestError unless the worker passes.
+ * The event loop keeps running. Return or await the promise, or the test passes without a result.
+ *
+ * @example
+ * test("worker", ({signal}) => checkWorkerAsync(["--", "node", "worker.js"], {signal}), 600_000);
+ */
+export function checkWorkerAsync(args: readonly string[], options?: AsyncCheckOptions): Promise<void>;
+
+/**
  * Runs `redeliver test` with these arguments, and throws WorkerTestError unless the worker passes.
- * The call is synchronous, so there is no `await` to forget.
+ * The call blocks the event loop, which Vitest 3 reports as an error after 60 s. Prefer checkWorkerAsync.
  *
  * @example
  * test("worker", () => checkWorker(["--effects-in", "paid:{}", "--", "node", "worker.js"]));

@@ -1,12 +1,13 @@
 // Runs `redeliver test` from Jest, Vitest or node:test. index.d.ts documents the interface.
 "use strict";
 
-const {spawnSync} = require("node:child_process");
+const {spawn, spawnSync} = require("node:child_process");
 const fs = require("node:fs");
 const {constants} = require("node:os");
 const path = require("node:path");
 
 const programPath = path.join(__dirname, "bin", "redeliver");
+const secondsToStop = 10;
 const exitReasons = {
     0: "redeliver gave no passing report",
     1: "the worker failed the test",
@@ -26,33 +27,84 @@ class WorkerTestError extends Error {
 // Returns nothing, because Jest fails a test function that returns a value.
 /** @type {typeof import("./index.d.ts").checkWorker} */
 function checkWorker(args, options = {}) {
+    const {folder, command, spawnOptions} = prepareRun(args, options, []);
+    const run = spawnSync(process.execPath, command, {...spawnOptions, encoding: "utf8", maxBuffer: Infinity});
+    if (run.error) throw run.error;
+    const error = failureOf(run, folder);
+    if (!error) return;
+    Error.captureStackTrace(error, checkWorker); // The runner then shows the caller's line.
+    throw error;
+}
+
+/** @type {typeof import("./index.d.ts").checkWorkerAsync} */
+async function checkWorkerAsync(args, options = {}) {
+    // After the first await, the caller's line is no longer on the stack.
+    const caller = new Error();
+    Error.captureStackTrace(caller, checkWorkerAsync);
+    const signal = options?.signal;
+    if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
+        throw new TypeError("signal must be an AbortSignal");
+    signal?.throwIfAborted();
+
+    const {folder, command, spawnOptions} = prepareRun(args, options, ["signal"]);
+    const run = await waitForExit(spawn(process.execPath, command, spawnOptions), signal);
+    signal?.throwIfAborted();
+    const error = failureOf(run, folder);
+    if (!error) return;
+    error.stack = caller.stack.replace(/^.*/, () => `${error.name}: ${error.message}`);
+    throw error;
+}
+
+// Resolves with the fields of spawnSync's result. After an abort it still waits, so no worker outlives the call.
+function waitForExit(child, abortSignal) {
+    const output = {stdout: "", stderr: ""};
+    for (const name of Object.keys(output))
+        child[name]?.setEncoding("utf8").on("data", (text) => (output[name] += text));
+    let timer;
+    const stop = () => {
+        child.kill("SIGTERM");
+        // The first signal lets redeliver clean up. A second one ends it at once.
+        timer = setTimeout(() => child.kill("SIGTERM"), secondsToStop * 1000);
+    };
+    abortSignal?.addEventListener("abort", stop);
+    return new Promise((resolve, reject) => {
+        child.on("error", reject);
+        child.on("close", (status, signal) => resolve({status, signal, ...output}));
+    }).finally(() => {
+        abortSignal?.removeEventListener("abort", stop);
+        clearTimeout(timer);
+    });
+}
+
+// Checks the arguments, and creates the output folder. The caller handles the options in `otherNames`.
+function prepareRun(args, options, otherNames) {
     if (!Array.isArray(args) || !args.every((arg) => typeof arg === "string"))
         throw new TypeError('args must be an array of strings, such as ["--", "node", "worker.js"]');
     if (typeof options !== "object" || options === null || Array.isArray(options))
         throw new TypeError("options must be an object with cwd, env or out");
     const {cwd = ".", env = {}, out = "out", ...unknown} = options;
     for (const name of Object.keys(unknown))
-        throw new TypeError(`unknown option '${name}'; put the options of redeliver test into args`);
-    // spawnSync would report that Node itself is missing.
+        if (!otherNames.includes(name))
+            throw new TypeError(`unknown option '${name}'; put the options of redeliver test into args`);
+    // spawn would report that Node itself is missing.
     if (!fs.statSync(cwd).isDirectory()) throw new TypeError(`cwd is not a folder: ${cwd}`);
 
     const folder = newFolder(path.resolve(out));
-    const command = [programPath, "test", "--json", "--out", folder, ...args];
-    const run = spawnSync(process.execPath, [path.join(__dirname, "supervisor.js"), `${process.pid}`, ...command], {
-        cwd,
-        env: {...process.env, ...env},
-        stdio: ["ignore", "pipe", "pipe"],
-        encoding: "utf8",
-        maxBuffer: Infinity,
-    });
-    if (run.error) throw run.error;
+    const test = [programPath, "test", "--json", "--out", folder, ...args];
+    /** @type {import("node:child_process").SpawnOptions} */
+    const spawnOptions = {cwd, env: {...process.env, ...env}, stdio: ["ignore", "pipe", "pipe"]};
+    return {folder, command: [path.join(__dirname, "supervisor.js"), `${process.pid}`, ...test], spawnOptions};
+}
+
+// Saves the report of a finished run. Returns the error to throw, or null if the worker passed.
+function failureOf(run, folder) {
     const exitCode = run.status ?? 128 + constants.signals[run.signal];
     const report = parseReport(run.stdout);
     if (report) fs.writeFileSync(path.join(folder, "report.json"), run.stdout);
 
     let reason = exitReasons[exitCode] ?? "redeliver failed";
     if (exitCode === 0 && report?.as_expected === true) {
-        if (trialsOf(report).length > 0) return;
+        if (trialsOf(report).length > 0) return null;
         reason = "no fault was injected, so nothing was tested";
     } else if (exitCode > 128) {
         reason = `redeliver was ended by signal ${exitCode - 128}`;
@@ -63,9 +115,7 @@ function checkWorker(args, options = {}) {
         ...run.stderr.split("\n").filter((line) => line && !line.startsWith("progress")),
         `results    ${folder}`,
     ];
-    const error = new WorkerTestError(lines.join("\n"), exitCode, folder);
-    Error.captureStackTrace(error, checkWorker); // The runner then shows the caller's line.
-    throw error;
+    return new WorkerTestError(lines.join("\n"), exitCode, folder);
 }
 
 function newFolder(out) {
@@ -108,4 +158,4 @@ function describeReport(report) {
     return rows.map(([label, text]) => `${label.padEnd(10)} ${text}`);
 }
 
-module.exports = {checkWorker, programPath, WorkerTestError};
+module.exports = {checkWorker, checkWorkerAsync, programPath, WorkerTestError};

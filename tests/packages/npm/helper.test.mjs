@@ -7,7 +7,7 @@ import fs from "node:fs";
 import path from "node:path";
 import {test} from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
-import {checkWorker, programPath, WorkerTestError} from "redeliver";
+import {checkWorker, checkWorkerAsync, programPath, WorkerTestError} from "redeliver";
 
 const slow = {skip: Boolean(process.env.SHORT)};
 const worker = path.resolve("node_modules/redeliver/examples/quickstart/worker.mjs");
@@ -18,7 +18,7 @@ const endless = ["--random", "10000", "--jobs", "1", "--", "node", worker];
 // With this variable, a nested node:test would report to this one and exit with 0.
 const env = {...process.env, NODE_TEST_CONTEXT: undefined, NO_COLOR: "1"};
 
-const importHelper = 'import {checkWorker} from "redeliver";';
+const importHelper = 'import {checkWorker, checkWorkerAsync} from "redeliver";';
 const runners = {
     "node:test": {
         file: "node.test.mjs",
@@ -27,7 +27,7 @@ const runners = {
     },
     Jest: {
         file: "jest.test.js",
-        header: 'const {checkWorker} = require("redeliver");',
+        header: 'const {checkWorker, checkWorkerAsync} = require("redeliver");',
         command: ["node_modules/.bin/jest"],
     },
     Vitest: {
@@ -42,10 +42,14 @@ function node(...args) {
     return {status: run.status, output: run.stdout + run.stderr};
 }
 
-function runUnder(name, args, ...options) {
+function runBodyUnder(name, body, ...options) {
     const {file, header, command} = runners[name];
-    fs.writeFileSync(file, `${header}\ntest("worker", () => checkWorker(${JSON.stringify(args)}));\n`);
+    fs.writeFileSync(file, `${header}\n${body}\n`);
     return node(...command, ...options, file);
+}
+
+function runUnder(name, args, ...options) {
+    return runBodyUnder(name, `test("worker", () => checkWorker(${JSON.stringify(args)}));`, ...options);
 }
 
 function failureOf(args, options) {
@@ -80,12 +84,13 @@ async function waitUntil(condition, seconds) {
 }
 
 const noWorkerIsLeft = () => waitUntil(() => processes().length === 0, 8);
+const workerHasStarted = () => waitUntil(() => processes().some(({args}) => args[1] === worker), 30);
 
-async function startEndlessRun(t) {
-    fs.writeFileSync("endless.mjs", `${importHelper} checkWorker(${JSON.stringify(endless)});`);
+async function startEndlessRun(t, helper = "checkWorker") {
+    fs.writeFileSync("endless.mjs", `${importHelper} await ${helper}(${JSON.stringify(endless)});`);
     const runner = spawn(process.execPath, ["endless.mjs"], {env});
     t.after(() => runner.kill("SIGKILL"));
-    await waitUntil(() => processes().some(({args}) => args[1] === worker), 30);
+    await workerHasStarted();
     return runner;
 }
 
@@ -153,10 +158,60 @@ test("the program on the path is the program itself", () => {
     assert.equal(spawnSync("node_modules/.bin/redeliver", ["--no-such-option"]).status, 64);
 });
 
-test("a killed runner leaves no worker", slow, async (t) => {
-    (await startEndlessRun(t)).kill("SIGKILL");
-    await noWorkerIsLeft();
+test("async: the event loop runs while the workers do, and a correct worker passes", async () => {
+    const check = checkWorkerAsync(correct);
+    await workerHasStarted(); // After a call that blocks, the workers would already be gone.
+    assert.equal(await check, undefined);
 });
+
+test("async: a faulty worker is rejected with the finding and the caller's line", async () => {
+    await assert.rejects(checkWorkerAsync(faulty), (error) => {
+        assert.ok(error instanceof WorkerTestError, error);
+        assert.equal(error.exitCode, 1);
+        assert.match(error.stack, /^WorkerTestError: the worker failed[^]*TWICE[^]*\nresults .*\n +at .*helper\.test/);
+        return fs.existsSync(`${error.folder}/report.json`);
+    });
+});
+
+test("async: bad usage and an earlier abort are rejected", async () => {
+    await assert.rejects(checkWorkerAsync("-- node worker.js"), /array of strings/);
+    await assert.rejects(checkWorkerAsync(correct, {workers: 1}), /unknown option 'workers'/);
+    await assert.rejects(checkWorkerAsync(correct, {signal: 5}), /must be an AbortSignal/);
+    await assert.rejects(checkWorkerAsync(correct, {signal: AbortSignal.abort(), out: "unused"}), {name: "AbortError"});
+    assert.ok(!fs.existsSync("unused"));
+    assert.throws(() => checkWorker(correct, {signal: AbortSignal.abort()}), /unknown option 'signal'/);
+});
+
+for (const [when, wait] of [["at once", () => {}], ["during a trial", workerHasStarted]]) {
+    test(`async: an abort ${when} is rejected after the workers have ended`, {timeout: 60_000}, async () => {
+        const controller = new AbortController();
+        const check = checkWorkerAsync(endless, {signal: controller.signal});
+        await wait();
+        controller.abort(new Error("enough"));
+        await assert.rejects(check, /enough/);
+        assert.deepEqual(processes(), []);
+    });
+}
+
+for (const [name, body] of Object.entries({
+    "node:test": 'test("worker", {timeout: 3000}, ({signal}) => checkWorkerAsync(ARGS, {signal}));',
+    Jest: 'test("worker", () => checkWorkerAsync(ARGS, {signal: AbortSignal.timeout(3000)}), 60_000);',
+    Vitest: 'test("worker", ({signal}) => checkWorkerAsync(ARGS, {signal}), 3000);',
+})) {
+    test(`async, ${name}: a timeout fails the test and leaves no worker`, slow, async () => {
+        const {status, output} = runBodyUnder(name, body.replace("ARGS", JSON.stringify(endless)));
+        assert.equal(status, 1, output);
+        assert.match(output, /timed out|due to timeout/);
+        await noWorkerIsLeft();
+    });
+}
+
+for (const helper of ["checkWorker", "checkWorkerAsync"]) {
+    test(`${helper}: a killed runner leaves no worker`, slow, async (t) => {
+        (await startEndlessRun(t, helper)).kill("SIGKILL");
+        await noWorkerIsLeft();
+    });
+}
 
 for (const [signal, number] of [["SIGTERM", 15], ["SIGKILL", 9]]) {
     test(`${signal} for redeliver fails the test`, slow, async (t) => {
@@ -178,12 +233,15 @@ test("the example test passes", slow, () => {
 });
 
 test("tsc accepts a use from ESM and CommonJS, and refuses a wrong type", slow, () => {
-    const source = `import {checkWorker, programPath, WorkerTestError} from "redeliver";
+    const source = `import {checkWorker, checkWorkerAsync, programPath, WorkerTestError} from "redeliver";
         try {
             checkWorker(["--", programPath], {cwd: ".", env: {A: "b"}, out: "found"});
         } catch (error) {
             if (error instanceof WorkerTestError) error.folder.repeat(error.exitCode);
         }
+        checkWorkerAsync(["--", programPath], {out: "found", signal: AbortSignal.timeout(1)}).then(() => {});
+        // @ts-expect-error
+        checkWorker([], {signal: AbortSignal.timeout(1)});
         // @ts-expect-error
         checkWorker("-- node worker.js");`;
     for (const file of ["use.mts", "use.cts"]) fs.writeFileSync(file, source);
