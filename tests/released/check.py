@@ -7,16 +7,23 @@ This folder is frozen: what is in it never changes, but more can come.
 
     own-worker/     a project that uses an installed redeliver; built and run where --prefix names one
     payments/       the same, with a system of its own and GoogleTest
+    systems/        the same, with a system on each simulated broker, and a broker that is written with part.h
+    helpers/        programs that use the Python and npm packages; they run with the sources in packaging/
     workers/        workers, and the worker files, worker cases and --accept files that `test` wrote for them
-    stories/        every story of the catalogue, as a user's own files
+    stories/        every story of the chat back end and some of each other system, as a user's own files
     cases/          cases that `run`, `explore` and `explain` wrote with --out
-    traces/         traces that `report` wrote, in versions 2 and 3
+    traces/         traces that `report` wrote, in versions 2 to 4
+    course/         lessons and course.json, as `course --copy-lessons` wrote them
+    class/          an exercise that `lesson --exercise` handed out, with the student's answer
+    journals/       journals of two shards, which every later build must refuse and leave as they are
     expected.json   what the released program said of each of them
     surface.json    command lines that it accepted, names that it knew, fields that it answered with
     corrected.json  released results that were wrong, and what is right
 
 To let it grow, put a file into a folder, or a command line with `null` into surface.json, and run the
 program that is being released with --add: it writes down what is not there yet, and changes nothing else.
+In a command line under "answers", CASES stands for cases/ and RELEASED for this folder, and `&&` separates
+commands of which the last one is measured.
 
 A result that was wrong is no promise. corrected.json says so, by name of the story, case or command line:
 
@@ -29,6 +36,7 @@ Under "*" it speaks of all of them; an `is` of null allows any value.
 from __future__ import annotations
 
 import argparse
+import csv
 import json
 import shlex
 import shutil
@@ -120,7 +128,7 @@ def accepted(program: Program, line: str) -> Answer:
 
 def names(program: Program, line: str) -> Answer:
     lists = program.run(*shlex.split(line)).json().values()
-    return {each["name"]: "known" for entries in lists for each in entries}
+    return {each.get("name") or each["path"]: "known" for entries in lists for each in entries}
 
 
 def fields(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
@@ -147,8 +155,10 @@ def answers(program: Program, line: str) -> Answer:
             types.setdefault(f"fields.{name}{path}", set()).add(kind)
 
     with tempfile.TemporaryDirectory() as folder:
-        words = [word.replace("CASES", str(HERE / "cases")) for word in shlex.split(line)]
-        said = program.run(*words, folder=Path(folder))
+        for command in line.split(" && "):
+            quoted = command.replace("CASES", "RELEASED/cases").replace("RELEASED", shlex.quote(str(HERE)))
+            words = shlex.split(quoted)
+            said = program.run(*words, folder=Path(folder))
         answer: Answer = {"exit": said.exit}
         if "--json" in words:
             note(said.json())
@@ -165,11 +175,54 @@ def worker_test(program: Program, line: str) -> Answer:
     with tempfile.TemporaryDirectory() as folder:
         copy = shutil.copytree(HERE / "workers", Path(folder, "workers"))
         said = program.run(*shlex.split(line), folder=copy)
-    findings = ("LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN")
+    findings = ("LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF")
     printed = {each.split(" ")[0] for each in said.out.splitlines()}
     printed |= {each["what"] for each in said.json().get("findings", [])}
     answer: Answer = {"exit": said.exit, "findings": [each for each in findings if each in printed]}
     return answer | {f"fields.{path}": kind for path, kind in fields(said.json())}
+
+
+def journals(program: Program) -> Answer:
+    """Only the build that wrote a journal reads it. Another build must say which one that is."""
+    answer: Answer = {}
+    for line in ("merge shards", "run standard --seeds 200 --shard 1/2 --out shards"):
+        with tempfile.TemporaryDirectory() as folder:
+            copy = shutil.copytree(HERE / "journals", Path(folder, "shards"))
+            said = program.run(*line.split(), folder=Path(folder))
+            kept = all(
+                (copy / each.name).read_bytes() == each.read_bytes() for each in HERE.glob("journals/*")
+            )
+        answer[line] = {"exit": said.exit, "names the build": "afdbe1a" in said.err, "keeps the files": kept}
+    return answer
+
+
+def points(program: Program) -> Answer:
+    """The columns of the grader's CSV file, and the points in them."""
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "points.csv")
+        said = program.run("grade", "class/ada", "--csv", file, folder=HERE)
+        text = file.read_text(encoding="utf-8-sig") if file.exists() else ""
+    rows = csv.DictReader(text.splitlines())
+    answer: Answer = {f"columns.{name}": cell for row in rows for name, cell in row.items()}
+    # The reasons are text for people, which may be reworded.
+    return answer | {"exit": said.exit, "columns.reasons": bool(answer.get("columns.reasons"))}
+
+
+def helper(
+    program: Program, interpreter: str, script: str, sources: str, package: str, binary: str
+) -> Answer:
+    """Lays a package out as its installer would, and returns what a program of helpers/ reports."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        shutil.copytree(HERE / "workers", folder / "workers")
+        shutil.copy(HERE / "helpers" / script, folder)
+        shutil.copytree(HERE.parents[1] / "packaging" / sources, folder / package)
+        (folder / binary).mkdir()
+        (folder / binary / "redeliver").symlink_to(program.path)
+        (folder / "redeliver-0.dist-info").mkdir()  # Python looks the package up by this folder.
+        said = Program(Path(interpreter)).run(script, folder=folder)
+    print(said.err, end="", file=sys.stderr)
+    return {"exit": said.exit, **said.json()}
 
 
 def builds(project: str, prefix: Path, build: str) -> bool:
@@ -199,6 +252,29 @@ def payments(prefix: Path) -> Answer:
             return {"built": False}
         answer: Answer = {"built": True}
         for line in ("payments_test", "payments run", "payments explore --only crash"):
+            name, *arguments = line.split()
+            answer[line] = Program(Path(build, name)).run(*arguments, folder=Path(build)).exit
+    return answer
+
+
+def systems(prefix: Path) -> Answer:
+    with tempfile.TemporaryDirectory() as build:
+        if not builds("systems", prefix, build):
+            return {"built": False}
+        answer: Answer = {"built": True}
+        brokers = ("kafka", "rabbitmq", "sqs", "rocketmq", "pulsar", "stores")
+        for system in ("toy", *(f"brokers {each}" for each in brokers)):
+            name, *arguments = f"{system} run --seeds 3 --set faults.random={{}} --json".split()
+            said = Program(Path(build, name)).run(*arguments, folder=Path(build))
+            answer[f"{system}: exit"] = said.exit
+            for result in said.json().get("stories", []):
+                for promise in result["promises"]:
+                    verdicts = [word for word, count in promise["verdicts"].items() if count]
+                    answer[f"{system}: {promise['name']}"] = ", ".join(verdicts)
+        for line in (
+            "toy explore --only crash --set commit=before_work",
+            "brokers kafka run --set min.insync.replicas=4",
+        ):
             name, *arguments = line.split()
             answer[line] = Program(Path(build, name)).run(*arguments, folder=Path(build)).exit
     return answer
@@ -296,10 +372,19 @@ def main() -> int:
         ("workers", worker_test),
     ):
         check(surface, group, {line: partial(ask, program, line) for line in surface.groups[group]})
+    check(expected, "journals", {"version 1": partial(journals, program)})
+    check(expected, "class", {"ada": partial(points, program)})
+    module = "node_modules/redeliver"
+    helpers: dict[str, Callable[[], Answer]] = {
+        "python": partial(helper, program, sys.executable, "use.py", "python/redeliver", "redeliver", "bin"),
+        "npm": partial(helper, program, "node", "use.mjs", "npm/package", module, f"{module}/bin"),
+    }
+    check(expected, "helpers", helpers)
     if options.prefix:
         prefix = options.prefix.resolve()
         check(expected, "own-worker", {"own-worker": partial(own_worker, prefix)})
         check(expected, "payments", {"payments": partial(payments, prefix)})
+        check(expected, "systems", {"systems": partial(systems, prefix)})
     if options.add:
         expected.write()
         surface.write()
