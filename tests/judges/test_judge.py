@@ -188,6 +188,12 @@ class RealTable(unittest.TestCase):
                 named |= {f"tests/workers/{name}.py" for name in re.findall(r"[ '](test_\w+)", part.run)}
                 self.assertEqual(named - files.expand(*part.inputs), set(), part.name)
 
+    @unittest.skipUnless((ROOT / ".git").exists(), "only a clone can list its files")
+    def test_the_kafka_scripts_depend_on_every_header_that_they_include(self) -> None:
+        inputs = Files(ROOT, self.table).expand("@kafka-scripts", "tests/kafka/model")
+        text = "".join((ROOT / name).read_text() for name in inputs)
+        self.assertEqual(set(re.findall(r'^#include "(.+)"', text, re.MULTILINE)) - inputs, set())
+
     def test_every_worker_test_is_in_a_long_part(self) -> None:
         left = {
             f"{path.stem}.{owner.name}.{test.name}"
