@@ -12,6 +12,7 @@
 #include "reports/text/words.h"
 #include "reports/trace/trace_fields.h"
 #include "reports/trial/trial_report.h"
+#include "scenarios/json/as_saved.h"
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/limits.h"
 #include "scenarios/json/printable.h"
@@ -309,6 +310,8 @@ Window read_head(Spot& spot, const Value& json, Trace& trace, std::uint32_t& ver
 }  // namespace
 
 Trace read_trace(std::string_view text, const std::string& file) {
+    if (scenarios::json::is_utf16(text))
+        Spot(file, 1).refuse(*scenarios::json::unreadable_as_a_whole(text));
     Trace trace;
     std::uint32_t number = 0;
     std::uint32_t version = 0;

@@ -245,6 +245,7 @@ TEST(TraceFile, IsRefusedWithThePlaceWhatWasFoundAndWhatIsAllowed) {
     EXPECT_THAT(refusal(good.substr(0, good.rfind("{\"number\""))),
                 AllOf(HasSubstr("found 268 steps"), HasSubstr("269")));
     EXPECT_THAT(refusal(good.substr(0, good.size() - 9)), HasSubstr("t.jsonl:270"));
+    EXPECT_THAT(refusal("\xff\xfe{"), AllOf(HasSubstr("t.jsonl:1"), HasSubstr("found UTF-16")));
     EXPECT_THAT(refusal("{}\n"), AllOf(HasSubstr("t.jsonl:1"), HasSubstr("found no trace")));
     EXPECT_THAT(refusal(with(good, "\"trace\":4", "\"trace\":1")),
                 AllOf(HasSubstr("found version 1"), HasSubstr("allowed are 2 to 4")));
