@@ -4,6 +4,7 @@ CI leaves out the classes whose names end in AtLength.
 """
 
 import json
+import shutil
 import socket
 import subprocess
 import sys
@@ -154,6 +155,13 @@ class NoFalseDeafness(WithOneWorker):
 
 
 class WaitsAtLength(WithOneWorker):
+    def test_handshake_of_rabbitmq_client(self):
+        shutil.copy(HERE / "rabbitmq_client/worker.mjs", self.folder)
+        install = ("npm", "install", "--silent", "--prefix", self.folder, "rabbitmq-client@3.3.0")
+        subprocess.run(install, check=True)
+        faults = ("--only", "paused", "--only", "request-lost", "--only", "broker-restarts")
+        self.expect(0, "passed", "--jobs", "1", "--messages", "2", *faults, "--", "node", "worker.mjs")
+
     def test_other_waits_that_the_clock_does_not_know(self):
         timers = ("timer_settime", "raw_timerfd", "SO_RCVTIMEO")
         for how in ("sigtimedwait", "pthread_mutex_timedlock", "epoll_pwait2", *timers):
