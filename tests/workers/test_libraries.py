@@ -11,6 +11,14 @@ import unittest
 from pathlib import Path
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples" / "workers"
+# kombu 5.3.7 stops polling when Python collects a connection that failed during an outage, if that happens after
+# the reconnect. This makes it happen then, and not by chance.
+COLLECT_GARBAGE_AT_EACH_TASK = """
+import gc
+from celery.signals import task_received
+gc.disable()
+task_received.connect(lambda **_: gc.collect(), weak=False)
+"""
 
 
 class Libraries(unittest.TestCase):
@@ -81,8 +89,11 @@ class Libraries(unittest.TestCase):
         self.check_both_forms()
 
     def test_celery_with_kombu_5_3_7_goes_deaf(self):
-        self.install_python("celery", "requirements-old.txt")
-        self.check("right", {"DEAF"})
+        for requirements, findings in (("requirements-old.txt", {"DEAF"}), ("requirements.txt", set())):
+            self.install_python("celery", requirements)
+            with (self.folder / "shop.py").open("a") as shop:
+                shop.write(COLLECT_GARBAGE_AT_EACH_TASK)
+            self.check("right", findings, "--only", "outage")
 
     def test_dramatiq(self):
         self.install_python("dramatiq")
