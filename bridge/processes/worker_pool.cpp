@@ -153,8 +153,7 @@ void WorkerPool::find_other_servers(Worker& worker, bool looks_at_sockets) {
         const bool is_ours = peer.is_loopback() && gate_.has_listened_on(peer.port);
         if (is_ours || !worker.peers.insert(peer).second) continue;
         if (!use) use = socket_use_of(worker.child->processes());
-        // The C library asks the name service cache about users and hosts.
-        if (!use->is_own_server(peer) && !peer.host.ends_with("/nscd/socket"))
+        if (!use->is_own_server(peer) && !peer.is_name_service())
             other_servers_.insert(peer.text());
     }
 }

@@ -20,6 +20,11 @@ struct Peer {
     std::uint16_t port = 0;
 
     bool is_loopback() const { return host.starts_with("127.") || host == "[::1]"; }
+    /// The C library asks these about users and hosts, whatever the program does.
+    bool is_name_service() const {
+        return host.ends_with("/nscd/socket") || host.starts_with("/run/systemd/") ||
+               host.starts_with("/var/lib/sss/");
+    }
     std::string text() const { return port == 0 ? host : host + ":" + std::to_string(port); }
     friend auto operator<=>(const Peer&, const Peer&) = default;
 };

@@ -154,9 +154,9 @@ void list_inputs(const Setup& setup, const Usage& usage, std::vector<Gap>& gaps)
         if (hint.empty() && is_in_broker && !setup.publish)
             hint = fmt::format(" (use --{} '{}')", option, name);
     }
-    gaps.push_back(
-        {Gap::Kind::inputs,
-         fmt::format("the workers also read {}, which no message reached{}", listed(names), hint)});
+    gaps.push_back({Gap::Kind::inputs,
+                    fmt::format("the workers also read {}, where redeliver put no message{}",
+                                listed(names), hint)});
 }
 
 /// A name may choose a default, but the output must show it.
