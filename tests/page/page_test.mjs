@@ -29,4 +29,5 @@ for (const report of reports) {
 }
 await browser.stop();
 console.log(failures === 0 ? "all is well" : `${failures} failed`);
-process.exitCode = failures === 0 ? 0 : 1;
+// A test that has timed out may still be waiting, which would keep the process alive.
+process.exit(failures === 0 ? 0 : 1);

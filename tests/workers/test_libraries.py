@@ -11,8 +11,8 @@ import unittest
 from pathlib import Path
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples" / "workers"
-# kombu 5.3.7 stops polling when Python collects a connection that failed during an outage, if that happens after
-# the reconnect. This makes it happen then, and not by chance.
+# kombu 5.3.7 stops polling when Python collects a connection that failed during an outage, if that happens
+# after the reconnect. This makes it happen then, and not by chance.
 COLLECT_GARBAGE_AT_EACH_TASK = """
 import gc
 from celery.signals import task_received
