@@ -63,8 +63,11 @@ std::optional<Record> ParallelRunner::await_next() {
         next_to_start_ = next_;
         const auto open = std::count_if(records_.begin() + static_cast<std::ptrdiff_t>(next_),
                                         records_.end(), [](const auto& each) { return !each; });
-        while (std::cmp_less(threads_.size(), std::min<std::ptrdiff_t>(jobs_, open)))
-            threads_.emplace_back([this] { run_job(); });
+        const auto count = static_cast<std::uint32_t>(std::min<std::ptrdiff_t>(jobs_, open));
+        const bool must_meet = count > most_jobs_met_;
+        jobs_to_meet_ = must_meet ? count : 0;
+        while (threads_.size() < count)
+            threads_.emplace_back([this, must_meet, count] { run_job(must_meet ? count : 0); });
     }
     std::unique_lock lock(mutex_);
     while (!records_[next_] && !failure_) {
@@ -79,7 +82,7 @@ std::optional<Record> ParallelRunner::await_next() {
     return std::move(records_[next_++]);
 }
 
-void ParallelRunner::run_job() try {
+void ParallelRunner::run_job(std::uint32_t meeting) try {
     std::size_t index = 0;
     const auto attend = [&](std::string_view waiting_for) {
         if (is_stopping_) throw JobStopped();
@@ -91,6 +94,20 @@ void ParallelRunner::run_job() try {
     ProcessRunner runner(std::move(options), make_broker_([&] { attend("the broker"); }));
     std::unique_lock lock(mutex_);
     runner.copy_baseline(alone_);
+    if (meeting > 0) {
+        // Without this wait, a slow job could take a fixed port just while a fault has freed it.
+        // The worker that restarts would then fail, and be blamed.
+        runner.learn_from(alone_);
+        lock.unlock();
+        runner.start();
+        lock.lock();
+        if (--jobs_to_meet_ == 0) most_jobs_met_ = meeting;
+        changed_.notify_all();
+        while (jobs_to_meet_ > 0) {
+            if (is_stopping_) return;
+            changed_.wait_for(lock, std::chrono::milliseconds{20});
+        }
+    }
     while (true) {
         while (next_to_start_ < plans_.size() && records_[next_to_start_]) ++next_to_start_;
         if (next_to_start_ == plans_.size()) return;
@@ -101,7 +118,7 @@ void ParallelRunner::run_job() try {
         lock.lock();
         alone_.learn_from(runner);
         records_[index] = std::move(record);
-        changed_.notify_one();
+        changed_.notify_all();
     }
 } catch (const JobStopped&) {
     return;
@@ -124,8 +141,6 @@ std::set<std::string> ParallelRunner::troubles_of(const TrialPlan& plan,
 bool ParallelRunner::is_violation(const TrialPlan& plan, const Record& record) const {
     // If only some of several faults fired, the trials of those alone decide.
     if (!record.was_struck && !plan.then.empty()) return false;
-    // Workers that could not start in one job, as with a fixed port, cannot restart in another.
-    if (failure_ && !record.ended.empty()) return false;
     const TrialPlan fired = record.was_struck ? plan : TrialPlan();
     return std::ranges::any_of(judge(record, alone_.expected()),
                                [&](const auto& breach) { return !known_.has(breach, fired); });

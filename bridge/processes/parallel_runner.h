@@ -21,9 +21,10 @@ namespace redeliver::bridge {
 /// Runs the trials that are queued side by side, each job with its own broker and workers, and
 /// returns their records in order. Any other trial runs with nothing else running.
 ///
-/// Jobs may disturb each other through a port or a file. So the first trial with each kind of bad
-/// result is repeated alone, and if the result differs, all further trials run one at a time. A
-/// violation is returned even then, because a rare race looks just the same.
+/// Jobs may disturb each other through a port or a file. So no job begins a trial until the workers
+/// of all jobs have once run at the same time. The first trial with each kind of bad result is also
+/// repeated alone. If either check fails, all further trials run one at a time. A violation is
+/// returned even then, because a rare race looks just the same.
 class ParallelRunner {
 public:
     using MakeBroker = std::function<std::unique_ptr<model::Broker>(std::function<void()> attend)>;
@@ -57,7 +58,8 @@ private:
     std::set<std::string> troubles_of(const processes::TrialPlan& plan,
                                       const processes::Record& record) const;
     bool is_violation(const processes::TrialPlan& plan, const processes::Record& record) const;
-    void run_job();
+    /// Unless `meeting` is 0, waits until that many jobs have started their workers.
+    void run_job(std::uint32_t meeting);
     void stop_jobs();
     void fall_back(std::string why);
 
@@ -81,6 +83,9 @@ private:
     /// The plan that `run` gets next, and the one that a job starts next.
     std::size_t next_ = 0;
     std::size_t next_to_start_ = 0;
+    /// How many jobs have yet to start their workers, and the most whose workers ran together.
+    std::uint32_t jobs_to_meet_ = 0;
+    std::uint32_t most_jobs_met_ = 1;
     std::optional<std::string> failure_;
     std::string waiting_for_;
 };

@@ -43,6 +43,8 @@ public:
 
     /// The first trial must have no fault. It throws unless that trial shows the workers at work.
     processes::Record run(const processes::TrialPlan& plan);
+    /// Starts the workers for the next trial, and returns when they wait for a message.
+    void start() { prepare(processes::Processes::kept); }
     /// Kills the workers, and throws if one survives.
     void stop();
 

@@ -7,6 +7,7 @@ import asyncio
 import contextlib
 import http.client
 import os
+import random
 import socket
 import sys
 import threading
@@ -205,6 +206,10 @@ def notes_timeouts():
 
 
 def binds_a_port():
+    # Uneven starts let one job take the port while another job's worker is down.
+    ready = time.process_time() + random.random()
+    while time.process_time() < ready:
+        pass
     with socket.create_server(("127.0.0.1", int(argument))):
         consume()
 
