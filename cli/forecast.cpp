@@ -84,18 +84,7 @@ bool breaks_without(const scenarios::Guards& guards, scenarios::Scenario story,
     return false;
 }
 
-/// A measured distribution has thousands of numbers; its name will do.
-std::string without_long_value(std::string setting) {
-    constexpr std::size_t longest = 80;
-    if (setting.size() > longest) setting.erase(setting.find('='));
-    return setting;
-}
-
-}  // namespace
-
-double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds) {
-    if (messages_of(story) <= soon_done / seeds) return 0;
-    const scenarios::Scenario sample = beginning_of(story, sampled_messages);
+double seconds_of_trial(const scenarios::Scenario& sample) {
     scenarios::TrialRunner runner;
     const scenarios::CappedTrials capped(runner, sampled_events);
     std::uint64_t trials = 0;
@@ -110,8 +99,32 @@ double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds) {
     } catch (const sim::PlanError&) {
         return 0;  // Whoever runs all of it is told what is wrong with the faults.
     }
-    const double per_message = taken.count() / static_cast<double>(trials * messages_of(sample));
-    return per_message * static_cast<double>(messages_of(story)) * static_cast<double>(seeds);
+    return taken.count() / static_cast<double>(trials);
+}
+
+/// A measured distribution has thousands of numbers; its name will do.
+std::string without_long_value(std::string setting) {
+    constexpr std::size_t longest = 80;
+    if (setting.size() > longest) setting.erase(setting.find('='));
+    return setting;
+}
+
+}  // namespace
+
+double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds) {
+    if (messages_of(story) <= soon_done / seeds) return 0;
+    const scenarios::Scenario sample = beginning_of(story, sampled_messages);
+    double seconds = seconds_of_trial(sample);
+    // A cluster's idle polls cost the same in a trial of any size, so only the growth is scaled.
+    if (messages_of(story) > messages_of(sample)) {
+        const scenarios::Scenario larger = beginning_of(story, 10 * sampled_messages);
+        const auto more_messages = [&](const scenarios::Scenario& of) {
+            return static_cast<double>(messages_of(of) - messages_of(sample));
+        };
+        seconds += std::max(seconds_of_trial(larger) - seconds, 0.0) * more_messages(story) /
+                   more_messages(larger);
+    }
+    return seconds * static_cast<double>(seeds);
 }
 
 std::optional<std::string> overload_of(const scenarios::Scenario& story) {
@@ -146,6 +159,8 @@ std::vector<std::string> without_effect(const scenarios::Scenario& story, std::u
 std::optional<scenarios::Guards> guards_of(
     const scenarios::Scenario& story, std::uint64_t first_seed, std::uint64_t seeds,
     const std::function<bool(std::string_view path)>& is_written) {
+    // Confirming the note takes two more trials of the whole story.
+    if (messages_of(story) > soon_done / 10) return {};
     if (messages_of(story) <= guarded_messages)
         return find_guards(story, first_seed, seeds, is_written);
     auto guards = find_guards(smallest_part_of(story), first_seed, seeds, is_written);

@@ -59,7 +59,8 @@ public:
                              .wishes = options_.wishes,
                              .program = system_of(grid_.story()).program(),
                              .story = story_words(),
-                             .per_message = options_.per_message};
+                             .per_message = options_.per_message,
+                             .shows_partitions = options_.shows_partitions};
         if (!options_.wishes.empty() && !Interruption::has_come()) swept.choice = choice(swept);
         tell(swept);
         if (Interruption::has_come()) return Interruption::exit_code();
@@ -112,7 +113,8 @@ private:
             scenarios::Measured measured = measure_all(
                 tried_.size(),
                 [this](std::size_t at) { return grid_.story_with(grid_.settings(tried_[at])); },
-                seeds_, workforce());
+                seeds_, workforce(),
+                options_.wishes.empty() ? scenarios::Level::outcomes : scenarios::Level::ledger);
             progress_.end(done_);
             std::vector<scenarios::Measurement> table(grid_.size());
             for (std::size_t at = 0; at < tried_.size(); ++at)

@@ -21,6 +21,8 @@ struct SweepOptions {
     std::vector<scenarios::Wish> wishes;
     /// The totals that get a column, divided by the messages.
     std::vector<std::string> per_message;
+    /// Whether the lag of each Kafka partition is shown.
+    bool shows_partitions = false;
     /// Faults that the answer need not survive.
     std::vector<scenarios::FaultVariant> left_out;
     /// Of each combination; none is as many as take a minute or so.

@@ -27,6 +27,7 @@ SweepArguments::SweepArguments(Syntax command) {
                    "a kind of fault that they need not survive; see explore --help (repeatable)");
     command.option("--per-message", "TOTAL", per_message_,
                    "add a column with this total of the system for each message (repeatable)");
+    command.flag("--partitions", partitions_, "also plot the lag of each Kafka partition");
     command.option("--seeds", "N", seeds_,
                    "seeds for each combination (default: what fits into about a minute in total)");
     command.option("--from", "SEED", from_, "the first seed (default 1)");
@@ -50,6 +51,7 @@ SweepOptions SweepArguments::options() const {
     for (const std::string& total : per_message_)
         if (std::ranges::count(options.per_message, total) == 0)
             options.per_message.push_back(total);
+    options.shows_partitions = partitions_;
     for (const std::string& name : left_out_)
         options.left_out.push_back(parse_variant("--without", name));
     if (seeds_)

@@ -24,6 +24,7 @@ private:
     std::vector<std::string> axes_;
     std::vector<std::string> wishes_;
     std::vector<std::string> per_message_;
+    bool partitions_ = false;
     std::vector<std::string> left_out_;
     std::optional<std::string> seeds_;
     std::optional<std::string> from_;

@@ -17,9 +17,11 @@ Written::Written(const Selected& story, const std::vector<std::string>& settings
         scenarios::json::parse(read_file(story.argument), story.argument);
     const scenarios::json::Value* const system = whole.find("system");
     if (system == nullptr) return;
-    for (const scenarios::json::Value& part : system->children)
+    for (const scenarios::json::Value& part : system->children) {
+        paths_.push_back(part.key);
         for (const scenarios::json::Value& value : part.children)
             paths_.push_back(part.key + "." + value.key);
+    }
 }
 
 bool Written::has(std::string_view path) const {

@@ -137,8 +137,9 @@ public:
             if (std::ranges::count(tested_, promise) == 0) {
                 const auto why_not = why_not_.find(promise);
                 const bool is_known = why_not != why_not_.end() && !why_not->second.empty();
-                return fmt::format("{} was never tested: {}", promise,
-                                   is_known ? why_not->second : scenarios::sentence_of(promise));
+                return fmt::format(
+                    "{} was never tested: {}", promise,
+                    is_known ? why_not->second : scenarios::sentence_of(story_, promise));
             }
         return {};
     }

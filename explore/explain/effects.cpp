@@ -31,6 +31,7 @@ json::Value spelled_out(const Scenario& story) {
 }
 
 const json::Value* value_at(const json::Value& story, std::string path) {
+    if (const json::Value* const flat = story.find("system")->find(path)) return flat;
     std::ranges::replace(path, '.', '/');
     const json::Value* const found = json::resolve(story, "/system/" + path);
     return found != nullptr ? found : json::resolve(story, "/" + path);
@@ -111,6 +112,7 @@ std::vector<std::string> settings_without_effect(const Scenario& story, const Sc
         const json::Value* const now = value_at(has, setting.path);
         const json::Value* const before = value_at(usual, setting.path);
         if (now == nullptr || before == nullptr || !is_about_the_trial(setting.path)) continue;
+        if (setting.role == Setting::Role::limit_of_promise) continue;
         if (json::print(*now) == json::print(*before)) continue;
         if (is_about_unused_generator(story, setting.path)) continue;
         const auto setting_to = [&](const json::Value& value) {

@@ -47,7 +47,9 @@ struct Kept {
 auto distance(const Variation& variation) {
     const bool is_count = variation.origin == Variation::Origin::amount &&
                           !json::parse_duration(variation.was).has_value();
-    return std::tuple(variation.origin, is_count, variation.faults);
+    // A redesign removes the cause, where an amount may only make it rare.
+    const bool is_first = variation.origin == Variation::Origin::repair || !variation.says.empty();
+    return std::tuple(!is_first, variation.origin, is_count, variation.faults);
 }
 
 /// How long a read waits for entries decides who is the first to see an abandoned one, and an
@@ -63,6 +65,18 @@ std::string path_in(const Variation& variation) {
 bool is_mistake(const Scenario& scenario, std::string_view path, std::string_view value) {
     const Setting* const setting = find_setting(scenario, path);
     return setting != nullptr && std::ranges::count(setting->mistakes, value) > 0;
+}
+
+bool is_choice(const Scenario& scenario, std::string_view path) {
+    const Setting* const setting = find_setting(scenario, path);
+    return setting == nullptr || setting->role == Setting::Role::choice;
+}
+
+/// A system need not declare that a setting is the limit of a promise. Its sentence shows that.
+bool promises_the_same(const Scenario& one, const Scenario& other) {
+    constexpr auto sentence = &properties::PromiseInfo::promise;
+    return std::ranges::equal(system_of(one).promises_in(one), system_of(other).promises_in(other),
+                              {}, sentence, sentence);
 }
 
 /// One explanation.
@@ -121,7 +135,10 @@ private:
     void look_for_ways_out() {
         try_repair();
         std::vector<Knob> knobs = knobs_;
-        std::erase_if(knobs, helps_only_by_luck);
+        std::erase_if(knobs, [&](const Knob& knob) {
+            return helps_only_by_luck(knob) || !is_choice(broken_.scenario, knob.path);
+        });
+        try_redesigns();
         for (const Knob& knob : knobs)
             if (knob.kind == Knob::Kind::word)
                 try_setting(knob, default_of(knob), Variation::Origin::usual);
@@ -236,6 +253,7 @@ private:
         Case changed = broken_;
         try {
             apply_setting(changed, setting);
+            if (!promises_the_same(broken_.scenario, changed.scenario)) return {};
             const auto result = tried(changed);
             if (!result) return {};
             ++explanation_.variations;
@@ -287,9 +305,17 @@ private:
         const auto setting = repairing_setting(broken_.scenario);
         if (!setting) return;
         const std::size_t equals = setting->find('=');
-        const auto knob = std::ranges::find(knobs_, setting->substr(0, equals), &Knob::path);
-        if (knob != knobs_.end())
-            try_setting(*knob, setting->substr(equals + 1), Variation::Origin::repair);
+        const std::string path = setting->substr(0, equals);
+        if (const auto was = value_in(broken_.scenario, path))
+            try_setting({Knob::Kind::word, path, *was}, setting->substr(equals + 1),
+                        Variation::Origin::repair);
+    }
+
+    void try_redesigns() {
+        for (Redesign& each : system_of(broken_.scenario).redesigns(broken_.scenario))
+            if (const auto how = passes(each.setting))
+                keep({.setting = std::move(each.setting), .was = {}, .says = std::move(each.says)},
+                     *how);
     }
 
     void try_knob(const Knob& knob) {

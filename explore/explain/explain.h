@@ -46,6 +46,8 @@ struct Variation {
     /// Of an amount: the nearest value found with which the promise still breaks, `40s`.
     std::optional<std::string> still_breaks = {};
     Price price = {};
+    /// Of a Redesign: what it changes, in words.
+    std::string says = {};
 };
 
 /// Whether ways out are looked for. Exercises are without.

@@ -47,6 +47,7 @@ void check_repair(StoryResult& story, const Scenario& scenario, const SeedCounts
         apply_setting(repaired, *setting);  // And all else as it was set.
     } else {
         repaired.system = twin->system;
+        repaired.kind = twin->kind;
         repaired.settings = twin->settings;
     }
     const std::string window =

@@ -25,7 +25,10 @@ constexpr std::array all_measures = {
     MeasureInfo{Measure::recovery, "recovery", "recovery", Unit::time},
     MeasureInfo{Measure::backlog, "backlog", "backlog", Unit::entries},
     MeasureInfo{Measure::stream_length, "stream_length", "stream", Unit::entries},
-    MeasureInfo{Measure::drain, "drain", "drain", Unit::time}};
+    MeasureInfo{Measure::drain, "drain", "drain", Unit::time},
+    MeasureInfo{Measure::dead_letters, "dead_letters", "dead", Unit::messages},
+    MeasureInfo{Measure::repeated_deliveries, "repeated_deliveries", "redelivered", Unit::messages},
+    MeasureInfo{Measure::rebalances, "rebalances", "rebalances", Unit::entries}};
 
 /// Where faults are drawn, each share begins with a trial that says where they can strike.
 constexpr std::uint64_t seeds_per_turn = 16;
@@ -76,6 +79,7 @@ private:
 };
 
 void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds, const Workforce& workforce,
+               Level level,
                const std::function<void(std::uint64_t seed, const TrialResult& result,
                                         const properties::Strain& seen)>& told) {
     const AddressBook book = survey(runner, story);
@@ -85,8 +89,7 @@ void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds, const Wo
     for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
         const auto meter = system_of(story).make_meter();
         const Plan plan = expand(story, book, seed);
-        const TrialResult result =
-            runner.run_seen_by(*meter, meter->observes(), story, plan, seed, Level::outcomes);
+        const TrialResult result = runner.run_measured(*meter, story, plan, seed, level);
         told(seed, result, meter->conclude());
         if (workforce.progress) workforce.progress();
     }
@@ -108,6 +111,16 @@ void Measurement::add(std::uint64_t seed, const TrialResult& result,
     outcomes.add(result.outcomes);
     strain.add(seen);
     for (const Total& total : result.totals) totals[std::string(total.name)] += total.value;
+    rebalances += result.rebalances;
+    for (const PromiseVerdict& each : result.verdicts)
+        if (each.verdict.holds == properties::Holds::violated) ++violations[std::string(each.name)];
+}
+
+std::optional<std::string> Measurement::first_broken(
+    const std::vector<std::string>& promises) const {
+    for (const std::string& promise : promises)
+        if (violations.contains(promise)) return promise;
+    return {};
 }
 
 std::optional<double> total_per_message(const Measurement& measurement, const std::string& total) {
@@ -130,13 +143,16 @@ Reading reading_of(const Measurement& measurement, Measure measure) {
     case Measure::backlog: return known(strain.backlog);
     case Measure::stream_length: return known(strain.stream_length);
     case Measure::drain: return drain_time_in(measurement);
+    case Measure::dead_letters: return known(strain.dead_letters);
+    case Measure::repeated_deliveries: return known(strain.repeated_deliveries);
+    case Measure::rebalances: return known(measurement.rebalances);
     }
     sim::ensure(false, "every measure has a reading");
     return {};
 }
 
 Measured measure_all(std::size_t stories, const std::function<Scenario(std::size_t)>& story,
-                     const Seeds& seeds, const Workforce& workforce) {
+                     const Seeds& seeds, const Workforce& workforce, Level level) {
     const auto turns =
         static_cast<std::size_t>((seeds.count + seeds_per_turn - 1) / seeds_per_turn);
     Measured measured;
@@ -147,7 +163,7 @@ Measured measure_all(std::size_t stories, const std::function<Scenario(std::size
         const std::size_t which = number % stories;
         const Seeds turn{.first = seeds.first + first,
                          .count = std::min(seeds_per_turn, seeds.count - first)};
-        run_seeds(runner, story(which), turn, workforce,
+        run_seeds(runner, story(which), turn, workforce, level,
                   [&](std::uint64_t seed, const TrialResult& result,
                       const properties::Strain& seen) { ledger.add(which, seed, result, seen); });
     };

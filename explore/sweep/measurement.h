@@ -27,8 +27,13 @@ struct Measurement {
     properties::Strain strain;
     /// The totals of the system, summed over the seeds.
     std::map<std::string, std::uint64_t> totals;
+    std::uint64_t rebalances = 0;
+    /// In how many seeds each promise broke. It is filled only if promises were checked.
+    std::map<std::string, std::uint64_t> violations;
 
     void add(std::uint64_t seed, const TrialResult& result, const properties::Strain& seen);
+    /// The first of these promises that broke.
+    std::optional<std::string> first_broken(const std::vector<std::string>& promises) const;
 };
 
 /// What can be read off a measurement.
@@ -41,7 +46,10 @@ enum class Measure : std::uint8_t {
     recovery,
     backlog,
     stream_length,
-    drain
+    drain,
+    dead_letters,
+    repeated_deliveries,
+    rebalances
 };
 
 struct MeasureInfo {
@@ -87,8 +95,9 @@ struct Measured {
     std::vector<Measurement> each;
     bool is_complete = true;
 };
+/// With Level::ledger, the promises are checked too.
 Measured measure_all(std::size_t stories, const std::function<Scenario(std::size_t)>& story,
-                     const Seeds& seeds, const Workforce& workforce);
+                     const Seeds& seeds, const Workforce& workforce, Level level = Level::outcomes);
 
 /// Of one trial.
 std::uint64_t message_count(const Scenario& story);

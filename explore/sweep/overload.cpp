@@ -68,7 +68,9 @@ bool spares_trials(const Load& load, std::uint64_t trials) {
     return load.is_too_much() && load.messages + load.republished > soon_tried / trials;
 }
 
-bool bears_on_load(std::string_view path) {
+bool bears_on_load(const Scenario& story, std::string_view path) {
+    // Only the code of such a system knows how it computes its capacity.
+    if (story.kind != nullptr) return true;
     if (path.starts_with("system.")) path.remove_prefix(7);
     return std::ranges::any_of(load_settings, [&](std::string_view setting) {
         return path == setting || (path.starts_with(setting) && path[setting.size()] == '.');
@@ -81,7 +83,8 @@ std::map<std::size_t, Overload> overloads_of(const Grid& grid, std::uint64_t see
     // Of combinations that differ in nothing else there is one load.
     std::map<std::vector<std::string>, Load> known;
     for (std::size_t at = 0; at < grid.size(); ++at) {
-        const std::vector<std::string> settings = settings_that(bears_on_load, grid, at);
+        const std::vector<std::string> settings = settings_that(
+            [&](std::string_view path) { return bears_on_load(grid.story(), path); }, grid, at);
         const auto found = known.find(settings);
         const Load load =
             found != known.end()

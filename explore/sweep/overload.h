@@ -27,7 +27,7 @@ std::uint64_t usual_seeds(const Grid& grid);
 bool spares_trials(const Load& load, std::uint64_t trials);
 
 /// Whether the load depends on a setting.
-bool bears_on_load(std::string_view path);
+bool bears_on_load(const Scenario& story, std::string_view path);
 
 /// A combination to whose workers too much comes.
 struct Overload {

@@ -65,18 +65,24 @@ public:
         Recommendation choice;
         const std::vector<std::size_t> promising = cheapest_first();
         choice.promising = promising.size();
+        const std::size_t most_taken = has_many_ ? 1 : most_fit;
         std::optional<Candidate> first_failure;
+        std::vector<Candidate> flawed;
         for (std::size_t at = 0; at < std::min(promising.size(), most_looks); ++at) {
             Candidate candidate = look_at(promising[at]);
             const bool is_fit = candidate.fails == Candidate::Fails::nowhere;
             const bool is_over = candidate.fails == Candidate::Fails::not_checked;
-            if (is_fit) {
+            if (is_fit && candidate.singles.broken_promise) {
+                if (flawed.size() < most_taken) flawed.push_back(std::move(candidate));
+            } else if (is_fit) {
                 choice.fit.push_back(std::move(candidate));
             } else if (!first_failure || is_over) {
                 first_failure = std::move(candidate);
             }
-            if (choice.fit.size() == (has_many_ ? 1 : most_fit) || is_over) break;
+            if (choice.fit.size() == most_taken || is_over) break;
         }
+        // If a crash violates a promise with all of them, the design is at fault, and no value.
+        if (choice.fit.empty()) choice.fit = std::move(flawed);
         if (!choice.fit.empty()) return choice;
         choice.nearest = first_failure ? std::move(first_failure) : nearest();
         return choice;
@@ -84,9 +90,9 @@ public:
 
 private:
     bool meets_all(const Measurement& measurement) const {
-        return measurement.seeds > 0 && std::ranges::all_of(options_.wishes, [&](const Wish& wish) {
-                   return wish.is_met_by(measurement);
-               });
+        return measurement.seeds > 0 && !measurement.first_broken(to_hold(grid_.story())) &&
+               std::ranges::all_of(options_.wishes,
+                                   [&](const Wish& wish) { return wish.is_met_by(measurement); });
     }
 
     std::vector<std::size_t> cheapest_first() const {
@@ -147,7 +153,7 @@ private:
                            .count = options_.seeds.count};
         const Measured measured = measure_all(
             around.size(), [&](std::size_t at) { return grid_.story_with(around[at]); }, others,
-            options_.workforce);
+            options_.workforce, Level::ledger);
         if (!measured.is_complete) return candidate;
         candidate.other_seeds = others.count;
         candidate.neighbours = around.size() - 1;
@@ -180,9 +186,12 @@ private:
     }
 
     SingleFaults single_faults(const Scenario& story) {
-        if (std::ranges::none_of(options_.wishes, &Wish::forbids)) return {};
-        SingleFaults all = try_single_faults(
-            story, options_.wishes, variants_without(story, options_.left_out), options_.workforce);
+        std::vector<FaultVariant> variants = variants_without(story, options_.left_out);
+        if (std::ranges::none_of(options_.wishes, &Wish::forbids))
+            std::erase_if(variants, [&](FaultVariant each) {
+                return story.expect.holds.empty() || each != FaultVariant::crash;
+            });
+        SingleFaults all = try_single_faults(story, options_.wishes, variants, options_.workforce);
         if (all.broke > 0) suspects_ = all.by;
         return all;
     }
@@ -198,6 +207,7 @@ private:
         for (std::size_t at = 0; at < table_.size(); ++at) {
             if (table_[at].seeds == 0) continue;
             std::pair<std::size_t, std::int64_t> miss{0, 0};
+            if (table_[at].first_broken(to_hold(grid_.story()))) ++miss.first;
             for (const Wish& wish : options_.wishes) {
                 miss.first += wish.is_met_by(table_[at]) ? 0 : 1;
                 miss.second += wish.miss_of(table_[at]);

@@ -46,13 +46,20 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
     const std::unique_ptr<Strategy> strategy = enumerate(small, {.variants = variants});
     const std::vector<Attempt> attempts = attempts_of(*strategy);
     std::vector<std::uint8_t> broke(attempts.size(), 0);  // Bytes, which threads write apart.
+    std::vector<std::optional<std::string>> promises(attempts.size());
     const bool is_complete =
         run_side_by_side(attempts.size(), workforce, [&](TrialRunner& runner, std::size_t at) {
             Measurement measurement;
             const Attempt& attempt = attempts[at];
-            measurement.add(
-                attempt.seed,
-                runner.run(strategy->scenario(), attempt.plan, attempt.seed, Level::outcomes), {});
+            const auto meter = system_of(story).make_meter();
+            // No value of a setting keeps every promise when a server loses data.
+            const bool checks_promises = !story.expect.holds.empty() && attempt.tried &&
+                                         attempt.tried->variant == FaultVariant::crash;
+            const TrialResult result =
+                runner.run_measured(*meter, strategy->scenario(), attempt.plan, attempt.seed,
+                                    checks_promises ? Level::ledger : Level::outcomes);
+            measurement.add(attempt.seed, result, meter->conclude());
+            if (checks_promises) promises[at] = measurement.first_broken(story.expect.holds);
             broke[at] = std::ranges::any_of(wishes, [&](const Wish& wish) {
                 return wish.forbids() && !wish.is_met_by(measurement);
             });
@@ -60,6 +67,7 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
     if (!is_complete) throw Interrupted();
     std::set<FaultVariant> by;
     for (std::size_t at = 0; at < attempts.size(); ++at) {
+        if (!singles.broken_promise) singles.broken_promise = promises[at];
         if (broke[at] == 0) continue;
         ++singles.broke;
         if (attempts[at].tried) by.insert(attempts[at].tried->variant);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,13 +12,16 @@
 
 namespace redeliver::scenarios {
 
-/// What every single fault did to conditions that forbid something.
+/// What every single fault did to the conditions that forbid something, and every crash to the
+/// promises that the story lists.
 struct SingleFaults {
     std::uint64_t tried = 0;
     std::uint64_t broke = 0;
     std::vector<FaultVariant> by = {};  ///< The kinds that did.
     /// With these the story is small enough for every fault at every step.
     std::vector<std::string> settings = {};
+    /// The first of those promises that a crash violates. It does not count in `broke`.
+    std::optional<std::string> broken_promise = {};
 };
 
 /// Every kind of fault that can happen to a story, but those that are left out.

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/catalog/settings.h"
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/format/writer.h"
 #include "scenarios/json/units.h"
@@ -32,6 +33,25 @@ std::optional<Knob> knob_of(std::string path, const json::Value& value,
     return Knob{Knob::Kind::word, std::move(path), value.text, known->words};
 }
 
+/// Of a redeliver::System or a pipeline, which list all their settings with their values.
+std::vector<Knob> declared_knobs(const Scenario& scenario) {
+    std::vector<Knob> knobs;
+    for (const Setting& setting : scenario.kind->settings(scenario)) {
+        const auto set = scenario.settings.find(setting.path);
+        const std::string& value = set == scenario.settings.end() ? setting.usual : set->second;
+        if (!setting.words.empty())
+            knobs.push_back({Knob::Kind::word,
+                             setting.path,
+                             value,
+                             {setting.words.begin(), setting.words.end()}});
+        else if (json::parse_duration(value))
+            knobs.push_back({Knob::Kind::duration, setting.path, value});
+        else if (!value.empty() && value.find_first_not_of("0123456789") == std::string::npos)
+            knobs.push_back({Knob::Kind::number, setting.path, value});
+    }
+    return knobs;
+}
+
 }  // namespace
 
 std::string Knob::set_to(std::string_view other) const { return path + "=" + std::string(other); }
@@ -49,6 +69,7 @@ std::string Knob::text_of(std::int64_t amount) const {
 }
 
 std::vector<Knob> knobs_of(const Scenario& scenario) {
+    if (scenario.kind != nullptr) return declared_knobs(scenario);
     Scenario copy = scenario;
     json::Writer writer;
     json::system_fields(writer, copy);
@@ -72,6 +93,12 @@ Scenario as_usual(const Scenario& scenario) {
 }
 
 std::optional<std::string> value_in(const Scenario& scenario, std::string_view path) {
+    if (scenario.kind != nullptr) {
+        const auto set = scenario.settings.find(std::string(path));
+        if (set != scenario.settings.end()) return set->second;
+        const Setting* const setting = find_setting(scenario, path);
+        return setting == nullptr ? std::nullopt : std::optional(setting->usual);
+    }
     const std::vector<Knob> knobs = knobs_of(scenario);
     const auto found = std::ranges::find(knobs, path, &Knob::path);
     if (found == knobs.end()) return {};

@@ -219,11 +219,11 @@ TrialResult TrialRunner::run(const Scenario& scenario, const Plan& plan, std::ui
     return run(*kept_->deploy(scenario, plan, seed), scenario, plan, level);
 }
 
-TrialResult TrialRunner::run_seen_by(sim::StepSink& sink, sim::KindMask kinds,
-                                     const Scenario& scenario, const Plan& plan, std::uint64_t seed,
-                                     Level level) {
+TrialResult TrialRunner::run_measured(properties::StrainMeter& meter, const Scenario& scenario,
+                                      const Plan& plan, std::uint64_t seed, Level level) {
     const auto deployment = kept_->deploy(scenario, plan, seed);
-    deployment->world().recorder().add_sink(sink, kinds);
+    meter.use_names(deployment->world().names());
+    deployment->world().recorder().add_sink(meter, meter.observes());
     return run(*deployment, scenario, plan, level);
 }
 

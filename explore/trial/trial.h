@@ -77,9 +77,9 @@ public:
     /// Throws sim::PlanError for a fault that names what the scenario does not have.
     TrialResult run(const Scenario& scenario, const Plan& plan, std::uint64_t seed, Level level);
 
-    /// As `run`; the sink sees the steps of these kinds as well.
-    TrialResult run_seen_by(sim::StepSink& sink, sim::KindMask kinds, const Scenario& scenario,
-                            const Plan& plan, std::uint64_t seed, Level level);
+    /// As `run`; the meter sees the steps that it asks for.
+    TrialResult run_measured(properties::StrainMeter& meter, const Scenario& scenario,
+                             const Plan& plan, std::uint64_t seed, Level level);
 
     /// As `run`, but it takes another future after a step; as `run` if it has no such step.
     TrialResult run_branch(const Scenario& scenario, const Plan& plan, std::uint64_t seed,

@@ -23,9 +23,10 @@ void Traffic::observe(const sim::Step& step) {
     last_at_ = step.at;
     switch (step.kind) {
     case model::Added::kind: return added(step);
-    case model::Delivered::kind:
     case model::Reread::kind:
-    case model::Claimed::kind: return handed_to(step.actor, step);
+    case model::Claimed::kind: ++strain_.repeated_deliveries; [[fallthrough]];
+    case model::Delivered::kind: return handed_to(step.actor, step);
+    case model::DeadLettered::kind: ++strain_.dead_letters; return;
     case model::WorkStarted::kind: return taken_up(step);
     case model::ReplyStored::kind: return finished(step);
     case model::StatusChanged::kind:

@@ -72,14 +72,45 @@ void Completion::on_effect(const Occurrence& when, int change) {
     state.effects += change;
 }
 
+void NoneLost::on_effect(const Occurrence& when, int change) {
+    Completion::on_effect(when, change);
+    if (allowed_ == Effects::once && change > 0 && states().get(when.message).effects > 1)
+        violate(when, "has a second " + event());
+}
+
+void DoneBetween::on_effect(const Occurrence& when, int change) {
+    const bool is_first = change > 0 && states().get(when.message).effects <= 0;
+    Completion::on_effect(when, change);
+    if (!is_first) return;
+    matters();
+    const sim::Duration took = when.at - inputs_.messages.get(when.message).sent_at;
+    if (took < earliest_ || took > latest_)
+        violate(when, fmt::format("has its {} after {}, which is too {}", event(),
+                                  sim::length(took), took < earliest_ ? "early" : "late"));
+}
+
+void DoneBetween::at_end(sim::Instant) {
+    states().for_each([&](sim::Subject message, const State& state) {
+        if (state.is_owed() && !state.is_done()) owe(message, "has no " + event());
+    });
+}
+
+void OnlyIf::at_end(sim::Instant) {
+    counts_.for_each([&](sim::Subject message, const Counts& counts) {
+        if (counts.effects <= 0) return;
+        matters();
+        if (counts.conditions <= 0)
+            owe(message, fmt::format("has a {}, but no {}", event_, condition_));
+    });
+}
+
 void NoneLost::at_end(sim::Instant) {
     states().for_each([&](sim::Subject message, const State& state) {
         if (!state.is_owed()) return;
         matters();
         if (!state.is_done())
-            owe(message,
-                fmt::format("was {} and has no {}",
-                            state.is_acknowledged ? "acknowledged" : "published", event()));
+            owe(message, fmt::format("was {} and has no {}",
+                                     state.is_acknowledged ? "accepted" : "published", event()));
     });
 }
 

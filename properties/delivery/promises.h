@@ -71,10 +71,59 @@ private:
 /// dead-lettered in the end.
 class NoneLost final : public Completion {
 public:
-    using Completion::Completion;
+    /// With `once`, a second effect is a violation too.
+    enum class Effects : std::uint8_t { any, once };
+
+    explicit NoneLost(std::string event, Effects allowed = Effects::any)
+        : Completion(std::move(event)), allowed_(allowed) {}
+    void on_effect(const Occurrence& when, int change) override;
+    Effects allowed() const { return allowed_; }
 
 private:
     void at_end(sim::Instant now) override;
+
+    Effects allowed_;
+};
+
+/// Every message that was accepted has its first effect between two times after it was sent, or is
+/// dead-lettered.
+class DoneBetween final : public Completion {
+public:
+    DoneBetween(const Inputs& inputs, sim::Duration earliest, sim::Duration latest,
+                std::string event)
+        : Completion(std::move(event)), inputs_(inputs), earliest_(earliest), latest_(latest) {}
+    void on_effect(const Occurrence& when, int change) override;
+
+private:
+    void at_end(sim::Instant now) override;
+
+    const Inputs& inputs_;
+    sim::Duration earliest_;
+    sim::Duration latest_;
+};
+
+/// In the end, a message has the effect only if it also has another one.
+class OnlyIf final : public DeliveryPromise {
+public:
+    OnlyIf(std::string event, std::string condition)
+        : event_(std::move(event)), condition_(std::move(condition)) {}
+    void on_effect(const Occurrence& when, int change) override {
+        counts_[when.message].effects += change;
+    }
+    void on_condition(const Occurrence& when, int change) {
+        counts_[when.message].conditions += change;
+    }
+
+private:
+    struct Counts {
+        std::int32_t effects = 0;
+        std::int32_t conditions = 0;
+    };
+    void at_end(sim::Instant now) override;
+
+    std::string event_;
+    std::string condition_;
+    MessageTable<Counts> counts_;
 };
 
 /// The last copy of a message is not settled before the message has its effect or is dead-lettered.

@@ -12,6 +12,10 @@ void Strain::add(const Strain& others) {
     interrupted += others.interrupted;
     recoveries.add(others.recoveries);
     given_again += others.given_again;
+    repeated_deliveries += others.repeated_deliveries;
+    dead_letters += others.dead_letters;
+    for (const auto& [partition, curve] : others.partition_lags)
+        partition_lags[partition].add(curve);
     backlog = std::max(backlog, others.backlog);
     stream_length = std::max(stream_length, others.stream_length);
     lag.add(others.lag);
@@ -51,12 +55,14 @@ void DeliveryMeter::observe(const sim::Step& step) {
         --message.copies;
         message.was_dropped = kinds_.meaning(step.kind) == Meaning::dropped;
         return lag_.set(step.at, lag_.lag() - 1);
+    case Meaning::dead_lettered: ++strain_.dead_letters; return;
     default: return;
     }
 }
 
 void DeliveryMeter::published(Message& message, const sim::Step& step) {
     ++message.copies;
+    ++message.undelivered;
     if (!message.was_published) lag_.on_new_message(step.at);
     message.was_published = true;
     lag_.set(step.at, lag_.lag() + 1);
@@ -73,6 +79,10 @@ void DeliveryMeter::delivered(Message& message, const sim::Step& step) {
         lag_.set(step.at, lag_.lag() + 1);
     }
     message.holder = step.actor;
+    if (message.undelivered > 0)
+        --message.undelivered;
+    else
+        ++strain_.repeated_deliveries;
     if (message.deliveries == 1) ++strain_.given_again;
     if (message.deliveries < 2) ++message.deliveries;
     held_.add(step.actor, step.subject,

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "model/step_info.h"
 #include "properties/delivery/held_messages.h"
@@ -19,12 +20,17 @@ struct Strain {
     Waits recoveries;
     /// Messages that were delivered again, in a system whose steps do not show its work.
     std::uint64_t given_again = 0;
+    /// Deliveries of a published copy after its first.
+    std::uint64_t repeated_deliveries = 0;
+    std::uint64_t dead_letters = 0;
     /// The most messages at a time that were published and not settled.
     std::uint64_t backlog = 0;
     /// The longest that a stream became, including what was settled long ago.
     std::uint64_t stream_length = 0;
     /// The backlog over time. For several trials, the highest at each time.
     LagCurve lag;
+    /// The same for each Kafka partition, by its name.
+    std::map<std::string, LagCurve> partition_lags;
     /// The drain time of each trial that published a message.
     Waits drains;
 
@@ -37,6 +43,8 @@ struct Strain {
 class StrainMeter : public sim::StepSink {
 public:
     virtual ~StrainMeter() = default;
+    /// Called before the trial. The names last until it is over.
+    virtual void use_names(const sim::Names& /*names*/) {}
     virtual sim::KindMask observes() const = 0;
     /// Call it once the trial is over: what nobody has taken up again by then waits for ever.
     virtual Strain conclude() = 0;
@@ -54,7 +62,8 @@ public:
 private:
     /// A trial can have millions of these.
     struct Message {
-        std::uint32_t copies = 0;  ///< That are published and not settled.
+        std::uint16_t copies = 0;       ///< That are published and not settled.
+        std::uint16_t undelivered = 0;  ///< Copies that nobody has got yet.
         sim::NodeId holder = sim::NodeId::none;
         std::uint8_t deliveries = 0;  ///< Counted up to 2.
         bool was_published : 1 = false;

@@ -37,7 +37,7 @@ Finding finding_of(const Explored& explored, const ReplayableBreach& breach) {
              fmt::format("{} broke in {} of {}, first in the {}: {}", breach.promise,
                          grouped(promise.violated), counted(explored.result.tried, "attempt"),
                          ordinal(promise.first->attempt), said_of(promise.expected)),
-         .promise = std::string(scenarios::sentence_of(breach.promise))});
+         .promise = std::string(scenarios::sentence_of(explored.story, breach.promise))});
     for (const std::string& command : breach.commands)
         finding.commands.push_back(
             {&command == &breach.commands.back() ? "by settings" : "same trial", command});

@@ -47,12 +47,12 @@ std::vector<Sentence> reasons(const SurpriseReport& surprise, const Trial* trial
     return sentences(*trial, *broken, {});
 }
 
-Objection objection_of(const SurpriseReport& surprise, const StoryResult& result,
-                       const Trial* trial) {
+Objection objection_of(const scenarios::Scenario& story, const SurpriseReport& surprise,
+                       const StoryResult& result, const Trial* trial) {
     return {.outcome = is_wrong(surprise) ? Outcome::wrong : Outcome::inconclusive,
             .expectation = expectation_of(surprise),
             .sentence = sentence(surprise, result, trial),
-            .promise = std::string(scenarios::sentence_of(surprise.name)),
+            .promise = std::string(scenarios::sentence_of(story, surprise.name)),
             .why = reasons(surprise, trial)};
 }
 
@@ -85,7 +85,7 @@ Rendered render(const explore::Diagnosis& diagnosis, const scenarios::Scenario& 
 
     Finding finding{.seed = first.seed};
     for (const SurpriseReport& surprise : diagnosis.surprises)
-        finding.objections.push_back(objection_of(surprise, result, trial));
+        finding.objections.push_back(objection_of(story, surprise, result, trial));
     if (trial != nullptr) finding.extent = outcomes_text(trial->result.outcomes);
     if (explained != nullptr && explained->file) {
         finding.commands.push_back({"same trial", replay_command(*explained)});

@@ -28,9 +28,9 @@ std::string load_text(const scenarios::Load& load) {
 }
 
 std::string load_advice(const scenarios::Load& load) {
-    return fmt::format(
-        "to keep up they have to deal with {} at a time, not {} (worker.concurrency)",
-        counted(load.handlers_needed(), "message"), grouped(load.handlers));
+    return fmt::format("to keep up they have to deal with {} at a time, not {} ({})",
+                       counted(load.handlers_needed(), "message"), grouped(load.handlers),
+                       load.setting);
 }
 
 std::optional<std::string> republisher_text(const scenarios::Scenario& story) {

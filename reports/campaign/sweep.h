@@ -30,6 +30,7 @@ struct Swept {
     std::string story;
     /// The totals that get a column, divided by the messages.
     std::vector<std::string> per_message = {};
+    bool shows_partitions = false;
 };
 
 /// What there is to do, before it is done: `typical: 15 combinations × 3 seeds = 45 trials of …`,
@@ -49,6 +50,11 @@ std::string lag_csv(const Swept& swept);
 std::string sweep_document(const Swept& swept);
 /// SVG: what is worked on twice against how soon a crash is recovered from.
 std::string sweep_picture(const Swept& swept);
+
+/// Whether a measure counts something that many systems never have. It is shown only if it occurs.
+inline bool is_occasional(scenarios::Measure measure) {
+    return measure >= scenarios::Measure::dead_letters;
+}
 
 /// The names of the varied settings, as short as they can be told apart.
 std::vector<std::string> short_names(const std::vector<scenarios::Axis>& axes);

@@ -36,6 +36,7 @@ std::string costs_of(const Measurement& measured) {
     std::string text;
     for (const scenarios::MeasureInfo& info : scenarios::measures()) {
         const Reading reading = reading_of(measured, info.measure);
+        if (is_occasional(info.measure) && reading.amount == 0) continue;
         if (reading.is != Reading::Is::unseen && reading.is != Reading::Is::cut)
             text += fmt::format("{}{} {}", text.empty() ? "" : ", ", info.name,
                                 reading_text(reading, info.unit));
@@ -55,9 +56,13 @@ std::string found_text(const Reading& reading, const scenarios::MeasureInfo& inf
 }
 
 /// `wait_p99<2m is missed: it is 3m20s`
-std::string missed(const std::vector<Wish>& wishes, const Measurement& measured) {
+std::string missed(const Swept& swept, const Measurement& measured) {
     std::string text;
-    for (const Wish& wish : wishes) {
+    if (const auto promise = measured.first_broken(to_hold(swept.grid.story())))
+        text =
+            fmt::format("{} breaks in {} of {}", *promise,
+                        grouped(measured.violations.at(*promise)), counted(measured.seeds, "seed"));
+    for (const Wish& wish : swept.wishes) {
         if (wish.is_met_by(measured)) continue;
         const scenarios::MeasureInfo& info = info_of(wish.measure);
         const Reading reading = reading_of(measured, wish.measure);
@@ -94,12 +99,12 @@ std::string reason_of(const Swept& swept, const Candidate& candidate) {
     using Fails = Candidate::Fails;
     switch (candidate.fails) {
     case Fails::nowhere: break;
-    case Fails::as_measured: return missed(swept.wishes, candidate.measurement);
+    case Fails::as_measured: return missed(swept, candidate.measurement);
     case Fails::with_other_seeds:
-        return "with other seeds, " + missed(swept.wishes, candidate.measurement);
+        return "with other seeds, " + missed(swept, candidate.measurement);
     case Fails::beside_it:
         return fmt::format("it has no safety margin: with {}, {}", candidate.neighbour,
-                           missed(swept.wishes, candidate.measurement));
+                           missed(swept, candidate.measurement));
     case Fails::under_single_fault:
         return fmt::format(
             "{} of {} violate a condition ({}); use --without to exclude faults that your system "
@@ -144,6 +149,11 @@ std::vector<ChoiceLine> choice_lines(const Swept& swept) {
                                      costs_of(candidate.measurement), checks_of(candidate))});
         add_command(lines, swept, candidate);
     }
+    if (!choice.fit.empty())
+        if (const auto& promise = choice.fit.front().singles.broken_promise)
+            lines.push_back({"but", fmt::format("a single crash violates {} with every combination "
+                                                "that passed the other checks; 'explore' shows it",
+                                                *promise)});
     if (!choice.nearest) return lines;
     lines.push_back({"none", fmt::format("The nearest is {}: {}",
                                          joined_settings(swept, choice.nearest->combination),

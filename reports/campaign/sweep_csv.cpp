@@ -36,7 +36,11 @@ std::string sweep_csv(const Swept& swept) {
     for (const MeasureInfo& info : scenarios::measures())
         heading.push_back(std::string(info.name) +
                           (info.unit == MeasureInfo::Unit::time ? "_s" : ""));
-    for (const std::string& total : swept.per_message) heading.push_back(total + "_per_message");
+    // The occasional measures come last, so that released columns keep their positions.
+    const auto occasional = std::ranges::count_if(
+        scenarios::measures(), [](const MeasureInfo& info) { return is_occasional(info.measure); });
+    for (const std::string& total : swept.per_message)
+        heading.insert(heading.end() - occasional, total + "_per_message");
     std::string text = csv_row(heading);
     for (std::size_t at = 0; at < swept.table.size(); ++at) {
         const scenarios::Measurement& measured = swept.table[at];
@@ -52,7 +56,7 @@ std::string sweep_csv(const Swept& swept) {
             cells.push_back(plain_text(reading_of(measured, info.measure), info.unit));
         for (const std::string& total : swept.per_message) {
             const std::optional<double> value = total_per_message(measured, total);
-            cells.push_back(value ? fmt::format("{:.6f}", *value) : "");
+            cells.insert(cells.end() - occasional, value ? fmt::format("{:.6f}", *value) : "");
         }
         text += csv_row(cells);
     }

@@ -27,8 +27,7 @@ Json values_json(const scenarios::Grid& grid, std::size_t combination) {
     return values;
 }
 
-Json lag_json(const scenarios::Measurement& measured) {
-    const properties::LagCurve& curve = measured.strain.lag;
+Json lag_json(const scenarios::Measurement& measured, const properties::LagCurve& curve) {
     Json lag = {{"bucket_us", curve.bucket_width().count()},
                 {"peaks", json_list(curve.peaks(), [](std::uint64_t peak) { return peak; })}};
     if (measured.cut_short == 0) lag.add("at_end", curve.last());
@@ -43,7 +42,13 @@ Json row_json(const Swept& swept, std::size_t at) {
                 {"messages", measured.outcomes.messages},
                 {"interrupted", measured.strain.interrupted}};
     for (const MeasureInfo& info : scenarios::measures()) add_reading(row, measured, info);
-    row.add("lag", lag_json(measured));
+    row.add("lag", lag_json(measured, measured.strain.lag));
+    if (swept.shows_partitions) {
+        Json partitions = Json::object();
+        for (const auto& [name, curve] : measured.strain.partition_lags)
+            partitions.add(name, lag_json(measured, curve));
+        row.add("partition_lags", partitions);
+    }
     if (swept.per_message.empty()) return row;
     Json totals = Json::object();
     for (const std::string& total : swept.per_message)

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "reports/campaign/sweep_svg.h"
@@ -71,10 +72,9 @@ std::array<std::string_view, 8> lag_levels(Charset charset) {
     return {"_", ".", ":", "-", "=", "+", "*", "#"};
 }
 
-std::string sparkline(const scenarios::Measurement& measured, const LagPlot& plot,
-                      std::int64_t width, Charset charset) {
+std::string sparkline(const scenarios::Measurement& measured, const properties::LagCurve& curve,
+                      const LagPlot& plot, std::int64_t width, Charset charset) {
     const auto levels = lag_levels(charset);
-    const properties::LagCurve& curve = measured.strain.lag;
     std::string line;
     for (std::int64_t slice = 0; slice < width; ++slice) {
         const std::uint64_t lag = lag_in_slice(curve, plot, slice, width);
@@ -158,7 +158,8 @@ std::string lag_text(const Swept& swept, const LagPlot& plot, const Look& look) 
         row.reserve(axes.size() + 3);
         for (std::size_t axis = 0; axis < axes.size(); ++axis)
             row.push_back({axes[axis].values[positions[axis]], Tone::strong});
-        row.push_back({sparkline(measured, plot, static_cast<std::int64_t>(width), look.charset)});
+        row.push_back({sparkline(measured, measured.strain.lag, plot,
+                                 static_cast<std::int64_t>(width), look.charset)});
         row.push_back({grouped(measured.strain.backlog)});
         const scenarios::Reading drain = reading_of(measured, scenarios::Measure::drain);
         row.push_back({reading_text(drain, scenarios::MeasureInfo::Unit::time),
@@ -170,6 +171,45 @@ std::string lag_text(const Swept& swept, const LagPlot& plot, const Look& look) 
         fmt::format("lag over time ({}); {} is 1 to {}", lag_source(swept, plot),
                     fmt::join(levels, ""), counted(plot.peak, "message"));
     return paragraph("", "", 0, title, look) + table.render(look);
+}
+
+std::string partition_lag_text(const Swept& swept, const LagPlot& plot, const Look& look) {
+    const auto peak_of = [&](const properties::LagCurve& curve) {
+        return curve.peak_between(0s, plot.end);
+    };
+    const std::size_t width = sparkline_width(swept, plot, look);
+    const std::string start = lag_time_text(plot, 0s);
+    std::string text;
+    for (const std::size_t at : plot.combinations) {
+        const scenarios::Measurement& measured = swept.table[at];
+        const auto& lags = measured.strain.partition_lags;
+        if (lags.empty()) continue;
+        std::vector<std::string> names;
+        LagPlot scale = plot;
+        scale.peak = 1;
+        for (const auto& [name, curve] : lags) {
+            names.push_back(name);
+            scale.peak = std::max(scale.peak, peak_of(curve));
+        }
+        // `orders-2` comes before `orders-10`.
+        std::ranges::sort(names, {}, [](const std::string& name) {
+            return std::tuple(name.substr(0, name.rfind('-')), name.size(), name);
+        });
+        Columns table({Column{.gap = 0}, Column{}, Column{.align = Align::right}});
+        table.add({{"partition", Tone::faint},
+                   {start + right_aligned(lag_time_text(plot, plot.end), width - start.size()),
+                    Tone::faint},
+                   {"peak", Tone::faint}});
+        for (const std::string& name : names)
+            table.add({{name, Tone::strong},
+                       {sparkline(measured, lags.at(name), scale, static_cast<std::int64_t>(width),
+                                  look.charset)},
+                       {grouped(peak_of(lags.at(name)))}});
+        const std::string title =
+            fmt::format("lag of each partition with {}", fmt::join(swept.grid.settings(at), " "));
+        text += "\n" + paragraph("", "", 0, title, look) + table.render(look);
+    }
+    return text;
 }
 
 }  // namespace redeliver::reports

@@ -33,6 +33,8 @@ std::string lag_time_text(const LagPlot& plot, sim::Duration time);
 
 /// One line for each curve, with its peak and its drain time.
 std::string lag_text(const Swept& swept, const LagPlot& plot, const Look& look);
+/// For each curve of the plot, one line for each of its Kafka partitions.
+std::string partition_lag_text(const Swept& swept, const LagPlot& plot, const Look& look);
 /// SVG, with one line for each curve.
 std::string lag_picture(const Swept& swept, const LagPlot& plot);
 

@@ -39,12 +39,20 @@ bool is_partial(const Swept& swept) {
 
 /// The plot of the lag has the drain times, so the table needs them only where it does not.
 std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
-    const bool is_wanted =
-        std::ranges::count(swept.wishes, Measure::drain, &scenarios::Wish::measure) > 0;
-    const bool shows_drain = plot.is_worth_showing() ? !plot.shows_all() : is_wanted;
+    const auto is_wanted = [&](Measure measure) {
+        return std::ranges::count(swept.wishes, measure, &scenarios::Wish::measure) > 0;
+    };
+    const auto is_shown = [&](Measure measure) {
+        if (measure == Measure::drain)
+            return plot.is_worth_showing() ? !plot.shows_all() : is_wanted(measure);
+        return !is_occasional(measure) || is_wanted(measure) ||
+               std::ranges::any_of(swept.table, [&](const Measurement& each) {
+                   return reading_of(each, measure).amount > 0;
+               });
+    };
     std::vector<MeasureInfo> shown;
     for (const MeasureInfo& info : scenarios::measures())
-        if (info.measure != Measure::drain || shows_drain) shown.push_back(info);
+        if (is_shown(info.measure)) shown.push_back(info);
     return shown;
 }
 
@@ -72,6 +80,10 @@ std::vector<std::string> notes_of(const Swept& swept) {
             fmt::format("{} cut short, because the backlog grew faster than the workers could "
                         "process it; ? marks a value that could not be measured",
                         counted(cut_short, "trial was", "trials were")));
+    if (swept.shows_partitions && std::ranges::all_of(swept.table, [](const Measurement& each) {
+            return each.strain.partition_lags.empty();
+        }))
+        notes.emplace_back("--partitions shows nothing, because no message went through Kafka");
     if (interrupted == 0)
         notes.push_back(
             "no worker crashed with an unanswered message, so recovery was not measured; to add "
@@ -139,8 +151,9 @@ Tone reading_tone(const Reading& reading, Measure measure) {
 std::string overload_text(const scenarios::Grid& grid, std::size_t combination,
                           const scenarios::Overload& overload) {
     std::vector<std::string> settings = grid.settings(combination);
-    std::erase_if(settings, [](const std::string& each) {
-        return !scenarios::bears_on_load(std::string_view{each}.substr(0, each.find('=')));
+    std::erase_if(settings, [&](const std::string& each) {
+        return !scenarios::bears_on_load(grid.story(),
+                                         std::string_view{each}.substr(0, each.find('=')));
     });
     return fmt::format("{}{}{}{}; {}", fmt::join(settings, " "), settings.empty() ? "" : ": ",
                        overload.is_tried ? "" : "not tried, because ", load_text(overload.load),
@@ -213,6 +226,7 @@ std::string sweep_text(const Swept& swept, const Look& look) {
         std::ranges::any_of(swept.table, [](const Measurement& each) { return each.seeds > 0; });
     std::string text = has_rows ? table.render(look) : "";
     if (plot.is_worth_showing()) text += "\n" + lag_text(swept, plot, look);
+    if (swept.shows_partitions) text += partition_lag_text(swept, plot, look);
     std::string remarks;
     for (const std::string& note : has_rows ? notes_of(swept) : std::vector<std::string>{})
         remarks += paragraph("note", "note", note_indent, note, look);

@@ -28,10 +28,12 @@ std::string counted_event(const Trace& trace) {
 void derive_effects(Trace& trace) {
     const std::string event = counted_event(trace);
     for (TraceStep& step : trace.steps) {
-        // `Charged`, `row in payments`, or `row in payments (Charged)`.
+        // `Charged`, `row in payments`, `row in payments (Charged)`, or `call to card`.
         std::string_view what = step.what;
         if (constexpr std::string_view row = "row in "; what.starts_with(row))
             what.remove_prefix(what.ends_with(')') ? what.rfind('(') + 1 : row.size());
+        else if (constexpr std::string_view call = "call to "; what.starts_with(call))
+            what.remove_prefix(call.size());
         const bool is_counted = !event.empty() && letters_of(what) == event;
         if (step.kind == "ReplyStored" || step.kind == "TookEffect" ||
             ((step.kind == "Stored" || step.kind == "RowChanged") && is_counted))

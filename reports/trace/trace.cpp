@@ -210,7 +210,7 @@ TracePromise promise_of(const Trial& trial, const scenarios::PromiseVerdict& eac
     const properties::Verdict& verdict = each.verdict;
     TracePromise promise{
         .name = std::string(each.name),
-        .sentence = std::string(scenarios::sentence_of(each.name)),
+        .sentence = std::string(scenarios::sentence_of(trial.scenario, each.name)),
         .expected = std::string(document_word(scenarios::expected_of(trial.scenario, each.name))),
         .verdict = std::string(properties::text(verdict.holds)),
         .is_accused = false,

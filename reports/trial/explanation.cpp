@@ -150,7 +150,8 @@ std::string schedule_lines(const ExplainedCase& explained, const FaultNeed& need
 
 std::string variation_text(const Variation& variation) {
     std::string text =
-        fmt::format("--set {} (now {}", shell_word(variation.setting), variation.was);
+        fmt::format("--set {} ({}", shell_word(variation.setting),
+                    variation.says.empty() ? "now " + variation.was : variation.says);
     if (variation.still_breaks && *variation.still_breaks != variation.was)
         text += fmt::format(", still breaks with {}", *variation.still_breaks);
     text += ")";

@@ -62,14 +62,15 @@ void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, 
         text.insert(text.size() - 1, ", " + name);
 }
 
-std::string last_sentence(const Recording& recording, const scenarios::PromiseVerdict& broken) {
+std::string last_sentence(const Trial& trial, const scenarios::PromiseVerdict& broken) {
+    const Recording& recording = *trial.result.recording;
     const properties::Verdict& verdict = broken.verdict;
     const std::string subject = recording.text(verdict.subject);
     const std::string found =
         subject.empty() ? verdict.evidence : fmt::format("{} {}", subject, verdict.evidence);
     const bool is_owed = verdict.breach == properties::Breach::owed;
     return fmt::format("{} {}, which breaks {}: {}", is_owed ? "In the end" : "So", found,
-                       broken.name, scenarios::sentence_of(broken.name));
+                       broken.name, scenarios::sentence_of(trial.scenario, broken.name));
 }
 
 }  // namespace
@@ -115,7 +116,7 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
     }
     // What is owed in the end is so at any time after the last thing that happened to it.
     const sim::Instant at = all.empty() ? breach->at : std::max(breach->at, all.back().at);
-    all.push_back({verdict.step, at, last_sentence(recording, broken)});
+    all.push_back({verdict.step, at, last_sentence(trial, broken)});
     return all;
 }
 

@@ -225,8 +225,11 @@ std::string declared_members(const SystemKind& system) {
     for (const Setting& setting : system.settings(usual)) text += setting_lines(setting);
     text += "  },\n";
     StarterWriter writer(usual);
-    if (usual.workload.runs > 0)
-        for (const InCode& each : workload_in_code)
+    Scenario with_all = usual;
+    with_all.workload.poison = with_all.workload.flaky = 1;
+    const std::vector<std::string> ignored = system.ignored_keys(with_all);
+    for (const InCode& each : workload_in_code)
+        if (usual.workload.runs > 0 && std::ranges::count(ignored, each.path) == 0)
             writer.add(std::string(each.path), each.stands_for, "");
     writer.add(
         "faults.random",
@@ -241,6 +244,8 @@ std::string declared_members(const SystemKind& system) {
 }  // namespace
 
 std::string starter_story(const std::string& name, const SystemKind& system) {
+    if (!system.starter().empty())
+        return fmt::format("{{\n  \"name\": \"{}\",\n{}}}\n", name, system.starter());
     const std::string head = comment(
         "A story for redeliver. Each setting has the value that counts without "
         "its line, so that you need to keep only what you change. "

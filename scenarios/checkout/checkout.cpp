@@ -34,8 +34,12 @@ constexpr std::string_view tables = R"(
     CREATE TABLE inbox (order_id text, idempotency_key text PRIMARY KEY);
     CREATE TABLE order_status (order_id text PRIMARY KEY, status text, version bigint))";
 
-struct Reserved {};
-struct Released {};
+struct Reserved {
+    static constexpr std::string_view noun = "reservation";
+};
+struct Released {
+    static constexpr std::string_view noun = "release of its stock";
+};
 
 }  // namespace
 
@@ -57,6 +61,9 @@ Checkout::Checkout() : database(*this, tables) {
     if (settings.method == "outbox") actor("relay", [this] { run_relay(*this); });
     if (settings.method == "best_effort") actor("reconciler", [this] { run_reconciler(*this); });
     actor("stock", [this] { run_stock_service(*this); });
+    wait_for(settings.work_time.longest());
+    has_capacity(1, settings.work_time.mean(), "there is one stock service");
+    limits_attempts_to(40);  // RocketMQ gives up after 17 for each of an order's two events.
     add_promises();
 }
 
@@ -100,15 +107,16 @@ void Checkout::add_promises() {
     at_most_once<Released>();
     counts_as_accepted("orders");
     none_lost<Reserved>();
-    each_in_the_end("no_event_lost", "The stock service has every committed order and refund.",
-                    [this](MessageId order) -> std::optional<std::string> {
-                        for (const Comparison& each : comparisons())
-                            if (each.committed.contains(name_of(order)) &&
-                                !each.applied.contains(name_of(order)))
-                                return "is " + each.operation +
-                                       ", but the stock service lacks that event";
-                        return {};
-                    });
+    each_in_the_end(
+        "no_event_lost", "The stock service has every committed order and refund.",
+        [this](MessageId order) -> std::optional<std::string> {
+            for (const Comparison& each : comparisons())
+                if (each.committed.contains(name_of(order)) &&
+                    !each.applied.contains(name_of(order)))
+                    return "is " + each.operation + ", but the stock service lacks that event";
+            return {};
+        },
+        [this] { return !comparisons().front().committed.empty(); });
     each_in_the_end("no_phantom_event", "The stock service has only committed orders and refunds.",
                     [this](MessageId order) -> std::optional<std::string> {
                         for (const Comparison& each : comparisons())
@@ -140,12 +148,12 @@ const std::vector<Checkout::Comparison>& Checkout::comparisons() {
 Settings Checkout::read_settings() {
     constexpr std::int64_t shortest_interval = Duration{100ms}.count();
     Settings all;
-    all.method =
-        setting("method", "outbox",
-                {"commit_then_send", "send_then_commit", "outbox", "half_message",
-                 "kafka_transaction", "best_effort"},
-                {.says = "how the order service writes to its database and the broker",
-                 .mistakes = {"commit_then_send", "send_then_commit", "kafka_transaction"}});
+    all.method = setting("method", "outbox",
+                         {"commit_then_send", "send_then_commit", "outbox", "half_message",
+                          "kafka_transaction", "best_effort"},
+                         {.says = "how the order service writes to its database and the broker",
+                          .mistakes = {"commit_then_send", "send_then_commit", "kafka_transaction"},
+                          .without = "commit_then_send"});
     all.broker = setting("broker", "rocketmq", {"rocketmq", "kafka"},
                          {.says = "the broker between the two services",
                           // Moving to another broker is never suggested as a fix.
@@ -154,10 +162,13 @@ Settings Checkout::read_settings() {
                               {.says = "whether each order is refunded 100 ms after it is placed",
                                // Nor is a shop without refunds.
                                .mistakes = {"true", "false"}}) == "true";
-    all.transaction_time = setting("transaction_time", 10ms,
+    all.transaction_time = setting("transaction_time", sim::fixed(10ms),
                                    {.says = "how long the order's database transaction stays open",
                                     .least = Duration{1ms}.count(),
                                     .timer = About::Timer::no});
+    all.work_time = setting(
+        "work_time", sim::fixed(30ms),
+        {.says = "how long the stock service works on an event", .least = Duration{1ms}.count()});
     all.send_attempts =
         setting("send_attempts", 3,
                 {.says = "how often a send is tried, with 1 s in between", .most = 100});
@@ -186,7 +197,8 @@ Settings Checkout::read_settings() {
                 {"inbox", "none", "memory", "conditional_update", "conditional_update_or_retry",
                  "assignment", "versioned_assignment"},
                 {.says = "how the stock service makes an event idempotent",
-                 .mistakes = {"none", "memory", "conditional_update", "assignment"}});
+                 .mistakes = {"none", "memory", "conditional_update", "assignment"},
+                 .without = "none"});
     all.idempotency_key = setting("idempotency_key", "order_and_operation",
                                   {"order_and_operation", "order", "message_id"},
                                   {.says = "what identifies an event in the inbox and the filter",

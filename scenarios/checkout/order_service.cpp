@@ -74,6 +74,7 @@ public:
         while (const auto order = system_.next_arrival()) {
             if (!system_.requested.insert(order->id).second) continue;
             is_declined_ = order->content == model::Content::poison;
+            if (is_declined_) system_.declined.insert(order->id);
             if (!write({order->id, placed}) || !system_.settings.has_refunds) continue;
             System::sleep_for(100ms);
             write({order->id, refunded});
@@ -135,7 +136,8 @@ private:
         if (is_ok && method_ == "outbox")
             is_ok = succeeded(database_.query("INSERT INTO outbox VALUES ($1, $2, $3)",
                                               {order, operation.name, operation.version}));
-        if (is_ok) System::sleep_for(system_.settings.transaction_time);
+        if (is_ok)
+            System::sleep_for(system_.time_for(event.order, system_.settings.transaction_time));
         if (!is_ok || is_declined_) {
             database_.query("ROLLBACK");
             return TransactionState::rollback;

@@ -81,8 +81,7 @@ public:
             return true;
         }
         // With SETNX, a crash during this work leaves the key in Redis and nothing in the database.
-        System::sleep_for(work_time);
-        const Result result = apply(event, key);
+        const Result result = work_on(event.order) ? apply(event, key) : Result::failed;
         if (result == Result::failed) {
             if (settings_.filter == "setnx") redis_->del(key);
             return false;
@@ -96,12 +95,19 @@ public:
     }
 
 private:
-    static constexpr Duration work_time = 30ms;
     static constexpr Duration key_expiry = 24h;
     static constexpr std::string_view insert_key =
         "INSERT INTO inbox VALUES ($1, $2) ON CONFLICT DO NOTHING";
     static constexpr std::string_view insert_status =
         "INSERT INTO order_status VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+
+    /// Ordinary work has no steps, because cases that users have saved have none.
+    bool work_on(MessageId order) {
+        if (!system_.is_ordinary(order) && !system_.declined.contains(order))
+            return system_.work_or_fail(order, settings_.work_time);
+        System::sleep_for(system_.time_for(order, settings_.work_time));
+        return true;
+    }
 
     std::string key_of(const Event& event, std::uint64_t message_id) {
         const std::string order = system_.name_of(event.order);

@@ -53,7 +53,8 @@ struct Settings {
     std::string method;
     std::string broker;
     bool has_refunds = false;
-    Duration transaction_time{};
+    Distribution transaction_time;
+    Distribution work_time;
     int send_attempts = 0;
     Duration relay_interval{};
     Duration reconcile_interval{};
@@ -91,6 +92,8 @@ public:
 
     /// The orders that customers have asked for. They do not ask again after a crash.
     std::set<MessageId> requested;
+    /// The workload's poison. It fails in the order service, and not in the stock service.
+    std::set<MessageId> declined;
 
     const Counter checks = total("checks");
     const Counter reconciled = total("reconciled");

@@ -43,6 +43,7 @@ struct Due {
 };
 struct Done {
     static constexpr std::string_view sentence = "{who} completes {message}";
+    static constexpr std::string_view noun = "completion";
     std::int64_t late_ms;
 };
 
@@ -51,6 +52,13 @@ sim::Instant instant_of(sim::WallTime time) { return sim::at(time - sim::wall_st
 About length_of(std::string_view says, Duration least, Duration most,
                 About::Timer timer = About::Timer::no) {
     return {.says = says, .least = least.count(), .most = most.count(), .timer = timer};
+}
+
+/// A duration that is never suggested as a fix.
+About given(std::string_view says, Duration least, About::Role role = About::Role::load) {
+    About about = length_of(says, least, 24h);
+    about.role = role;
+    return about;
 }
 
 }  // namespace
@@ -83,7 +91,7 @@ private:
     void run_shop();
     const Task& accept(const Arrival& arrival);
     void run_customer(sim::Process& self, Entry& entry);
-    void run_task(MessageId id);
+    bool run_task(MessageId id);
 
     const model::PartInfo& info() const override {
         static constexpr model::PartInfo part{.name = "tasks"};
@@ -100,7 +108,7 @@ private:
 
     Settings settings_ = read_settings();
     std::unique_ptr<Mechanism> mechanism_ =
-        make_mechanism({*this, settings_, [this](MessageId id) { run_task(id); }});
+        make_mechanism({*this, settings_, [this](MessageId id) { return run_task(id); }});
     /// No fault is injected into this node, so it has the exact time.
     sim::NodeId customer_ = add_node(*this, {.name = "customer"}, model::Role::user);
     std::map<MessageId, Entry> entries_;
@@ -118,7 +126,10 @@ Delays::Delays() {
     workload("task-", "shop", [this] { run_shop(); });
     if (settings_.mechanism != "wheel")
         actors("worker", settings_.workers, [this](int) { mechanism_->work(); });
-    wait_for(settings_.work_time);
+    wait_for(settings_.work_time.longest());
+    if (settings_.mechanism != "wheel")
+        has_capacity(settings_.workers, settings_.work_time.mean(), "workers");
+    limits_attempts_to(30);  // RocketMQ gives up after 17, and the others never do.
     delays_work_by(std::max(settings_.cancel_after, settings_.remind_after) +
                    settings_.max_lateness);
     world().recorder().add_sink(*this, sim::kinds_of<sim::Sent>);
@@ -174,23 +185,24 @@ void Delays::run_customer(sim::Process& self, Entry& entry) {
     record(entry.task.id, Due{});
 }
 
-void Delays::run_task(MessageId id) {
-    work(id, settings_.work_time);
+bool Delays::run_task(MessageId id) {
+    if (!work_or_fail(id, settings_.work_time)) return false;
     Entry& entry = entries_.at(id);
     const bool was_done = std::exchange(entry.is_done, true);
     if (!was_done) --undone_;
-    if (was_done && settings_.deduplicates) return;
+    if (was_done && settings_.deduplicates) return true;
     // A delayed message cannot be taken back, so the task must look whether the order is paid.
     (entry.use == Use::reminder ? reminded_ : entry.is_paid ? already_paid_ : cancelled_).add();
     const auto late =
         std::chrono::floor<std::chrono::milliseconds>(world().now() - instant_of(entry.task.due));
     if (!was_done && late > 0ms) late_ms_.add(static_cast<std::uint64_t>(late.count()));
     record(id, Done{late.count()});
+    return true;
 }
 
 bool Delays::flag(std::string_view name, std::string_view says) {
-    return setting(name, "true", {"true", "false"}, {.says = says, .mistakes = {"false"}}) ==
-           "true";
+    return setting(name, "true", {"true", "false"},
+                   {.says = says, .mistakes = {"false"}, .without = "false"}) == "true";
 }
 
 Settings Delays::read_settings() {
@@ -201,14 +213,15 @@ Settings Delays::read_settings() {
         {.says = "what keeps a task until it is due",
          // Moving to another server is never suggested as a fix.
          .mistakes = {"rocketmq_levels", "rocketmq_timer", "rabbitmq", "redis", "table", "wheel"}});
-    all.cancel_after = setting("cancel_after", 30min,
-                               length_of("the time that a customer has to pay an order", 1s, 24h));
-    all.remind_after =
-        setting("remind_after", 47min, length_of("the delay of a reminder", 1s, 24h));
+    all.cancel_after =
+        setting("cancel_after", 30min, given("the time that a customer has to pay an order", 1s));
+    all.remind_after = setting("remind_after", 47min, given("the delay of a reminder", 1s));
     all.max_lateness =
-        setting("max_lateness", 5min, length_of("how late a task may be done", 1ms, 24h));
+        setting("max_lateness", 5min,
+                given("how late a task may be done", 1ms, About::Role::limit_of_promise));
     all.workers = setting("workers", 2, {.says = "how many workers there are", .most = 100});
-    all.work_time = setting("work_time", 10ms, length_of("how long a task takes", 1ms, 10min));
+    all.work_time =
+        setting("work_time", sim::fixed(10ms), length_of("how long a task takes", 1ms, 10min));
     all.deduplicates = flag("deduplication", "whether a task that runs again has no second effect");
 
     all.checks_due_time = flag(

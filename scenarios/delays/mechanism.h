@@ -18,7 +18,7 @@ struct Settings {
     Duration remind_after{};
     Duration max_lateness{};
     int workers = 0;
-    Duration work_time{};
+    Distribution work_time;
     bool deduplicates = false;
 
     // RocketMQ and RabbitMQ
@@ -49,8 +49,8 @@ struct Task {
 struct Application {
     System& system;
     const Settings& settings;
-    /// Does the work of a task, and blocks until it is done.
-    std::function<void(MessageId)> run;
+    /// Does the work of a task, and blocks until it is over. Returns false if it has failed.
+    std::function<bool(MessageId)> run;
 };
 
 /// Keeps tasks until they are due, and then runs them.

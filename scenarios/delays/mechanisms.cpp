@@ -62,11 +62,11 @@ void sleep_until_next_poll(Duration period) {
 }
 
 /// A broker delivers by its own clock and precision, so a message carries its due time.
-void run_message(const Application& app, MessageId task, const std::string& body) {
+bool run_message(const Application& app, MessageId task, const std::string& body) {
     app.system.decided("check_due_time", task);
     const Duration left = WallTime{Duration{std::stoll(body)}} - System::now();
     if (app.settings.checks_due_time && left > 0s) System::sleep_for(left);
-    app.run(task);
+    return app.run(task);
 }
 
 bool insert(const Application& app, DatabaseClient& client, const Task& task) {
@@ -96,8 +96,7 @@ public:
 
     void work() override {
         broker_.consumer({.group = "workers"}).listen([this](const rocketmq::Received& message) {
-            run_message(app_, message.message, message.body);
-            return true;
+            return run_message(app_, message.message, message.body);
         });
     }
 
@@ -132,8 +131,12 @@ public:
             rabbitmq::Channel channel = broker_.channel();
             channel.consume({.queue = "due", .prefetch = 1});
             while (const auto message = channel.next()) {
-                run_message(app_, message->message, message->body);
-                channel.ack(*message);
+                if (run_message(app_, message->message, message->body)) {
+                    channel.ack(*message);
+                    continue;
+                }
+                System::sleep_for(1s);
+                channel.nack(*message, rabbitmq::Settlement::requeue);
             }
             System::sleep_for(1s);
         }
@@ -202,8 +205,7 @@ private:
         }
         app_.system.decided("claim", task);
         app_.system.record(task, Claimed{});
-        app_.run(task);
-        if (has_lease) client.zrem("tasks", name);
+        if (app_.run(task) && has_lease) client.zrem("tasks", name);
         return true;
     }
 
@@ -223,7 +225,8 @@ public:
 
     void work() override {
         // A SELECT may have to wait for the work of another poller.
-        DatabaseClient client = database_.client(app_.settings.work_time + 1s);
+        DatabaseClient client =
+            database_.client(app_.system.longest_work(app_.settings.work_time) + 1s);
         while (true) {
             const bool has_run = succeeded(client.query("BEGIN")) && poll(client);
             client.query(has_run ? "COMMIT" : "ROLLBACK");
@@ -243,8 +246,7 @@ private:
             app_.system.record(task, SelectWaited{took / 1ms});
         else
             app_.system.record(task, Selected{});
-        app_.run(task);
-        return erase(app_, client, task);
+        return app_.run(task) && erase(app_, client, task);
     }
 
     std::string lock_clause() const {
@@ -343,7 +345,7 @@ private:
             return app_.system.record(timer.task, Event{place->level, place->slot});
         // The work gets a thread of its own, so that it does not hold up the wheel.
         System::spawn([this, task = timer.task] {
-            app_.run(task);
+            while (!app_.run(task)) System::sleep_for(1s);
             DatabaseClient client = database_.client();
             while (app_.settings.rebuilds && !erase(app_, client, task)) System::sleep_for(1s);
         });

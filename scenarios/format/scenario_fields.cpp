@@ -27,6 +27,16 @@ Vocabulary rare_path_names(const SystemKind& system) {
 
 Vocabulary system_pointers(const SystemKind& system) {
     Scenario defaults;
+    if (&system != built_in_systems().front()) {
+        defaults.kind = &system;
+        std::vector<std::string> pointers;
+        for (const Setting& setting : system.settings(defaults)) {
+            std::string path = setting.path;
+            if (system.nests_settings()) std::ranges::replace(path, '.', '/');
+            pointers.push_back("/system/" + path);
+        }
+        return {"value of the system", std::move(pointers)};
+    }
     Writer writer;
     system.fields(writer, defaults);
     std::vector<std::string> words;
@@ -158,7 +168,9 @@ void system_fields(Fields& in, Scenario& scenario) {
                       fmt::format("found \"{}\", a system that is not part of this program: "
                                   "the program that wrote the file knows it",
                                   printable(name, 60)));
-        scenario.kind = found == built_in_systems().front() ? nullptr : found;
+        // Each pipeline is a kind of its own, and they all have the same name.
+        if (name != system_of(scenario).name())
+            scenario.kind = found == built_in_systems().front() ? nullptr : found;
     }
     system_of(scenario).fields(in, scenario);
 }

@@ -12,6 +12,7 @@
 #include "scenarios/json/pointer.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/story/node_names.h"
+#include "scenarios/story/system_kind.h"
 #include "sim/fault_table.h"
 
 namespace redeliver::scenarios {
@@ -60,14 +61,13 @@ std::vector<std::string_view> keys_in(const Value& object) {
     return keys;
 }
 
-/// Paths begin at `/system` or at the outermost object. The settings of a redeliver::System are not
-/// nested, so a dot in their path is part of the name.
+/// Paths begin at `/system` or at the outermost object. If the system's settings are flat, a dot in
+/// their path is part of the name.
 std::vector<std::string_view> absolute_keys(std::string_view path, const Value& scenario,
-                                            const std::string& file) {
+                                            bool is_flat, const std::string& file) {
     constexpr std::string_view system_prefix = "system.";
     std::vector<std::string_view> keys = keys_of(path, file);
     const Value& system = *scenario.find("system");
-    const bool is_flat = system.find("kind") != nullptr;
     if (is_flat && keys.size() > 1 && system.find(path) != nullptr) return {"system", path};
     if (is_flat && path.starts_with(system_prefix))
         return {"system", path.substr(system_prefix.size())};
@@ -150,11 +150,12 @@ void apply_setting(Scenario& scenario, std::string_view setting) {
         had.faults.absent.insert(had.faults.absent.end(), nodes.begin(), nodes.end());
     }
     Value whole = written(had);
-    const std::vector<std::string_view> keys =
-        absolute_keys(setting.substr(0, equals), whole, file);
+    const std::vector<std::string_view> keys = absolute_keys(
+        setting.substr(0, equals), whole, !system_of(scenario).nests_settings(), file);
     Value value = value_of(setting.substr(equals + 1), file);
     forget_lines(value);
-    if (actor_name_at(keys, scenario.system) != nullptr && value.kind == Value::Kind::text)
+    if (scenario.kind == nullptr && actor_name_at(keys, scenario.system) != nullptr &&
+        value.kind == Value::Kind::text)
         whole = written(renamed(had, keys, value.text));
     Value* changed = &whole;
     for (const std::string_view key : keys) changed = &child(*changed, key);

@@ -88,15 +88,25 @@ void replace(Value& object, std::string_view key, Value content) {
     object.children.push_back(std::move(content));
 }
 
+/// Any duration of a system may be one that was measured.
+void take_in_durations(Value& value, const FileReader& read) {
+    if (table_at(value, "") == nullptr) {
+        for (Value& child : value.children) take_in_durations(child, read);
+        return;
+    }
+    const TableOf table(value, read, tables::Csv::any_number);
+    replace(value, "histogram", histogram_of(lengths_in(table.table, table.column, table.path)));
+}
+
 }  // namespace
 
 void take_in_tables(Value& story, const FileReader& read) {
-    for (const char* const pointer : {"/system/worker/work_time", "/system/network/latency"})
-        if (Value* const object = table_at(story, pointer)) {
-            const TableOf table(*object, read, tables::Csv::any_number);
-            replace(*object, "histogram",
-                    histogram_of(lengths_in(table.table, table.column, table.path)));
-        }
+    for (Value& member : story.children)
+        if (member.key == "system")
+            for (Value& setting : member.children)
+                // In a pipeline, `tables` and `promises` map names that users choose to texts.
+                if (setting.key != "tables" && setting.key != "promises")
+                    take_in_durations(setting, read);
     if (Value* const object = table_at(story, "/workload/arrivals")) {
         const TableOf table(*object, read, max_arrivals);
         replace(

@@ -92,6 +92,11 @@ void messages_fields(Fields& in, std::vector<Message>& listed, const System& sys
 void workload_fields(Fields& in, Workload& workload, const System& system) {
     in.number("runs", workload.runs, {0, max_runs});
     in.number("sessions", workload.sessions, {1, max_messages});
+    // It is written only if it is set, so that earlier builds can read all other stories.
+    if (in.has("hot_session_percent", workload.hot_session_percent > 0
+                                          ? Fields::Presence::present
+                                          : Fields::Presence::absent) == Fields::Presence::present)
+        in.number("hot_session_percent", workload.hot_session_percent, {0, 100});
     in.duration("span", workload.span);
     in.number("poison", workload.poison, messages);
     in.number("killers", workload.killers, messages);

@@ -36,9 +36,10 @@ public:
     void require(std::initializer_list<std::string_view>) override {}
     void reject(std::string_view, const std::string&) override {}
 
-private:
+    /// Appends a member that is JSON already.
     void add(std::string_view key, Value value);
 
+private:
     Value object_ = object_value();
 };
 

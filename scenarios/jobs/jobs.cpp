@@ -2,6 +2,7 @@
 
 #include "scenarios/jobs/jobs.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -23,15 +24,21 @@ struct Attempt {
 };
 struct Done {
     static constexpr std::string_view sentence = "{who} stores the result of {message}";
+    static constexpr std::string_view noun = "result";
 };
 
 /// More than RabbitMQ's default limit allows.
 constexpr std::uint32_t most_attempts = 25;
-/// Then somebody fixes the bug that a poison job meets. Otherwise some trials would never end.
-constexpr std::uint32_t attempts_until_fix = 30;
+/// Without a limit in the settings, a job that gets this many is retried without end.
+constexpr int endless_attempts = 30;
 
 About length_of(std::string_view says, std::int64_t least) {
     return {.says = says, .least = least, .timer = About::Timer::no};
+}
+
+/// The same for a duration that describes the situation, and is never suggested as a fix.
+About given(std::string_view says) {
+    return {.says = says, .least = 0, .timer = About::Timer::no, .role = About::Role::load};
 }
 
 }  // namespace
@@ -45,8 +52,13 @@ std::span<const scenarios::EmbeddedFile> Jobs::stories() {
 Jobs::Jobs() {
     workload("job-", "sender", [this] { run_sender(); });
     actors("worker", settings_.workers, [this](int number) { run_worker(number); });
-    wait_for(settings_.bind_after + settings_.work_time + settings_.first_attempt_time +
-             broker_->longest_wait());
+    wait_for(settings_.bind_after + settings_.work_time.longest() +
+             settings_.first_attempt_time.longest() + broker_->longest_wait());
+    limits_attempts_to(
+        std::max({endless_attempts, settings_.max_receive_count, settings_.max_reconsume_times + 1,
+                  settings_.max_redeliver_count + 1}));
+    has_capacity(settings_.workers * (settings_.is_concurrent ? settings_.batch : 1),
+                 settings_.work_time.mean(), "workers");
 
     at_most_once<Done>();
     none_lost<Done>();
@@ -59,9 +71,10 @@ Jobs::Jobs() {
                           if (event.number <= most_attempts) return {};
                           return "has attempt " + std::to_string(event.number);
                       });
-    each_in_the_end("newest_result_stays",
-                    "Each key ends with the result of its newest finished job.",
-                    [this](MessageId id) { return find_overwrite(id); });
+    each_in_the_end(
+        "newest_result_stays", "Each key ends with the result of its newest finished job.",
+        [this](MessageId id) { return find_overwrite(id); },
+        [this] { return !last_results_.empty(); });
 }
 
 void Jobs::run_sender() {
@@ -69,6 +82,7 @@ void Jobs::run_sender() {
     while (const auto job = next_arrival()) {
         jobs_[job->id].arrival = *job;
         while (!send(*job)) sleep_for(1s);
+        record_accepted(job->id);
     }
 }
 
@@ -107,19 +121,13 @@ void Jobs::handle(const Delivery& delivery) {
 }
 
 bool Jobs::attempt(Job& job) {
-    using model::Content;
     const Arrival& arrival = job.arrival;
     const std::uint32_t number = ++job.attempts;
     attempts_.add();
     record(arrival.id, Attempt{number});
-    const std::uint32_t failures =
-        arrival.content == Content::flaky ? arrival.failures : attempts_until_fix;
-    const bool fails = arrival.content != Content::healthy && number <= failures;
-    const bool is_slow = arrival.number == 1 && number == 1 && settings_.first_attempt_time > 0s;
-    work(arrival.id, is_slow ? settings_.first_attempt_time : settings_.work_time,
-         fails ? model::WorkResult::failed : model::WorkResult::succeeded);
-    if (fails && arrival.content == Content::killer) crash();
-    return !fails;
+    const bool is_slow =
+        arrival.number == 1 && number == 1 && settings_.first_attempt_time.longest() > 0s;
+    return work_or_fail(arrival.id, is_slow ? settings_.first_attempt_time : settings_.work_time);
 }
 
 std::optional<std::string> Jobs::find_overwrite(MessageId id) const {
@@ -153,13 +161,15 @@ Settings Jobs::read_settings() {
                  .least = Duration{1s}.count(),
                  .most = Duration{12h}.count(),
                  .timer = About::Timer::threshold});
-    all.work_time = setting("work_time", 100ms, length_of("how long an attempt takes", 1000));
+    all.work_time =
+        setting("work_time", sim::fixed(100ms), length_of("how long an attempt takes", 1000));
     all.first_attempt_time =
-        setting("first_attempt_time", 0s,
+        setting("first_attempt_time", sim::fixed(0s),
                 length_of("how long the first attempt at job-1 takes; 0 means work_time", 0));
-    all.deduplicates =
-        flag("deduplication", true,
-             {.says = "whether a job's result is stored only once", .mistakes = {"false"}});
+    all.deduplicates = flag("deduplication", true,
+                            {.says = "whether a job's result is stored only once",
+                             .mistakes = {"false"},
+                             .without = "false"});
 
     all.ack =
         setting("ack", "after_work", {"after_work", "auto", "multiple", "cumulative"},
@@ -169,15 +179,17 @@ Settings Jobs::read_settings() {
     all.is_concurrent = flag("concurrent", false,
                              {.says = "RabbitMQ: whether each delivery gets a thread of its own"});
     all.requeues = flag("requeue", true, {.says = "RabbitMQ: whether basic.nack requeues the job"});
-    all.confirms =
-        flag("confirms", true,
-             {.says = "RabbitMQ: whether the sender waits for confirms", .mistakes = {"false"}});
-    all.is_mandatory = flag(
-        "mandatory", true,
-        {.says = "RabbitMQ: whether the broker returns an unroutable job", .mistakes = {"false"}});
+    all.confirms = flag("confirms", true,
+                        {.says = "RabbitMQ: whether the sender waits for confirms",
+                         .mistakes = {"false"},
+                         .without = "false"});
+    all.is_mandatory = flag("mandatory", true,
+                            {.says = "RabbitMQ: whether the broker returns an unroutable job",
+                             .mistakes = {"false"},
+                             .without = "false"});
     all.bind_after =
         setting("bind_after", 0s,
-                length_of("RabbitMQ: the workers start so late, and only then bind the queue", 0));
+                given("RabbitMQ: the workers start so late, and only then bind the queue"));
     all.is_quorum =
         setting("x-queue-type", "quorum", {"quorum", "classic"},
                 {.says = "RabbitMQ: only a quorum queue has a delivery limit"}) == "quorum";
@@ -210,10 +222,11 @@ void Jobs::read_rocketmq_settings(Settings& all) {
     all.flushes_synchronously =
         setting("flushDiskType", "SYNC_FLUSH", {"SYNC_FLUSH", "ASYNC_FLUSH"},
                 {.says = "RocketMQ: whether the broker flushes a job before it answers the sender",
-                 .mistakes = {"ASYNC_FLUSH"}}) == "SYNC_FLUSH";
+                 .mistakes = {"ASYNC_FLUSH"},
+                 .without = "ASYNC_FLUSH"}) == "SYNC_FLUSH";
     all.disk_stall =
         setting("disk_stall", 0s,
-                length_of("RocketMQ: nothing is flushed for this time after the first write", 0));
+                given("RocketMQ: nothing is flushed for this time after the first write"));
     all.checks_send_status =
         flag("check_send_status", true,
              {.says = "RocketMQ: whether the sender sends a job again after FLUSH_DISK_TIMEOUT",
@@ -238,7 +251,8 @@ void Jobs::read_pulsar_settings(Settings& all) {
     all.has_ack_timeout =
         flag("ack_timeout", true,
              {.says = "Pulsar: whether the client gives a job back after the timeout",
-              .mistakes = {"false"}});
+              .mistakes = {"false"},
+              .without = "false"});
     all.negative_ack_delay = setting(
         "negativeAckRedeliveryDelay", 1min,
         length_of("Pulsar: the time from a negative acknowledgement to the redelivery", 1000));
@@ -258,8 +272,8 @@ void Jobs::read_pulsar_settings(Settings& all) {
         setting("dead_letter_subscription", "declared", {"declared", "missing"},
                 {.says = "Pulsar: whether the dead-letter topic has a subscription",
                  .mistakes = {"missing"}}) == "declared";
-    all.deliver_after = setting("deliverAfter", 0s,
-                                length_of("Pulsar: the sender delays each job by this time", 0));
+    all.deliver_after =
+        setting("deliverAfter", 0s, given("Pulsar: the sender delays each job by this time"));
 
     if (all.ack == "cumulative" && !(is_pulsar && (all.subscription_type == "exclusive" ||
                                                    all.subscription_type == "failover")))

@@ -49,8 +49,8 @@ struct Settings {
     int workers = 0;
     int batch = 0;
     Duration timeout{};
-    Duration work_time{};
-    Duration first_attempt_time{};
+    Distribution work_time;
+    Distribution first_attempt_time;
     bool deduplicates = false;
     std::string ack;
 

@@ -172,4 +172,28 @@ std::string print(const Value& value) {
     return printer.take();
 }
 
+namespace {
+
+std::string on_one_line(const Value& value) {
+    const bool is_object = value.kind == Value::Kind::object;
+    if (!is_object && value.kind != Value::Kind::list) {
+        std::string text = print(value);
+        text.pop_back();
+        return text;
+    }
+    std::string text = is_object ? "{" : "[";
+    for (const Value& child : value.children) {
+        if (text.size() > 1) text += ',';
+        if (is_object) text += on_one_line(text_value(child.key)) + ':';
+        text += on_one_line(child);
+    }
+    return text + (is_object ? '}' : ']');
+}
+
+}  // namespace
+
+std::string setting_text(const Value& value) {
+    return value.kind == Value::Kind::text ? value.text : on_one_line(value);
+}
+
 }  // namespace redeliver::scenarios::json

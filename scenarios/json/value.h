@@ -38,4 +38,7 @@ std::string describe(const Value& value);
 /// line end after the last line.
 std::string print(const Value& value);
 
+/// As `--set` takes it: a text without its quotes, and anything else as JSON on one line.
+std::string setting_text(const Value& value);
+
 }  // namespace redeliver::scenarios::json

@@ -48,6 +48,10 @@ embed_files(redeliver_orders FUNCTION embedded_order_stories FOLDER stories FILE
     outage-pauses-partitions.json
     producers-upgraded-first.json
     consumers-upgraded-first.json
+    new-field-without-default.json
+    registry-refuses-new-field.json
+    field-changes-its-meaning.json
+    new-field-with-default.json
     dead-letter-replay.json
     five-in-flight-reorder.json
     idempotence-keeps-order.json
@@ -71,6 +75,8 @@ embed_files(redeliver_orders FUNCTION embedded_order_stories FOLDER stories FILE
     clean-election.json
     truncation-by-high-watermark.json
     truncation-by-leader-epoch.json
+    replicas-diverge.json
+    replicas-agree-by-epoch.json
     last-replica-standing.json
     eligible-leader-replicas.json
     failed-send-is-delivered.json

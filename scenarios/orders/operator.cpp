@@ -56,7 +56,9 @@ void add_partitions(Orders& system) {
         do System::sleep_for(1s);
         while (system.kafka.lag(std::string(payment_group), orders_topic) > 0);
     }
-    const std::int32_t total = 2 * system.cluster.topics.front().partitions;
+    const std::int32_t total = system.partitions_after > 0
+                                   ? system.partitions_after
+                                   : 2 * system.cluster.topics.front().partitions;
     while (system.kafka.create_partitions(orders_topic, total) != kafka::Error::none)
         System::sleep_for(1s);
     // The order service gets a new producer, so it uses the new partitions before consumers do.

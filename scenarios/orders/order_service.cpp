@@ -68,7 +68,7 @@ private:
             if (stored.arrived() && stored->ok()) break;
             System::sleep_for(500ms);
         }
-        system_.history(arrival.number).is_confirmed = true;
+        system_.confirm(arrival.number);
         has_rows_ = true;
         relay_.wake_one();
     }
@@ -76,10 +76,12 @@ private:
     void send(std::uint32_t number) {
         const auto on_result = [this, number](const kafka::SendResult& result) {
             Orders::History& known = system_.history(number);
+            // Kafka's producer reports a send that succeeds as accepted.
             if (result.ok()) {
                 known.is_confirmed = true;
                 return;
             }
+            system_.has_failed_send = true;
             system_.decided("on_send_failure", known.arrival.id);
             if (system_.on_send_failure == OnSendFailure::give_up)
                 known.is_rejected = true;

@@ -8,6 +8,8 @@
 #include <chrono>
 #include <optional>
 
+#include "model/kafka/part/message_tracker.h"
+
 namespace redeliver::scenarios {
 std::span<const EmbeddedFile> embedded_order_stories();
 }
@@ -50,7 +52,16 @@ Orders::Orders()
     if (operation != Operation::none) {
         actor("operator", [this] { run_operator(*this); });
     }
-    wait_for(std::max(first_retry_delay, second_retry_delay));
+    if (schema_rollout != Rollout::none && !is_registered()) schema_refused_.add();
+    wait_for(std::max({first_retry_delay, second_retry_delay, 2 * work_time.longest()}));
+    // A parked order is tried again until the earlier ones of its customer are done.
+    if (on_failure != OnFailure::park_key) limits_attempts_to(10);
+    const int readers = std::min(consumers, cluster.topics.front().partitions);
+    const int each = handling == Handling::batch        ? consumer.max_poll_records
+                     : handling == Handling::one_by_one ? 1
+                                                        : threads;
+    has_capacity(readers * std::min(each, 1'000'000), work_time.mean(),
+                 readers < consumers ? "num.partitions" : "consumers");
     add_promises();
 }
 
@@ -88,40 +99,63 @@ void Orders::add_promises() {
                           if ((std::exchange(started, started | bit) & bit) == 0) return {};
                           return "is handled again";
                       });
-    in_the_end("p99_under_2s", "Of the orders that never fail, 99 % are paid within 2 s.",
-               [this]() -> Found {
-                   const auto healthy = static_cast<std::uint64_t>(
-                       std::ranges::count_if(histories_, [](const History& each) {
-                           return each.arrival.number != 0 &&
-                                  each.arrival.content == model::Content::healthy;
-                       }));
-                   if (100 * paid_in_time_ >= 99 * healthy) return {};
-                   return fmt::format("{} of {} orders were not paid within 2 s",
-                                      healthy - paid_in_time_, healthy);
-               });
+    const auto healthy = [this] {
+        return static_cast<std::uint64_t>(
+            std::ranges::count_if(histories_, [](const History& each) {
+                return each.arrival.number != 0 && each.arrival.content == model::Content::healthy;
+            }));
+    };
+    in_the_end(
+        "p99_under_2s", "Of the orders that never fail, 99 % are paid within 2 s.",
+        [this, healthy]() -> Found {
+            if (100 * paid_in_time_ >= 99 * healthy()) return {};
+            return fmt::format("{} of {} orders were not paid within 2 s",
+                               healthy() - paid_in_time_, healthy());
+        },
+        [healthy] { return healthy() > 0; });
     const auto find = [this](const auto& is_wrong, std::string_view what) -> Found {
         const auto wrong = std::ranges::find_if(histories_, is_wrong);
         if (wrong == histories_.end()) return {};
         return fmt::format("{} {}", name_of(wrong->arrival.id), what);
     };
-    in_the_end("rejected_orders_are_not_paid",
-               "No order is paid after its customer was told that it failed.", [find] {
-                   return find([](const History& each) { return each.is_rejected && each.is_paid; },
-                               "was reported as failed, and was paid");
-               });
-    in_the_end("paid_orders_are_shipped",
-               "The second group, if there is one, ships every paid order.",
-               [this, find]() -> Found {
-                   if (shipping_consumers == 0) return {};
-                   std::set<std::string, std::less<>> shipped;
-                   const SqlAnswer rows = database.committed("shipments");
-                   for (const auto& row : rows.rows) shipped.emplace(row.front().text());
-                   return find(
-                       [&](const History& each) {
-                           return each.is_paid && !shipped.contains(name_of(each.arrival.id));
-                       },
-                       "was paid, and was not shipped");
-               });
+    in_the_end(
+        "rejected_orders_are_not_paid",
+        "No order is paid after its customer was told that it failed.",
+        [find] {
+            return find([](const History& each) { return each.is_rejected && each.is_paid; },
+                        "was reported as failed, and was paid");
+        },
+        [this] { return has_failed_send; });
+    in_the_end(
+        "paid_orders_are_shipped", "The second group, if there is one, ships every paid order.",
+        [this, find]() -> Found {
+            if (shipping_consumers == 0) return {};
+            std::set<std::string, std::less<>> shipped;
+            const SqlAnswer rows = database.committed("shipments");
+            for (const auto& row : rows.rows) shipped.emplace(row.front().text());
+            return find(
+                [&](const History& each) {
+                    return each.is_paid && !shipped.contains(name_of(each.arrival.id));
+                },
+                "was paid, and was not shipped");
+        },
+        [this] {
+            return shipping_consumers > 0 && std::ranges::any_of(histories_, &History::is_paid);
+        });
+    at_every<Decoded>(
+        "amounts_are_right", "No consumer reads an amount in the wrong unit.",
+        [this](const Decoded& event) -> Found {
+            if (schema_change != SchemaChange::changed_meaning || event.written_as == event.read_as)
+                return {};
+            return fmt::format(
+                "has an amount in the unit of version {}, which is "
+                "read as version {}",
+                event.written_as, event.read_as);
+        });
+    in_the_end(
+        "replicas_agree", "Below their high watermarks, all replicas hold the same records.",
+        [this] { return kafka.tracker().divergence(); },
+        [this] { return cluster.topics.front().replication_factor > 1 && arrivals_ > 0; });
 }
 
 void Orders::note_arrival(const Arrival& arrival) {
@@ -135,7 +169,7 @@ Orders::History& Orders::history(std::uint32_t number) {
 }
 
 std::uint32_t Orders::version_of(Rollout first) const {
-    if (schema_rollout == Rollout::none) return 1;
+    if (schema_rollout == Rollout::none || !is_registered()) return 1;
     return elapsed() >= rollout_start + (schema_rollout == first ? 0s : rollout_gap) ? 2 : 1;
 }
 
@@ -148,18 +182,37 @@ bool Orders::will_fail(const Order& order) {
 
 bool Orders::do_work(const Order& order) {
     const Arrival arrival = history(order.number).arrival;
-    const std::int64_t spread = work_time.count() * work_time_spread / 100;
+    const Duration time = time_for(arrival.id, work_time);
+    const std::int64_t spread =
+        work_time.shape == Distribution::Shape::fixed ? time.count() * work_time_spread / 100 : 0;
     const std::uint64_t bits =
         world().choices().bits(sim::Label{"work time"}, sim::SubjectKey{order.number});
     const auto drawn =
         static_cast<std::int64_t>(sim::below(static_cast<std::uint64_t>(2 * spread + 1), bits));
     const bool fails = will_fail(order);
-    work(arrival.id, work_time + Duration{drawn - spread},
+    work(arrival.id, time + Duration{drawn - spread},
          fails ? model::WorkResult::failed : model::WorkResult::succeeded);
     if (arrival.content == model::Content::killer) crash();
     if (!fails) return true;
     if (arrival.content == model::Content::flaky) ++history(order.number).failures;
     return false;
+}
+
+void Orders::confirm(std::uint32_t number) {
+    History& known = history(number);
+    known.is_confirmed = true;
+    record_accepted(known.arrival.id);
+}
+
+bool Orders::delete_expired_rows(DatabaseClient& client, const Order& order) {
+    const History& known = history(order.number);
+    if (!known.is_paid) return true;
+    const Duration oldest = elapsed() - deduplication_retention;
+    if (known.placed_at >= oldest) return true;
+    decided("deduplication_retention", known.arrival.id);
+    const auto deleted =
+        client.query("DELETE FROM processed_messages WHERE processed_at < $1", {oldest.count()});
+    return deleted.arrived() && deleted->ok();
 }
 
 void Orders::note_paid(const Order& order) {

@@ -17,6 +17,12 @@ namespace redeliver::orders {
 
 struct Charged {
     static constexpr std::string_view sentence = "{who} charges the customer for {message}";
+    static constexpr std::string_view noun = "charge";
+};
+struct Decoded {
+    static constexpr std::string_view sentence = "{who} reads the amount of {message}";
+    std::uint32_t written_as;
+    std::uint32_t read_as;
 };
 struct Handled {
     static constexpr std::string_view sentence = "{who} starts to handle {message}";
@@ -81,6 +87,11 @@ public:
     /// The business logic: it takes time, and may fail or crash. False if it has failed.
     bool do_work(const Order& order);
     void note_paid(const Order& order);
+    /// The customer is told that the order is accepted.
+    void confirm(std::uint32_t number);
+    /// Stands for the job that deletes old rows of processed_messages. That job matters only when
+    /// a paid order comes again, so it runs only then. False if the database did not answer.
+    bool delete_expired_rows(DatabaseClient& client, const Order& order);
     void note_busy(int number) {
         if (busy_.insert(number).second) busy_consumers_.add();
     }
@@ -100,6 +111,8 @@ public:
         rare_path("charge_reconciled", "An initiated charge turned out to have been made.");
     Counter paused_for_outage =
         rare_path("paused_for_outage", "A consumer paused a partition because a server was down.");
+
+    bool has_failed_send = false;
 
     // The operator's switches.
     bool is_intake_stopped = false;
@@ -123,6 +136,8 @@ private:
     std::set<int> busy_;
     Counter busy_consumers_ = total("busy_consumers");
     Counter paid_orders_ = total("paid_orders");
+    Counter schema_refused_ =
+        rare_path("schema_refused", "The registry refused version 2, so nobody was upgraded.");
 };
 
 // The actors.

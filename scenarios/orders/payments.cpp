@@ -19,6 +19,7 @@ Payments::Payments(Orders& system, DatabaseClient database, kafka::Producer& pro
       producer_(producer) {}
 
 Payments::Result Payments::pay(const Order& order, MessageId message) {
+    if (!system_.delete_expired_rows(database_, order)) return Result::outage;
     bool was_initiated = false;
     if (system_.charge == Charge::initiated_first) {
         const auto initiated = database_.query(
@@ -83,6 +84,8 @@ bool Payments::pay_all(std::span<const Order> orders) {
         database_.query("ROLLBACK");
         return false;
     };
+    for (const Order& order : orders)
+        if (!system_.delete_expired_rows(database_, order)) return false;
     if (!succeeded(database_.query("BEGIN"))) return give_up();
     std::vector<SqlValue> values;
     values.reserve(3 * orders.size());

@@ -24,7 +24,8 @@ Duration time_until_due(const Settings& settings, const kafka::ConsumerRecord& r
 RecordHandler::RecordHandler(Orders& system, kafka::Producer& producer)
     : system_(system),
       producer_(producer),
-      database_(system.database.client(std::chrono::seconds{1} + 2 * system.work_time)),
+      database_(system.database.client(std::chrono::seconds{1} +
+                                       2 * system.longest_work(system.work_time))),
       payments_(system, database_, producer) {}
 
 std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& record) {
@@ -32,8 +33,11 @@ std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& recor
     const std::optional<Order> order = decode(record->value);
     if (!order) return dead_letter(record, "malformed payload");
     if (order->version > 1) system_.decided("schema_rollout", record->message);
-    if (order->version > system_.consumer_version())
+    const std::uint32_t version = system_.consumer_version();
+    if (!system_.can_read(version, order->version))
         return dead_letter(record, "unknown schema version");
+    if (system_.schema_change != SchemaChange::removed_field)
+        system_.record(record->message, Decoded{order->version, version});
 
     const std::string_view header = record.header("attempts");
     std::uint32_t attempts = header.empty() ? 0 : static_cast<std::uint32_t>(header[0] - '0');
@@ -72,7 +76,10 @@ bool RecordHandler::handle_all(std::span<const kafka::ConsumerRecord> records) {
     for (const kafka::ConsumerRecord& record : records) {
         const std::optional<Order> order = decode(record->value);
         if (!order || order->version > version || record.topic != orders_topic ||
-            system_.will_fail(*order))
+            system_.will_fail(*order) ||
+            (system_.schema_change != SchemaChange::removed_field && order->version != version) ||
+            (!system_.is_ordinary(record->message) &&
+             system_.history(order->number).arrival.content == model::Content::healthy))
             return false;
         orders.push_back(*order);
     }

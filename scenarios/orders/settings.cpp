@@ -14,6 +14,11 @@ About length_of(std::string_view says, Duration least = 1us) {
     return {.says = says, .least = least.count(), .timer = About::Timer::no};
 }
 
+/// A duration that describes the situation, and is never suggested as a fix.
+About given(std::string_view says) {
+    return {.says = says, .timer = About::Timer::no, .role = About::Role::load};
+}
+
 About threshold(std::string_view says) {
     return {.says = says, .least = Duration{1s}.count(), .timer = About::Timer::threshold};
 }
@@ -38,7 +43,9 @@ void Settings::read_cluster() {
         setting("replication.factor", 3, {.says = "the replicas of each partition", .most = 9});
     topic.config.min_insync_replicas =
         setting("min.insync.replicas", 2,
-                {.says = "acks=all is refused while the ISR is smaller than this", .most = 9});
+                {.says = "acks=all is refused while the ISR is smaller than this",
+                 .most = 9,
+                 .without = "1"});
     topic.config.allows_unclean_election =
         choice<bool>("unclean.leader.election.enable", {"false", "true"},
                      {.says = "whether a replica that is not in sync may become the leader",
@@ -61,7 +68,7 @@ void Settings::read_cluster() {
         "flush.messages", 0,
         {.says = "a replica flushes after so many records; 0 leaves it to the operating system",
          .least = 0});
-    cluster.flush_time = setting("flush_time", 5ms, length_of("how long such a flush takes"));
+    cluster.flush_time = setting("flush_time", 5ms, given("how long such a flush takes"));
     topic.config.retention =
         setting("retention.ms", 7 * 24h, length_of("how long a topic keeps its records", 1s));
 
@@ -124,7 +131,8 @@ void Settings::read_consumer() {
     consumer.auto_offset_reset = choice<kafka::OffsetReset>(
         "auto.offset.reset", {"latest", "earliest"},
         {.says = "where a partition without a committed offset starts; Kafka's default is latest",
-         .mistakes = {"latest"}},
+         .mistakes = {"latest"},
+         .without = "latest"},
         1);
     consumer.auto_commit_interval =
         setting("auto.commit.interval.ms", 5s, length_of("the period of an auto-commit", 10ms));
@@ -160,20 +168,25 @@ void Settings::read_application() {
         setting("shipping_consumers", 0,
                 {.says = "the members of a second group, which shares processed_messages",
                  .least = 0,
-                 .most = 500});
+                 .most = 500,
+                 .role = About::Role::load});
     handling = choice<Handling>(
         "handling", {"one_by_one", "batch", "thread_pool", "lock_per_key", "queue_per_key"},
         {.says = "how a consumer works through the records of a poll; the last three use threads",
          .mistakes = {"thread_pool", "lock_per_key"}});
     threads =
         setting("threads", 4, {.says = "the threads of each consumer, if it has any", .most = 64});
-    work_time = setting("work_time", 10ms, length_of("the work on one order, or on one batch", {}));
-    work_time_spread =
-        setting("work_time_spread", 50,
-                {.says = "by how many percent the work time varies", .least = 0, .most = 100});
-    deduplication = choice<Deduplication>(
-        "deduplication", {"consumer_and_id", "id_only", "none"},
-        {.says = "the key of processed_messages", .mistakes = {"id_only", "none"}});
+    work_time = setting("work_time", sim::fixed(10ms),
+                        length_of("the work on one order, or on one batch", {}));
+    work_time_spread = setting("work_time_spread", 50,
+                               {.says = "by how many percent a fixed work time varies",
+                                .least = 0,
+                                .most = 100,
+                                .role = About::Role::load});
+    deduplication = choice<Deduplication>("deduplication", {"consumer_and_id", "id_only", "none"},
+                                          {.says = "the key of processed_messages",
+                                           .mistakes = {"id_only", "none"},
+                                           .without = "none"});
     deduplication_retention = setting("deduplication_retention", 8 * 24h,
                                       length_of("how long processed_messages keeps a row"));
     charge = choice<Charge>(
@@ -181,7 +194,8 @@ void Settings::read_application() {
         {.says = "how an order is charged: at the provider (with an idempotency key, without, or "
                  "after recording it as initiated), by a row in the same transaction, or by a "
                  "record in the topic payments",
-         .mistakes = {"provider"}});
+         .mistakes = {"provider"},
+         .without = "provider"});
 
     on_failure = choice<OnFailure>(
         "on_failure", {"retry_topics", "retry_in_place", "park_key"},
@@ -194,22 +208,41 @@ void Settings::read_application() {
                           .mistakes = {"retry_topics"}});
     first_retry_delay = setting("first_retry_delay", 1min, length_of("before the second attempt"));
     second_retry_delay = setting("second_retry_delay", 10min, length_of("before the last attempt"));
-    poison = choice<Poison>("poison", {"malformed", "always_fails"},
-                            {.says = "what is wrong with the workload's poison messages"});
+    poison = choice<Poison>(
+        "poison", {"malformed", "always_fails"},
+        {.says = "what is wrong with the workload's poison messages", .role = About::Role::load});
     schema_rollout =
         choice<Rollout>("schema_rollout", {"none", "consumers_first", "producers_first"},
                         {.says = "who learns version 2 of the schema first, after one second",
-                         .mistakes = {"producers_first"}});
-    rollout_gap = setting("rollout_gap", 30s, length_of("how much later the other side follows"));
+                         .mistakes = {"producers_first"},
+                         .role = About::Role::load});
+    rollout_gap = setting("rollout_gap", 30s, given("how much later the other side follows"));
+    schema_change = choice<SchemaChange>(
+        "schema_change",
+        {"removed_field", "added_field", "added_field_with_default", "changed_meaning"},
+        {.says = "how version 2 differs; only the third has a default for its field, and the last "
+                 "keeps the fields and counts the amount in another unit",
+         .mistakes = {"changed_meaning"}});
+    compatibility = choice<Compatibility>(
+        "schema_compatibility", {"NONE", "BACKWARD", "FORWARD", "FULL"},
+        {.says = "the registry's check; if it refuses version 2, the rollout does not happen",
+         .mistakes = {"NONE"}});
 
     operation = choice<Operation>(
         "operation",
         {"none", "replay_log", "replay_dead_letters", "add_partitions",
          "drain_then_add_partitions"},
-        {.says = "what an operator does during the trial; adding partitions doubles them"});
-    operation_at =
-        setting("operation_at", 0s,
-                {.says = "when the operator does it; set it together with operation", .least = 0});
+        {.says = "what an operator does during the trial", .role = About::Role::load});
+    operation_at = setting("operation_at", 0s,
+                           {.says = "when the operator does it; set it together with operation",
+                            .least = 0,
+                            .role = About::Role::load});
+    partitions_after = setting("partitions_after", 0,
+                               {.says = "the partitions of orders after the operator has added "
+                                        "some; 0 doubles them",
+                                .least = 0,
+                                .most = 2000,
+                                .role = About::Role::load});
 }
 
 void Settings::check_combinations() const {
@@ -221,6 +254,9 @@ void Settings::check_combinations() const {
                                           std::to_string(topic.replication_factor));
     if (operation != Operation::none && operation_at == 0s)
         refuse("operation", "it needs a time in operation_at");
+    if (partitions_after > 0 && partitions_after <= topic.partitions)
+        refuse("partitions_after",
+               "it must be more than num.partitions, which is " + std::to_string(topic.partitions));
     const bool has_threads = handling >= Handling::thread_pool;
     if (commit == Commit::highest_done && !has_threads)
         refuse("commit", "it needs handling=thread_pool, lock_per_key or queue_per_key");

@@ -37,6 +37,13 @@ enum class OnFailure : std::uint8_t { retry_topics, retry_in_place, park_key };
 enum class OnOutage : std::uint8_t { pause, retry_topics };
 enum class Poison : std::uint8_t { malformed, always_fails };
 enum class Rollout : std::uint8_t { none, consumers_first, producers_first };
+enum class SchemaChange : std::uint8_t {
+    removed_field,
+    added_field,
+    added_field_with_default,
+    changed_meaning
+};
+enum class Compatibility : std::uint8_t { none, backward, forward, full };
 enum class Operation : std::uint8_t {
     none,
     replay_log,
@@ -61,7 +68,7 @@ public:
     Commit commit{};
     Handling handling{};
     int threads = 0;
-    Duration work_time{};
+    Distribution work_time;
     int work_time_spread = 0;
     Deduplication deduplication{};
     Duration deduplication_retention{};
@@ -74,9 +81,24 @@ public:
     Poison poison{};
     Rollout schema_rollout{};
     Duration rollout_gap{};
+    SchemaChange schema_change{};
+    Compatibility compatibility{};
 
     Operation operation{};
     Duration operation_at{};
+    int partitions_after = 0;
+
+    /// Whether a consumer with one version of the schema can decode a record of another.
+    bool can_read(std::uint32_t reader, std::uint32_t writer) const {
+        return reader == writer || schema_change != (reader < writer ? SchemaChange::removed_field
+                                                                     : SchemaChange::added_field);
+    }
+    /// Whether the registry's check lets version 2 in. It sees fields, and not what they mean.
+    bool is_registered() const {
+        using enum Compatibility;
+        return (can_read(2, 1) || compatibility == none || compatibility == forward) &&
+               (can_read(1, 2) || compatibility == none || compatibility == backward);
+    }
 
 protected:
     Settings();

@@ -28,6 +28,8 @@ void ArrivalFeed::plan(std::span<const scenarios::Message> messages, std::uint32
                                                each.content == model::Content::killer,
                                .key = each.session,
                                .sent_at = each.at};
+        if (each.content != model::Content::healthy || each.work_time)
+            special_[id] = {each.content, each.failures, each.work_time};
     }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -15,6 +16,19 @@ namespace redeliver::own {
 /// Hands the messages of a story's workload to their sender, each at its time.
 class ArrivalFeed {
 public:
+    /// A message that the story describes further.
+    struct Special {
+        model::Content content = model::Content::healthy;
+        std::uint8_t failures_left = 0;
+        std::optional<Duration> work_time = {};
+    };
+
+    /// Null for an ordinary message.
+    Special* special(sim::Subject message) {
+        const auto found = special_.find(message);
+        return found == special_.end() ? nullptr : &found->second;
+    }
+
     /// Enters the messages in `inputs`, as subjects of this series. They must outlive the feed.
     void plan(std::span<const scenarios::Message> messages, std::uint32_t series,
               properties::Inputs& inputs);
@@ -30,6 +44,7 @@ private:
 
     std::span<const scenarios::Message> messages_;
     std::vector<std::uint32_t> by_time_;  // Indices into `messages_`.
+    std::map<sim::Subject, Special> special_;
     std::uint32_t series_ = 0;
     sim::NodeId sender_ = sim::NodeId::none;
     std::size_t sent_ = 0;

@@ -48,6 +48,8 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
       plan_(plan),
       world_(world_of(scenario, seed, budget), stacks),
       known_(known) {
+    for (const scenarios::Message& message : plan.messages)
+        longest_own_work_ = std::max(longest_own_work_, message.work_time.value_or(Duration{}));
     struct Making {
         explicit Making(Backstage& backstage) { being_made = &backstage; }
         ~Making() { being_made = nullptr; }
@@ -69,7 +71,9 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
     if (!messages_.empty() || has_workload()) add_sender();
     plan_messages();
     world_.recorder().add_sink(*this);
-    world_.arm(plan.faults, sim::at(faults_until(scenario)));
+    const sim::Instant faults_over = sim::at(faults_until(scenario));
+    retry_loops_.count_from(faults_over);
+    world_.arm(plan.faults, faults_over);
     world_.follow(plan.schedule);
     on_stage.push_back(this);
 }
@@ -124,14 +128,22 @@ void Backstage::run(sim::Process& self, const std::function<void()>& body) {
     self.die({});
 }
 
-void Backstage::spawn(std::function<void()> body) {
-    sim::Process& parent = *sim::Process::current();
-    const auto found = std::ranges::find(on_stage, &parent.world(),
+Backstage& Backstage::of(const sim::Process& process) {
+    const auto found = std::ranges::find(on_stage, &process.world(),
                                          [](const Backstage* each) { return &each->world_; });
     sim::ensure(found != on_stage.end(), "a trial runs on the thread that made it");
-    parent.spawn([backstage = *found, body = std::move(body)](sim::Process& self) {
+    return **found;
+}
+
+void Backstage::spawn(std::function<void()> body) {
+    sim::Process& parent = *sim::Process::current();
+    parent.spawn([backstage = &of(parent), body = std::move(body)](sim::Process& self) {
         backstage->run(self, body);
     });
+}
+
+const Distribution& Backstage::distribution_of(std::string_view setting) const {
+    return declared().settings[setting_named(setting, "setting")].distribution;
 }
 
 const std::string* Backstage::value_of(std::string_view setting) const {
@@ -355,12 +367,13 @@ void Backstage::observe_work(const sim::Step& step) {
 
 void Backstage::observe(const sim::Step& step) {
     if (!model::is_run(step.subject)) return;
-    last_progress_ = step.at;
+    const model::Meaning meaning = kinds_.meaning(step.kind);
+    if (retry_loops_.is_progress(step, meaning)) last_progress_ = step.at;
     if (step.kind == model::WorkStarted::kind || step.kind == model::WorkFinished::kind)
         return observe_work(step);
     // An arrival reads as accepted in reports, but no broker has acknowledged anything yet.
     if (step.kind == model::MessageArrived::kind) return promises_.on_sent(step.subject);
-    if (const model::Meaning meaning = kinds_.meaning(step.kind); meaning != model::Meaning::none)
+    if (meaning != model::Meaning::none)
         promises_.on_broker(meaning, {step.number, step.at, step.subject});
 }
 
@@ -384,6 +397,12 @@ scenarios::Judged Backstage::judge(sim::Ending ending) {
     scenarios::Judged judged;
     judged.verdicts =
         promises_.conclude(was_cut_off, std::ranges::all_of(messages_, &NamedMessage::is_planned));
+    if (retry_loops_.last_retry() > last_progress_)
+        for (scenarios::PromiseVerdict& each : judged.verdicts)
+            if (each.verdict.holds == properties::Holds::violated &&
+                each.verdict.breach == properties::Breach::owed)
+                each.verdict.evidence += retry_loops_.evidence(world_, each.verdict.subject);
+    if (count_rebalances_) judged.rebalances = count_rebalances_();
     judged.outcomes = promises_.outcomes(sent());
     judged.outcomes.worked_twice = worked_twice_;
     for (std::size_t i = 0; i < totals_.size(); ++i)

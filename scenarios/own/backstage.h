@@ -13,6 +13,7 @@
 #include "scenarios/own/arrival_feed.h"
 #include "scenarios/own/declared_setting.h"
 #include "scenarios/own/promise_book.h"
+#include "scenarios/own/retry_loops.h"
 #include "scenarios/own/system.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/world.h"
@@ -37,6 +38,7 @@ struct Declared {
     std::vector<std::string> operations;
     Duration longest_wait{};  ///< See System::wait_for.
     Duration work_delay{};    ///< See System::delays_work_by.
+    std::optional<scenarios::Capacity> capacity;
 };
 
 /// What became of a row of the database.
@@ -70,6 +72,8 @@ public:
 
     /// The one whose system is being made; throws std::logic_error outside of that.
     static Backstage& current();
+    /// The one in whose trial this process runs.
+    static Backstage& of(const sim::Process& process);
 
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
@@ -100,6 +104,17 @@ public:
     void declare(DeclaredSetting setting) { declared_.settings.push_back(std::move(setting)); }
     /// Null if the setting has its default.
     const std::string* value_of(std::string_view setting) const;
+    const Distribution& distribution_of(std::string_view setting) const;
+    void declare_capacity(scenarios::Capacity capacity) {
+        declared_.capacity = std::move(capacity);
+    }
+    void count_rebalances_with(std::function<std::uint64_t()> count) {
+        count_rebalances_ = std::move(count);
+    }
+    /// The longest `work_time` of a message in the plan.
+    Duration longest_own_work() const { return longest_own_work_; }
+    ArrivalFeed& arrivals() { return arrivals_; }
+    RetryLoops& retry_loops() { return retry_loops_; }
     Refusal refusal(std::string_view setting, std::string_view why) const;
     void wait_for(Duration time);
     void delays_work_by(Duration time);
@@ -134,7 +149,7 @@ public:
 
     // For the referee.
 
-    /// When anything last happened about a message.
+    /// When anything last happened about a message, other than an endless retry.
     sim::Instant last_progress() const { return last_progress_; }
     std::uint64_t sent() const { return has_workload() ? arrivals_.sent() : sent_; }
     bool is_claim_threshold(Duration time) const { return claim_thresholds_.contains(time); }
@@ -196,6 +211,9 @@ private:
     std::function<void()> send_workload_;
     std::uint32_t series_ = 0;  // The workload series.
     ArrivalFeed arrivals_;
+    Duration longest_own_work_{};
+    RetryLoops retry_loops_{arrivals_};
+    std::function<std::uint64_t()> count_rebalances_;
     std::size_t next_message_ = 0;
     properties::Inputs inputs_;
 

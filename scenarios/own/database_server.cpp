@@ -122,7 +122,7 @@ sim::Name DatabaseServer::title(RowChange change, std::size_t table) {
     std::string text = fmt::format("{}row in {}", adjective, tables().schema.tables[table].name);
     // Nothing else in a trace shows that this row is the event which the promises count.
     if (const std::string_view event = backstage_.event_of_rows(table);
-        adjective.empty() && !event.empty())
+        adjective.empty() && !event.empty() && event != tables().schema.tables[table].name)
         text += fmt::format(" ({})", event);
     return name = world().intern(text);
 }

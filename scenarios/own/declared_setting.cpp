@@ -7,7 +7,9 @@
 #include <limits>
 #include <vector>
 
-#include "scenarios/format/fields.h"
+#include "scenarios/format/decode.h"
+#include "scenarios/format/reader.h"
+#include "scenarios/json/parse.h"
 #include "scenarios/json/units.h"
 
 namespace redeliver::own {
@@ -19,12 +21,18 @@ bool takes_milliseconds(std::string_view name) { return name.ends_with(".ms"); }
 
 scenarios::Setting described(std::string_view name, std::string usual, std::string allowed,
                              const About& about) {
-    return {.path = std::string(name),
-            .usual = std::move(usual),
-            .allowed = std::move(allowed),
-            .meaning = std::string(about.says),
-            .mistakes = {},
-            .without = {}};
+    using Role = scenarios::Setting::Role;
+    Role role = Role::choice;
+    if (about.role == About::Role::load || name.ends_with("work_time")) role = Role::load;
+    if (about.role == About::Role::limit_of_promise) role = Role::limit_of_promise;
+    return {
+        .path = std::string(name),
+        .usual = std::move(usual),
+        .allowed = std::move(allowed),
+        .meaning = std::string(about.says),
+        .mistakes = {},
+        .without = about.without.empty() ? std::nullopt : std::optional(std::string(about.without)),
+        .role = role};
 }
 
 }  // namespace
@@ -45,6 +53,26 @@ DeclaredSetting duration_setting(std::string_view name, Duration usual, const Ab
             .least = least.count(),
             .most = most.count(),
             .timer = about.timer};
+}
+
+DeclaredSetting distribution_setting(std::string_view name, const Distribution& usual,
+                                     const About& about) {
+    DeclaredSetting declared = duration_setting(name, usual.low, about);
+    declared.kind = DeclaredSetting::Kind::distribution;
+    declared.timer = About::Timer::no;
+    declared.distribution = usual;
+    declared.setting.usual = setting_text(scenarios::json::encode_distribution(usual));
+    declared.setting.allowed += ", or how it varies";
+    declared.setting.role = scenarios::Setting::Role::load;
+    return declared;
+}
+
+Distribution parse_distribution(const std::string& text) {
+    if (const auto always = scenarios::json::parse_duration(text)) return sim::fixed(*always);
+    const std::string file = "a setting";
+    const scenarios::json::Value value = scenarios::json::parse(text, file);
+    scenarios::json::Reader reader(file, value);
+    return scenarios::json::decode_distribution(reader);
 }
 
 DeclaredSetting number_setting(std::string_view name, int usual, const About& about) {
@@ -87,6 +115,18 @@ void DeclaredSetting::field(scenarios::json::Fields& in, SettingValues& values) 
                      .most = Duration{most},
                      .takes_milliseconds = takes_milliseconds(path)});
         value = scenarios::json::duration_text(duration);
+        break;
+    }
+    case Kind::distribution: {
+        Distribution time = parse_distribution(value);
+        in.distribution(path, time);
+        const bool is_fixed = time.shape == Distribution::Shape::fixed;
+        if ((is_fixed && time.low < Duration{least}) || time.low > Duration{most})
+            in.reject(path, fmt::format("found \"{}\", allowed are durations from \"{}\" to \"{}\"",
+                                        scenarios::json::duration_text(time.low),
+                                        scenarios::json::duration_text(Duration{least}),
+                                        scenarios::json::duration_text(Duration{most})));
+        value = setting_text(scenarios::json::encode_distribution(time));
         break;
     }
     case Kind::number: {

@@ -17,11 +17,14 @@ using SettingValues = std::map<std::string, std::string>;
 
 /// A value that the constructor of a system asked for.
 struct DeclaredSetting {
-    enum class Kind : std::uint8_t { duration, number, word } kind = Kind::duration;
+    enum class Kind : std::uint8_t { duration, number, word, distribution } kind = Kind::duration;
     scenarios::Setting setting;
     std::int64_t least = 0;
     std::int64_t most = 0;
     About::Timer timer = About::Timer::no;
+    /// Its value under the settings for which it was declared. A table is too long to parse anew
+    /// for every trial.
+    Distribution distribution = {};
 
     /// The value that is set, or else the default.
     const std::string& value_in(const SettingValues& values) const;
@@ -30,6 +33,10 @@ struct DeclaredSetting {
 };
 
 DeclaredSetting duration_setting(std::string_view name, Duration usual, const About& about);
+DeclaredSetting distribution_setting(std::string_view name, const Distribution& usual,
+                                     const About& about);
+/// Reads the value of such a setting, which a story's reader has checked.
+Distribution parse_distribution(const std::string& text);
 DeclaredSetting number_setting(std::string_view name, int usual, const About& about);
 DeclaredSetting word_setting(std::string_view name, std::string_view usual,
                              std::initializer_list<std::string_view> words, const About& about);

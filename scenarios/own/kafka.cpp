@@ -1,9 +1,13 @@
 #include "scenarios/own/kafka.h"
 
+#include <algorithm>
 #include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
+
+#include "model/kafka/part/coordinator.h"
+#include "scenarios/own/backstage.h"
 
 namespace redeliver {
 
@@ -33,6 +37,13 @@ kafka::ClusterOptions accepted(kafka::ClusterOptions options) {
 }  // namespace
 
 Kafka::Kafka(System& system, kafka::ClusterOptions options)
-    : Cluster(host_for(system), accepted(std::move(options))) {}
+    : Cluster(host_for(system), accepted(std::move(options))) {
+    system.backstage().count_rebalances_with([this] {
+        std::uint64_t count = 0;
+        for (const kafka::GroupDescription& group : coordinator().groups().describe())
+            count += static_cast<std::uint64_t>(std::max(group.generation - 1, 0));
+        return count;
+    });
+}
 
 }  // namespace redeliver

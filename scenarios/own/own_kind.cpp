@@ -7,11 +7,14 @@
 #include <optional>
 #include <set>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 
+#include "model/kafka/part/info.h"
 #include "scenarios/format/fields.h"
 #include "scenarios/json/units.h"
 #include "scenarios/own/own_referee.h"
+#include "scenarios/own/partition_meter.h"
 #include "scenarios/own/row_step.h"
 
 namespace redeliver::own {
@@ -95,6 +98,10 @@ void listen_to_trials(TrialListener listener) { trial_listener = std::move(liste
 OwnKind::OwnKind(std::string name, Backstage::Make make, const Traits& traits)
     : name_(std::move(name)), make_(std::move(make)), traits_(traits), usual_(declared({})) {
     for (const DeclaredSetting& each : usual_.settings) settings_.push_back(each.setting);
+    if (std::ranges::none_of(settings_, [](const auto& each) { return each.without.has_value(); }))
+        for (scenarios::Setting& each : settings_)
+            if (!each.mistakes.empty() && std::ranges::count(each.mistakes, each.usual) == 0)
+                each.without = each.mistakes.front();
     promise_names_ = promises_to_hold(usual_.promises, traits.default_promises);
     for (properties::PromiseInfo& each : usual_.promises)
         each.is_cost = std::ranges::count(promise_names_, each.name) == 0;
@@ -172,6 +179,62 @@ Duration OwnKind::claimed_after(const Scenario& scenario) const {
                dynamic_cast<Backstage&>(*deployment).longest_patience();
 }
 
+OwnKind::Probed OwnKind::probe(const Scenario& scenario, const scenarios::Message& message,
+                               sim::World::Budget budget) const {
+    Scenario alone;
+    alone.kind = this;
+    alone.settings = scenario.settings;
+    const scenarios::Plan plan{.messages = {message}, .faults = {}};
+    sim::StackPool stacks;
+    const auto deployment = deploy(alone, plan, 1, stacks, budget);
+    OwnReferee referee(*this);
+    referee.watch(*deployment, alone, plan, scenarios::Referee::Judges::no);
+    deployment->world().run(referee);
+    return {deployment->world().events(), deployment->world().recorder().last(),
+            dynamic_cast<Backstage&>(*deployment).last_progress()};
+}
+
+std::vector<std::string> OwnKind::ignored_keys(const Scenario& scenario) const {
+    using model::Content;
+    using scenarios::Message;
+    const scenarios::Workload& workload = scenario.workload;
+    const auto lists = [&](const auto& is_meant) {
+        return std::ranges::any_of(workload.messages, is_meant);
+    };
+    std::optional<Probed> ordinary;
+    const auto changes_nothing = [&](const Message& special) {
+        if (!ordinary) ordinary = probe(scenario, {}, {});
+        return probe(scenario, special, {.events = ordinary->events + 1}) == ordinary;
+    };
+    std::vector<std::string> keys;
+    for (const auto& [content, count, key, word] :
+         {std::tuple{Content::poison, workload.poison, "workload.poison", "poison"},
+          {Content::killer, workload.killers, "workload.killers", "killer"},
+          {Content::flaky, workload.flaky, "workload.flaky", "flaky"}}) {
+        const bool is_listed =
+            lists([meant = content](const Message& each) { return each.content == meant; });
+        if ((count > 0 || is_listed) && changes_nothing({.content = content, .failures = 1}))
+            keys.push_back(count > 0 ? key : fmt::format("a message's content \"{}\"", word));
+    }
+    // No system's own work takes just this long.
+    if (lists([](const Message& each) { return each.work_time.has_value(); }) &&
+        changes_nothing({.work_time = Duration{1'234'567}}))
+        keys.emplace_back("a message's work_time");
+    if (lists([](const Message& each) { return each.user != 1; }))
+        keys.emplace_back("a message's user");
+    const Scenario defaults;
+    if (scenario.stream_bound != defaults.stream_bound) keys.emplace_back("stream_bound");
+    if (scenario.expect.excuse != defaults.expect.excuse) keys.emplace_back("expect.excuse");
+    return keys;
+}
+
+std::unique_ptr<properties::StrainMeter> OwnKind::make_meter() const {
+    // A user's own part may give Kafka's numbers to other steps.
+    if (std::ranges::count(usual_.parts, &model::kafka::kafka_part()) == 0)
+        return SystemKind::make_meter();
+    return make_partition_meter(steps_);
+}
+
 scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
     const Durations declared = durations(scenario);
     std::set<Duration> waits = declared.thresholds;
@@ -240,7 +303,7 @@ std::uint64_t OwnKind::event_limit(const Scenario& scenario, const scenarios::Pl
     // Background traffic goes on for as long as the trial does, whatever becomes of the messages.
     Duration busy = faults_until(scenario);
     for (const scenarios::Message& message : plan.messages)
-        busy = std::max(busy, message.at.time_since_epoch());
+        busy = std::max(busy, message.at.time_since_epoch() + message.work_time.value_or(0s));
     const auto seconds =
         static_cast<std::uint64_t>((busy + quiet_limits(scenario).with_work_left) / 1s);
     return limit + background_events * seconds * declared(scenario.settings).members.size();

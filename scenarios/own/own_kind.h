@@ -50,7 +50,7 @@ Duration longest_of(const std::set<Duration>& waits);
 std::string story_name(std::string_view type);
 
 /// A class that derives from System, as search, explanation and reports know it.
-class OwnKind final : public scenarios::SystemKind {
+class OwnKind : public scenarios::SystemKind {
 public:
     /// `name` is what files and commands call it. Throws what the constructor of the system throws.
     OwnKind(std::string name, Backstage::Make make, const Traits& traits = {});
@@ -80,6 +80,14 @@ public:
     const std::vector<scenarios::Setting>& settings(const scenarios::Scenario&) const override {
         return settings_;
     }
+    bool nests_settings() const override { return false; }
+    /// Finds them by trials of one message, with and without each key.
+    std::vector<std::string> ignored_keys(const scenarios::Scenario& scenario) const override;
+    std::optional<scenarios::Capacity> capacity(
+        const scenarios::Scenario& scenario) const override {
+        return declared(scenario.settings).capacity;
+    }
+    std::unique_ptr<properties::StrainMeter> make_meter() const override;
     std::vector<std::string> smaller(const scenarios::Scenario& scenario) const override;
     bool runs_in_threads() const override { return traits_.runs_in_threads; }
     std::uint64_t message_count(const scenarios::Scenario& scenario) const override;
@@ -89,6 +97,10 @@ public:
                                                std::string_view subject) const override;
     const std::vector<properties::PromiseInfo>& promises() const override {
         return usual_.promises;
+    }
+    const std::vector<properties::PromiseInfo>& promises_in(
+        const scenarios::Scenario& scenario) const override {
+        return declared(scenario.settings).promises;
     }
     std::span<const properties::RarePathInfo> rare_paths() const override { return usual_.paths; }
     const std::vector<std::string>& default_promises() const override { return promise_names_; }
@@ -107,6 +119,15 @@ private:
     const Declared& declared(const std::map<std::string, std::string>& settings) const;
     /// The longest idle time that its actors claim by in a trial without faults.
     Duration claimed_after(const scenarios::Scenario& scenario) const;
+    struct Probed {
+        std::uint64_t events = 0;
+        std::uint64_t steps = 0;
+        sim::Instant done_at{};
+        bool operator==(const Probed&) const = default;
+    };
+    /// Runs a trial without faults that has only this message.
+    Probed probe(const scenarios::Scenario& scenario, const scenarios::Message& message,
+                 sim::World::Budget budget) const;
     std::uint64_t event_limit(const scenarios::Scenario& scenario,
                               const scenarios::Plan& plan) const;
 

@@ -14,6 +14,8 @@ constexpr std::uint64_t enough_throws = 100;
 constexpr Duration breather = 3s;
 /// A process that polls sleeps no longer than this.
 constexpr Duration nap = 1s;
+/// A process that sleeps for longer is taken to sleep for ever.
+constexpr Duration longest_sleep = 48h;
 
 }  // namespace
 
@@ -24,16 +26,45 @@ void OwnReferee::watch(scenarios::Deployment& deployment, const scenarios::Scena
     messages_ = plan.messages.size();
     faults_until_ = sim::at(faults_until(scenario));
     quiet_ = kind_.quiet_limits(scenario);
-    next_look_ = after_deadline_ = last_other_poll_ = {};
-    looked_restful_.reset();
-    deployment.world().recorder().add_sink(*this, sim::kinds_of<sim::Sent>);
+    quiet_.with_work_left += backstage_->longest_own_work();
+    plan_ = &plan;
+    next_look_ = last_awake_ = postponed_until_ = last_other_poll_ = disturbed_until_ = {};
+    open_polls_.clear();
+    last_refusal_ = postponed_after_ = looked_restful_ = std::nullopt;
+    deployment.world().recorder().add_sink(
+        *this, sim::kinds_of<sim::Sent, sim::Arrived, sim::Lost, sim::Refused, sim::Crashed,
+                             sim::FaultFired>);
 }
 
 void OwnReferee::observe(const sim::Step& step) {
-    if (sim::series_of(step.subject) != sim::node_series) return;
-    const auto server = static_cast<std::size_t>(step.as<sim::Sent>()->server);
-    if (backstage_->declared().members[server].role != scenarios::Role::broker)
+    const auto is_other_poll = [&](sim::NodeId server) {
+        return sim::series_of(step.subject) == sim::node_series &&
+               backstage_->declared().members[static_cast<std::size_t>(server)].role !=
+                   scenarios::Role::broker;
+    };
+    const auto close_poll = [&](sim::OperationKind operation) {
+        if (sim::series_of(step.subject) != sim::node_series) return;
+        const auto found = std::ranges::find(open_polls_, std::pair(step.actor, operation));
+        if (found != open_polls_.end()) open_polls_.erase(found);
+    };
+    if (const auto* const sent = step.as<sim::Sent>()) {
+        if (!is_other_poll(sent->server)) return;
         last_other_poll_ = step.at;
+        open_polls_.emplace_back(step.actor, sent->operation);
+    } else if (const auto* const reply = step.as<sim::Arrived>()) {
+        close_poll(reply->operation);
+    } else if (const auto* const lost = step.as<sim::Lost>()) {
+        close_poll(lost->operation);
+        if (is_other_poll(lost->server)) last_other_poll_ = step.at;
+    } else if (const auto* const refused = step.as<sim::Refused>()) {
+        last_refusal_ = step.at;
+        if (is_other_poll(refused->server)) last_other_poll_ = step.at;
+    } else if (const auto* const fired = step.as<sim::FaultFired>()) {
+        const Duration lasts = scenarios::length_of(plan_->faults[fired->fault].what);
+        disturbed_until_ = std::max(disturbed_until_, std::min(step.at + lasts, faults_until_));
+    } else {
+        std::erase_if(open_polls_, [&](const auto& poll) { return poll.first == step.actor; });
+    }
 }
 
 model::Backlog OwnReferee::backlog() const {
@@ -50,7 +81,8 @@ model::Backlog OwnReferee::backlog() const {
 bool OwnReferee::may_end_early(sim::Instant now) const {
     const sim::Instant progress = backstage_->last_progress();
     const auto& members = backstage_->declared().members;
-    if (last_other_poll_ > progress ||
+    if (last_other_poll_ > progress || !open_polls_.empty() ||
+        (last_refusal_ && now < *last_refusal_ + breather) ||
         std::ranges::count(members, scenarios::Role::broker, &scenarios::Member::role) == 0)
         return false;
     // With an empty backlog, a claim has nothing to wait for. Any other duration may be a timer.
@@ -59,13 +91,33 @@ bool OwnReferee::may_end_early(sim::Instant now) const {
     });
 }
 
+void OwnReferee::look_for_timers(sim::Instant now) const {
+    const sim::Instant progress = backstage_->last_progress();
+    const bool is_first_look = postponed_after_ != progress;
+    // Each round of an endless retry sets a new deadline.
+    if (!is_first_look && backstage_->retry_loops().last_retry() > progress) return;
+    postponed_after_ = progress;
+    // A deadline needs a moment to show as progress.
+    if (const auto deadline = backlog().next_deadline; deadline > now)
+        postponed_until_ = *deadline + breather;
+    // A sleeper is waited for only once, because it may sleep in a loop.
+    if (!is_first_look || last_awake_ > progress) return;
+    for (Duration sleep = nap; sleep <= longest_sleep; sleep *= 2)
+        if (backstage_->world().is_at_rest(now + sleep)) {
+            postponed_until_ = std::max(postponed_until_, now + sleep + breather);
+            return;
+        }
+}
+
 std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     if (backstage_->throws() >= enough_throws) return sim::Ending::quiet;
     if (backstage_->sent() < messages_) return {};
     const sim::Instant progress = backstage_->last_progress();
     if (now >= std::max(progress + breather, next_look_)) {
         next_look_ = now + nap;
-        const bool is_at_rest = backstage_->world().is_at_rest(next_look_) && backlog().is_empty();
+        const bool is_awake = backstage_->world().is_at_rest(next_look_);
+        if (is_awake) last_awake_ = now;
+        const bool is_at_rest = is_awake && now >= disturbed_until_ && backlog().is_empty();
         // A process that sleeps for less than that may poll or work. The next look tells which.
         if (is_at_rest && looked_restful_ > progress && may_end_early(now))
             return sim::Ending::settled;
@@ -76,9 +128,8 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     const Duration quiet = std::max(is_at_rest ? quiet_.at_rest : quiet_.with_work_left,
                                     2 * backstage_->longest_patience());
     if (now < std::max(progress, faults_until_) + quiet) return {};
-    if (const auto deadline = backlog().next_deadline; deadline > now)
-        after_deadline_ = *deadline + breather;
-    if (now < after_deadline_) return {};
+    look_for_timers(now);
+    if (now < postponed_until_) return {};
     return is_at_rest ? sim::Ending::settled : sim::Ending::quiet;
 }
 

@@ -10,9 +10,10 @@ namespace redeliver::own {
 /// Ends a trial of a redeliver::System when nothing is left to do.
 ///
 /// Only a broker can say that it holds no work. So a trial ends within seconds only if the system
-/// has a broker, every backlog is empty, and nobody polls any other server. Otherwise it ends after
-/// the story's `quiet` time without progress, or twice the longest declared timer. While work is
-/// left, it also waits for thresholds, for System::wait_for and for the brokers' deadlines.
+/// has a broker, every backlog is empty, no fault lasts, nobody tries to reconnect, and nobody
+/// polls any other server. Otherwise it ends after the story's `quiet` time without progress, or
+/// twice the longest declared timer. While work is left, it also waits for thresholds, for
+/// System::wait_for, for the brokers' deadlines, and for a process that has slept all that time.
 class OwnReferee final : public scenarios::Referee, private sim::StepSink {
 public:
     explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
@@ -28,20 +29,31 @@ public:
 private:
     void observe(const sim::Step& step) override;
     bool may_end_early(sim::Instant now) const;
+    /// Sets `postponed_until_` if a broker's deadline or a sleeping process may yet bring progress.
+    void look_for_timers(sim::Instant now) const;
     /// The sum over all brokers.
     model::Backlog backlog() const;
 
     const OwnKind& kind_;
     Backstage* backstage_ = nullptr;
+    const scenarios::Plan* plan_ = nullptr;
     std::set<Duration> timers_;
     std::size_t messages_ = 0;
     sim::Instant faults_until_{};
     QuietLimits quiet_;
     /// The last poll of a server that is no broker.
     sim::Instant last_other_poll_{};
+    /// Such polls that have no reply yet, by their node and operation.
+    std::vector<std::pair<sim::NodeId, sim::OperationKind>> open_polls_;
+    std::optional<sim::Instant> last_refusal_;
+    /// When the faults that have fired are over.
+    sim::Instant disturbed_until_{};
     mutable sim::Instant next_look_{};
-    /// A broker's deadline needs a moment to show as progress.
-    mutable sim::Instant after_deadline_{};
+    /// When nobody was last found asleep for long.
+    mutable sim::Instant last_awake_{};
+    mutable sim::Instant postponed_until_{};
+    /// The last progress before the end was last postponed.
+    mutable std::optional<sim::Instant> postponed_after_;
     mutable std::optional<sim::Instant> looked_restful_;
 };
 

@@ -29,6 +29,18 @@ std::string snake_case(std::string_view name) {
     return text;
 }
 
+/// What sentences call the event: `charge`, `row in payments`, or `Charged event`. Users' tests
+/// search for the name of their own type.
+std::string noun_of(const PromiseTerms& terms) {
+    if (!terms.noun.empty()) return terms.noun;
+    if (!terms.table.empty()) return "row in " + terms.table;
+    return terms.event + " event";
+}
+
+std::string with_article(const std::string& noun) {
+    return (noun.find_first_of("aeiouAEIOU") == 0 ? "an " : "a ") + noun;
+}
+
 }  // namespace
 
 std::string_view forever(std::string text) {
@@ -53,9 +65,10 @@ PromiseBook::Entry& PromiseBook::add(std::string name, std::string sentence,
 
 void PromiseBook::add(const PromiseTerms& terms) {
     using enum PromiseTerms::Wants;
-    const std::string event = terms.table.empty() ? terms.event : "row in " + terms.table;
+    const std::string event = noun_of(terms);
+    const std::string one = with_article(event);
     const std::string stem = snake_case(terms.table.empty() ? terms.event : terms.table);
-    const Channel effect = channel(event);
+    const Channel effect = channel(terms.table.empty() ? terms.event : "row in " + terms.table);
     const auto promise = [&](std::string_view ending, std::string sentence,
                              std::unique_ptr<DeliveryPromise> fold) {
         add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).effect =
@@ -83,7 +96,7 @@ void PromiseBook::add(const PromiseTerms& terms) {
         return count("at_most_once", fmt::format("Nothing has more than one {}.", event),
                      EffectCount::Wants::at_most_one);
     case at_least_one:
-        return count("at_least_once", fmt::format("Every message has a {} in the end.", event),
+        return count("at_least_once", fmt::format("Every message has {} in the end.", one),
                      EffectCount::Wants::at_least_one);
     case exactly_one:
         return count("exactly_once", fmt::format("Every message has one {} in the end.", event),
@@ -91,20 +104,46 @@ void PromiseBook::add(const PromiseTerms& terms) {
     case none_lost:
         return promise(
             "none_lost",
-            fmt::format("Every published message has a {} or is dead-lettered in the end.", event),
+            fmt::format("Every published message has {} or is dead-lettered in the end.", one),
             std::make_unique<properties::NoneLost>(event));
     case in_order: return ordered(properties::InOrder::Of::publication, "published");
     case in_sent_order: return ordered(properties::InOrder::Of::sending, "sent");
     case in_time:
         return promise("in_time",
-                       fmt::format("Every message has a {} or is dead-lettered within {}.", event,
+                       fmt::format("Every message has {} or is dead-lettered within {}.", one,
                                    sim::length(terms.limit)),
                        std::make_unique<properties::DoneWithin>(inputs_, terms.limit, event));
     case before_settling:
         return promise(
             "before_settling",
-            fmt::format("No message is settled before it has a {} or is dead-lettered.", event),
+            fmt::format("No message is settled before it has {} or is dead-lettered.", one),
             std::make_unique<properties::SettledAfterEffect>(event));
+    case accepted_at_least_one:
+        return promise(
+            "at_least_once",
+            fmt::format("Every accepted message has {} or is dead-lettered in the end.", one),
+            std::make_unique<properties::NoneLost>(event));
+    case accepted_exactly_one:
+        return promise(
+            "exactly_once",
+            fmt::format("Every accepted message has {} or is dead-lettered, and none has two.",
+                        one),
+            std::make_unique<properties::NoneLost>(event, properties::NoneLost::Effects::once));
+    case between:
+        return promise(
+            "between",
+            fmt::format("Every accepted message has {} {} to {} after it arrived, or is "
+                        "dead-lettered.",
+                        one, sim::length(terms.earliest), sim::length(terms.limit)),
+            std::make_unique<properties::DoneBetween>(inputs_, terms.earliest, terms.limit, event));
+    case only_if:
+        promise("only_if",
+                fmt::format("A message has {} only if it has {} in the end.", one,
+                            with_article(terms.condition_noun)),
+                std::make_unique<properties::OnlyIf>(event, terms.condition_noun));
+        entries_.back().condition = channel(terms.condition);
+        audiences_[channel(terms.condition)].entries.insert(entries_.size() - 1);
+        return;
     case deserved_dead_letters:
         add("dead_letters_are_deserved", "Only messages that can never succeed are dead-lettered.",
             std::make_unique<properties::DeadLettersDeserved>(inputs_));
@@ -179,6 +218,8 @@ void PromiseBook::on_event(Channel channel, const Moment& moment, int change, co
             entry.fold->matters();
             if (auto evidence = found(value)) entry.fold->violate(when, *std::move(evidence));
         }
+        if (entry.condition == channel)
+            static_cast<properties::OnlyIf&>(*entry.fold).on_condition(when, change);
         if (entry.effect != channel) continue;
         if (is_usable(moment)) {
             if (entry.count != nullptr) entry.fold->matters();
@@ -235,6 +276,8 @@ std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, b
                            .evidence = *evidence};
         }
         if (entry.each_at_end && !was_cut_off) verdict = check_each(entry.each_at_end, end);
+        if (verdict.holds == Holds::holds && entry.was_tested && !entry.was_tested())
+            verdict = {.holds = Holds::vacuous};
         // An explanation starts from the last thing that happened to the message.
         if (verdict.breach == properties::Breach::owed && verdict.subject != sim::Subject::none) {
             const sim::LastStep last = world_.recorder().last_about(verdict.subject);
@@ -263,12 +306,18 @@ properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
                 if (each.count > 1) twice.insert(message);
             });
     }
+    std::vector<const properties::NoneLost*> completions;
+    for (const Entry& entry : entries_) {
+        const auto* const completion = dynamic_cast<const properties::NoneLost*>(entry.fold.get());
+        if (completion == nullptr) continue;
+        completions.push_back(completion);
+        if (completion->allowed() == properties::NoneLost::Effects::any) continue;
+        completion->states().for_each([&](sim::Subject message, const auto& state) {
+            if (state.effects > 1) twice.insert(message);
+        });
+    }
     outcomes.answered_twice = twice.size();
-    const properties::NoneLost* completion = nullptr;
-    for (const Entry& entry : entries_)
-        if (completion == nullptr)
-            completion = dynamic_cast<const properties::NoneLost*>(entry.fold.get());
-    if (awaited == nullptr && completion == nullptr) {
+    if (awaited == nullptr && completions.empty()) {
         outcomes.unawaited = sent;
         return outcomes;
     }
@@ -284,10 +333,18 @@ properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
             continue;
         }
         // A dead letter is not lost, but it is no answer either. Poison is not waited for.
-        const auto state = completion->states().get(message);
-        if (state.is_owed() && !state.is_done()) ++outcomes.lost;
-        if (state.effects > 0) {
-            outcomes.waits.add(state.effect_at - input.sent_at);
+        bool is_lost = false;
+        bool is_answered = true;
+        sim::Instant answered_at{};
+        for (const properties::NoneLost* const completion : completions) {
+            const auto state = completion->states().get(message);
+            is_lost |= state.is_owed() && !state.is_done();
+            is_answered &= state.effects > 0;
+            answered_at = std::max(answered_at, state.effect_at);
+        }
+        if (is_lost) ++outcomes.lost;
+        if (is_answered) {
+            outcomes.waits.add(answered_at - input.sent_at);
         } else if (!input.always_fails) {
             outcomes.waits.add_unanswered();
         }

@@ -33,6 +33,10 @@ public:
     void add(std::string name, std::string sentence, MessageCheck found);
     /// Checks with the same name make up one promise.
     void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
+    /// The promise that was added last is vacuous unless this returns true in the end.
+    void last_is_tested_if(std::function<bool()> was_tested) {
+        entries_.back().was_tested = std::move(was_tested);
+    }
     std::vector<properties::PromiseInfo> infos() const;
 
     Channel channel(std::string_view event);
@@ -45,7 +49,7 @@ public:
 
     /// `is_complete` says whether the trial had all the messages of the system.
     std::vector<scenarios::PromiseVerdict> conclude(bool was_cut_off, bool is_complete);
-    /// What became of the messages, by the first promise that needs an effect for each.
+    /// What became of the messages, by the promises that need an effect for each.
     properties::Outcomes outcomes(std::uint64_t sent) const;
 
 private:
@@ -57,6 +61,9 @@ private:
         std::vector<std::pair<Channel, EventCheck>> checks = {};
         EndCheck at_end = {};
         MessageCheck each_at_end = {};
+        std::function<bool()> was_tested = {};
+        /// For `only_if`: the other event.
+        std::optional<Channel> condition = {};
         /// Why some of its events could not count.
         std::string why_untested = {};
     };

@@ -90,9 +90,21 @@ void row_line(const model::StepContext& context, model::Line& line) {
                                    columns.substr(0, end), take_field(bytes, context));
 }
 
+/// `postgres commits a row in payments for order-1`
+std::string row_sentence(const model::StepContext& context) {
+    const model::Line line = context.line();
+    // The title of a new row ends with the type of the event that it counts as.
+    const std::string title = line.what.substr(0, line.what.find(" ("));
+    const std::string about = line.about.empty() ? "" : " for " + line.about;
+    const bool is_new = title.starts_with("row");
+    return fmt::format("{} {} {}{}{} ({})", line.who, is_new ? "commits" : "has",
+                       title.starts_with("older") ? "an " : "a ", title, about, line.detail);
+}
+
 constexpr auto steps_of_rows = std::to_array<model::StepInfo>({{.kind = RowChanged::kind,
                                                                 .name = "RowChanged",
                                                                 .line = row_line,
+                                                                .sentence = row_sentence,
                                                                 .mark = model::Mark::stored,
                                                                 .weight = 85}});
 

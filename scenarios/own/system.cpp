@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <atomic>
 #include <stdexcept>
 #include <utility>
@@ -53,6 +54,57 @@ std::string System::setting(std::string_view name, std::string_view usual,
     if (backstage_.is_declaring()) backstage_.declare(own::word_setting(name, usual, words, about));
     const std::string* const value = backstage_.value_of(name);
     return value == nullptr ? std::string(usual) : *value;
+}
+
+Distribution System::setting(std::string_view name, const Distribution& usual, const About& about) {
+    if (backstage_.is_declaring()) {
+        own::DeclaredSetting declared = own::distribution_setting(name, usual, about);
+        const std::string* const value = backstage_.value_of(name);
+        if (value != nullptr) declared.distribution = own::parse_distribution(*value);
+        backstage_.declare(std::move(declared));
+    }
+    return backstage_.distribution_of(name);
+}
+
+void System::limits_attempts_to(int attempts) {
+    backstage_.retry_loops().set_limit(static_cast<std::uint32_t>(std::max(attempts, 1)));
+}
+
+void System::has_capacity(int at_a_time, Duration mean_work_time, std::string setting) {
+    backstage_.declare_capacity(
+        {static_cast<std::uint64_t>(std::max(at_a_time, 1)), mean_work_time, std::move(setting)});
+}
+
+void System::record_accepted(MessageId message) {
+    const sim::World& trial = backstage_.world();
+    backstage_.promises().on_broker(model::Meaning::accepted,
+                                    {trial.recorder().last(), trial.now(), message});
+}
+
+Duration System::time_for(MessageId message, const Distribution& time) {
+    if (time.shape == Distribution::Shape::fixed) return time.low;
+    return time.sample(world().choices().bits(sim::Label{"work time"}, world().key_of(message)));
+}
+
+Duration System::longest_work(const Distribution& time) const {
+    return std::max(time.longest(), backstage_.longest_own_work());
+}
+
+bool System::is_ordinary(MessageId message) const {
+    return backstage_.arrivals().special(message) == nullptr;
+}
+
+bool System::work_or_fail(MessageId message, const Distribution& time) {
+    using model::Content;
+    own::ArrivalFeed::Special* const special = backstage_.arrivals().special(message);
+    const Content content = special == nullptr ? Content::healthy : special->content;
+    const bool fails =
+        content == Content::flaky ? special->failures_left > 0 : content != Content::healthy;
+    work(message, time_for(message, time),
+         fails ? model::WorkResult::failed : model::WorkResult::succeeded);
+    if (content == Content::killer) crash();
+    if (content == Content::flaky && special->failures_left > 0) --special->failures_left;
+    return !fails;
 }
 
 void System::wait_for(Duration time) { backstage_.wait_for(time); }
@@ -117,7 +169,9 @@ void System::work(MessageId about, Duration time, model::WorkResult result) {
     const sim::Subject subject = about == MessageId::none ? sim::subject_of(self.node()) : about;
     const std::uint32_t execution = self.world().performed(subject, model::work_operation) + 1;
     self.record(subject, model::WorkStarted{.consumer = sim::Name::none, .execution = execution});
-    self.work(model::work_operation, subject, time);
+    const auto* const special = own::Backstage::of(self).arrivals().special(about);
+    self.work(model::work_operation, subject,
+              special == nullptr ? time : special->work_time.value_or(time));
     self.record(
         subject,
         model::WorkFinished{.consumer = sim::Name::none, .execution = execution, .result = result});
@@ -138,6 +192,20 @@ void System::in_the_end(std::string name, std::string sentence,
 void System::each_in_the_end(std::string name, std::string sentence,
                              std::function<std::optional<std::string>(MessageId)> found) {
     backstage_.promises().add(std::move(name), std::move(sentence), std::move(found));
+}
+
+void System::in_the_end(std::string name, std::string sentence,
+                        std::function<std::optional<std::string>()> found,
+                        std::function<bool()> was_tested) {
+    in_the_end(std::move(name), std::move(sentence), std::move(found));
+    backstage_.promises().last_is_tested_if(std::move(was_tested));
+}
+
+void System::each_in_the_end(std::string name, std::string sentence,
+                             std::function<std::optional<std::string>(MessageId)> found,
+                             std::function<bool()> was_tested) {
+    each_in_the_end(std::move(name), std::move(sentence), std::move(found));
+    backstage_.promises().last_is_tested_if(std::move(was_tested));
 }
 
 void System::counts_as_accepted(std::string_view table) { backstage_.accept_rows(table); }

@@ -15,6 +15,7 @@
 #include "model/actor_steps.h"
 #include "model/role.h"
 #include "scenarios/own/fields.h"
+#include "sim/distribution.h"
 #include "sim/names.h"
 #include "sim/step.h"
 #include "sim/time.h"
@@ -30,6 +31,7 @@ struct NodeSpec;
 /// A system of one's own: what a C++ program derives from to have its workers tried.
 namespace redeliver {
 
+using sim::Distribution;
 using sim::Duration;
 
 /// Identifies a message of a trial, at the cost of a number.
@@ -93,12 +95,22 @@ struct PromiseTerms {
         in_sent_order,
         in_time,
         before_settling,
-        deserved_dead_letters
+        deserved_dead_letters,
+        // These count only the messages that were accepted.
+        accepted_at_least_one,
+        accepted_exactly_one,
+        between,
+        only_if
     };
     Wants wants{};
     std::string event = {};  ///< `Charged`
     std::string table = {};  ///< Of a promise about its rows, which are its events.
     Duration limit = {};
+    std::string noun = {};  ///< What sentences call the event: `charge`.
+    Duration earliest = {};
+    /// For `only_if`: the other event, and its noun.
+    std::string condition = {};
+    std::string condition_noun = {};
 };
 
 }  // namespace own
@@ -117,6 +129,11 @@ struct About {
         threshold,  ///< The same pauses, but a trial waits it out only while work is left.
         no          ///< Neither: a retention, or the time that work takes.
     } timer = Timer::yes;
+    /// `explain` suggests only choices. The time that work takes always counts as load.
+    enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
+    /// The value that removes this safeguard. `run` says if a story depends on the
+    /// default. If no setting of the system has one, the first mistake of each is used.
+    std::string_view without = {};
 };
 
 /// One trial of a system of one's own: a class that derives from this says in its constructor who
@@ -199,11 +216,26 @@ public:
     /// again, and it returns a duplicate submission as often as that is submitted.
     std::optional<Arrival> next_arrival();
 
+    /// The user has been told that the message is accepted. From now on `none_lost` needs an effect
+    /// for it, even if no broker ever has it.
+    void record_accepted(MessageId message);
+
+    /// One sample of the distribution for each message, which is the same in all its attempts.
+    Duration time_for(MessageId message, const Distribution& time);
+    /// The longest that `work` can take with this distribution, for any message of the trial.
+    Duration longest_work(const Distribution& time) const;
+    /// False if the story gives the message a `content` or a `work_time`.
+    bool is_ordinary(MessageId message) const;
+    /// Works on a message as the story describes it. Returns false if the work has failed, which
+    /// it always does for poison, and at first for a flaky message. A killer crashes the caller.
+    bool work_or_fail(MessageId message, const Distribution& time);
+
     /// The clock of the node that calls this, which faults can change.
     static sim::WallTime now();
     static void sleep_for(Duration time);
     /// Works on a message for this time, or longer on a slow node. Faults can be injected at the
-    /// start, in the middle and at the end. `result` is only for timelines to show.
+    /// start, in the middle and at the end. `result` is only for timelines to show. If the story
+    /// gives the message a `work_time`, it takes the place of `time`.
     static void work(MessageId about, Duration time,
                      model::WorkResult result = model::WorkResult::succeeded);
     /// Starts another process on the caller's node, like a thread. It first runs when the caller
@@ -248,6 +280,8 @@ protected:
     /// also give a plain number of milliseconds.
     Duration setting(std::string_view name, Duration usual, const About& about = {});
     int setting(std::string_view name, int usual, const About& about = {});
+    /// A time that work takes. Stories can give a duration, a distribution or a table.
+    Distribution setting(std::string_view name, const Distribution& usual, const About& about = {});
     /// One of these words.
     std::string setting(std::string_view name, std::string_view usual,
                         std::initializer_list<std::string_view> words, const About& about = {});
@@ -258,6 +292,14 @@ protected:
     /// Work on a message may begin so long after it arrives. Unless a story sets `faults.until`,
     /// faults go on for that much longer, or they would all be over before the work.
     void delays_work_by(Duration time);
+
+    /// No setting of the system allows a message more attempts than this. One that gets more after
+    /// the faults are over is retried without end, and a trial does not wait for it. The default is
+    /// 1,000, or 100 for a message that crashes its worker.
+    void limits_attempts_to(int attempts);
+    /// The workers can work on so many messages at a time, each for this long. `run` and `sweep`
+    /// warn if more arrive, and name `setting` as the one to raise.
+    void has_capacity(int at_a_time, Duration mean_work_time, std::string setting);
 
     // ------------------------------------------------------------------ what comes in
 
@@ -371,16 +413,27 @@ protected:
     /// Anything else, looked at when all is over: `found` says what is wrong, or nothing.
     void in_the_end(std::string name, std::string sentence,
                     std::function<std::optional<std::string>()> found);
+    /// The same, but the promise is vacuous unless `was_tested` finds that there was anything to
+    /// check.
+    void in_the_end(std::string name, std::string sentence,
+                    std::function<std::optional<std::string>()> found,
+                    std::function<bool()> was_tested);
     /// The same for each message of the trial, so that an explanation can follow the message.
     /// `found` returns words that follow the message's name, such as "has no receipt".
     void each_in_the_end(std::string name, std::string sentence,
                          std::function<std::optional<std::string>(MessageId)> found);
+    void each_in_the_end(std::string name, std::string sentence,
+                         std::function<std::optional<std::string>(MessageId)> found,
+                         std::function<bool()> was_tested);
 
 private:
     template <class Event>
     void promise(own::PromiseTerms::Wants wants, Duration limit = {}) {
         meet(own::event_kind<Event>());
-        promise({.wants = wants, .event = std::string(own::type_name<Event>()), .limit = limit});
+        own::PromiseTerms terms{
+            .wants = wants, .event = std::string(own::type_name<Event>()), .limit = limit};
+        if constexpr (requires { std::string_view(Event::noun); }) terms.noun = Event::noun;
+        promise(terms);
     }
     void promise_rows(own::PromiseTerms::Wants wants, std::string_view table, Duration limit = {}) {
         promise({.wants = wants, .table = std::string(table), .limit = limit});

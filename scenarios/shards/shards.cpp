@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <map>
@@ -27,7 +28,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// A row of `profiles` is committed.
-struct Written {};
+struct Written {
+    static constexpr std::string_view noun = "write";
+};
 struct TakesShard {
     static constexpr std::string_view sentence =
         "{who} has a new lease on the shard of {message}, and starts to serve it";
@@ -89,7 +92,10 @@ public:
         actors("worker", workers_, [this](int number) {
             is_sharded_ ? run_shard_owner(number) : run_group_member(number);
         });
-        wait_for(work_time_ + first_work_time_);
+        wait_for(work_time_.longest() + first_work_time_.longest());
+        has_capacity(is_sharded_ ? std::min(workers_, shards_) : workers_, work_time_.mean(),
+                     "workers");
+        limits_attempts_to(30);  // It has no limit: a failing update is tried for ever.
 
         counts_as<Written>("profiles");
         in_sent_order<Written>();
@@ -117,6 +123,7 @@ private:
                 if (id.arrived() && !id->empty()) break;
                 sleep_for(1s);
             }
+            record_accepted(update->id);
         }
     }
 
@@ -236,7 +243,7 @@ private:
 
     /// Works on an update and writes it. The database checks the lease's token, if there is one.
     Result handle(DatabaseClient& database, const Entry& entry, const Lease* lease) {
-        work_on(id_of(entry));
+        if (!work_on(id_of(entry))) return Result::failed;
         const std::string user(entry["user"]);
         const std::int64_t version = std::stoll(std::string(entry["version"]));
         // The model has no upsert, so a DELETE and an INSERT replace the row.
@@ -268,13 +275,13 @@ private:
         return result;
     }
 
-    void work_on(MessageId update) {
+    bool work_on(MessageId update) {
         if (working_ > 0) in_parallel_.add();
         ++working_;
         // A crash unwinds the stack.
         const std::unique_ptr<int, void (*)(int*)> leave(&working_, [](int* count) { --*count; });
-        const bool is_slow = first_work_time_ > 0s && name_of(update) == "update-1";
-        work(update, is_slow ? first_work_time_ : work_time_);
+        const bool is_slow = first_work_time_.longest() > 0s && name_of(update) == "update-1";
+        return work_or_fail(update, is_slow ? first_work_time_ : work_time_);
     }
 
     MessageId id_of(const Entry& entry) const {
@@ -308,7 +315,8 @@ private:
     const bool is_fenced_ =
         setting("fencing", "true", {"true", "false"},
                 {.says = "whether the database checks the token of the shard's lease",
-                 .mistakes = {"false"}}) == "true";
+                 .mistakes = {"false"},
+                 .without = "false"}) == "true";
     const bool checks_version_ =
         setting("version_check", "false", {"true", "false"},
                 {.says = "whether a write must also have a higher version than the profile"}) ==
@@ -319,12 +327,16 @@ private:
                  .least = Duration{3s}.count(),
                  .most = Duration{1h}.count(),
                  .timer = About::Timer::threshold});
-    const Duration work_time_ =
-        setting("work_time", 100ms, length_of("how long the work on an update takes", 1000));
-    const Duration first_work_time_ =
-        setting("first_work_time", 0s, length_of("how long update-1 takes; 0 means work_time", 0));
-    const Duration deadline_ =
-        setting("deadline", 5min, length_of("the limit of the promise written_in_time", 1000));
+    const Distribution work_time_ = setting(
+        "work_time", sim::fixed(100ms), length_of("how long the work on an update takes", 1000));
+    const Distribution first_work_time_ =
+        setting("first_work_time", sim::fixed(0s),
+                length_of("how long update-1 takes; 0 means work_time", 0));
+    const Duration deadline_ = setting("deadline", 5min,
+                                       {.says = "the limit of the promise written_in_time",
+                                        .least = 1000,
+                                        .timer = About::Timer::no,
+                                        .role = About::Role::limit_of_promise});
 
     const Group group_{.stream = "updates"};
     Redis redis_{*this, Redis::Commands::all};

@@ -156,9 +156,11 @@ std::vector<Message> arriving_messages(const Workload& workload, std::uint32_t u
     std::vector<Message> messages;
     for (const sim::Duration at : instants_of(workload.arrivals, choices)) {
         const auto number = static_cast<std::uint32_t>(messages.size() + 1);
-        const auto session = static_cast<std::uint32_t>(
-            1 + sim::below(std::max(workload.sessions, 1u),
-                           choices.bits(Label{"session"}, SubjectKey{number})));
+        const auto session =
+            session_of(workload, choices, number,
+                       static_cast<std::uint32_t>(
+                           1 + sim::below(std::max(workload.sessions, 1u),
+                                          choices.bits(Label{"session"}, SubjectKey{number}))));
         messages.push_back({.number = number,
                             .user = 1 + (session - 1) % std::max(users, 1u),
                             .session = session,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "scenarios/story/system_kind.h"
 #include "sim/choices.h"
 
 namespace redeliver::scenarios {
@@ -65,7 +66,14 @@ Load load_of(const Scenario& scenario) {
     Load load{.messages = message_count(scenario.workload),
               .coming = coming_of(scenario.workload),
               .handlers = std::uint64_t{worker.count} * worker.concurrency};
-    if (scenario.kind != nullptr) return load;
+    if (scenario.kind != nullptr) {
+        if (std::optional<Capacity> capacity = scenario.kind->capacity(scenario)) {
+            load.handlers = std::max<std::uint64_t>(capacity->at_a_time, 1);
+            load.work = scaled(capacity->mean_work_time, load.messages, load.handlers);
+            load.setting = std::move(capacity->setting);
+        }
+        return load;
+    }
     load.work = scaled(worker.work_time.mean(), load.messages, load.handlers);
     load.republished = republished_in(load.work, scenario.system.republisher);
     return load;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "scenarios/story/scenario.h"
 
@@ -9,9 +10,10 @@ namespace redeliver::scenarios {
 /// What comes to the workers of a story, and what they can do at most: reckoned, with no trial.
 struct Load {
     std::uint64_t messages = 0;
-    Duration coming{};           ///< From the first message to the last.
-    Duration work{};             ///< Until all is done, if no worker is ever idle.
-    std::uint64_t handlers = 1;  ///< Messages that all workers deal with at a time.
+    Duration coming{};                           ///< From the first message to the last.
+    Duration work{};                             ///< Until all is done, if no worker is ever idle.
+    std::uint64_t handlers = 1;                  ///< Messages that all workers deal with at a time.
+    std::string setting = "worker.concurrency";  ///< What raises that number.
     /// What a republisher publishes again while the messages wait, because it takes a backlog for
     /// an accident.
     std::uint64_t republished = 0;
@@ -22,7 +24,7 @@ struct Load {
     std::uint64_t handlers_needed() const;
 };
 
-/// Of the chat back end; of other systems nobody knows how long they work.
+/// It has no work if the system has not declared its capacity.
 Load load_of(const Scenario& scenario);
 
 /// Of a thousand messages, those on which the work lasts longer than a republisher waits: it takes

@@ -420,8 +420,10 @@ std::vector<Message> draw_workload(const Scenario& scenario, std::uint64_t seed)
     const std::uint32_t users = std::max(scenario.system.users.count, 1u);
     for (std::uint32_t number = 1; number <= workload.runs; ++number) {
         const Draws draws(choices, number);
-        const auto session = static_cast<std::uint32_t>(
-            1 + draws.below(Label{"session"}, std::max(workload.sessions, 1u)));
+        const auto session =
+            session_of(workload, choices, number,
+                       static_cast<std::uint32_t>(
+                           1 + draws.below(Label{"session"}, std::max(workload.sessions, 1u))));
         drawn.push_back({.number = number,
                          .user = 1 + (session - 1) % users,  // A session belongs to one user.
                          .session = session,

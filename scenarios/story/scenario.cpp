@@ -14,9 +14,6 @@ Scenario& Scenario::operator=(const Scenario& other) = default;
 Scenario& Scenario::operator=(Scenario&& other) noexcept = default;
 Scenario::~Scenario() = default;
 
-namespace {
-
-/// How long a fault lasts; nothing for one that is over at once.
 Duration length_of(const sim::What& what) {
     return std::visit(
         [](const auto& fault) {
@@ -30,7 +27,12 @@ Duration length_of(const sim::What& what) {
         what);
 }
 
-}  // namespace
+std::uint32_t session_of(const Workload& workload, const sim::Choices& choices,
+                         std::uint32_t number, std::uint32_t drawn) {
+    if (workload.hot_session_percent == 0) return drawn;
+    const std::uint64_t bits = choices.bits(sim::Label{"hot session"}, sim::SubjectKey{number});
+    return sim::below(100, bits) < workload.hot_session_percent ? 1 : drawn;
+}
 
 std::uint64_t message_count(const Workload& workload) {
     if (workload.arrivals.are_given()) return count_of(workload.arrivals);

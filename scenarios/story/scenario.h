@@ -186,6 +186,8 @@ struct Message {
 struct Workload {
     std::uint32_t runs = 12;
     std::uint32_t sessions = 4;
+    /// So many percent of the messages get session 1. The others are spread over all sessions.
+    std::uint32_t hot_session_percent = 0;
     /// Messages are submitted at instants drawn from the first `span`.
     Duration span = 2s;
     std::uint32_t poison = 0;
@@ -198,6 +200,10 @@ struct Workload {
     std::vector<Message> messages = {};
     Arrivals arrivals = {};
 };
+
+/// The session of a generated message. `drawn` is the one that it gets if it is not hot.
+std::uint32_t session_of(const Workload& workload, const sim::Choices& choices,
+                         std::uint32_t number, std::uint32_t drawn);
 
 /// How many messages a trial has at most: an explicit one may take the place of a generated one.
 std::uint64_t message_count(const Workload& workload);
@@ -294,6 +300,9 @@ struct Scenario {
     Scenario& operator=(Scenario&& other) noexcept;
     ~Scenario();
 };
+
+/// How long a fault lasts. Zero for one that is over at once.
+Duration length_of(const sim::What& what);
 
 /// When the faults are over. Where the story does not say so, that is when its last message has
 /// been submitted and every fault that it pins to an instant has lasted as long as it says, and not

@@ -86,11 +86,9 @@ std::unique_ptr<properties::StrainMeter> SystemKind::make_meter() const {
     return std::make_unique<properties::DeliveryMeter>(steps());
 }
 
-std::string_view sentence_of(std::string_view promise) {
-    for (const Origin origin : {Origin::user, Origin::built_in})
-        for (const SystemKind* const kind : systems_of(origin))
-            for (const properties::PromiseInfo& info : kind->promises())
-                if (info.name == promise) return info.promise;
+std::string_view sentence_of(const Scenario& scenario, std::string_view promise) {
+    for (const properties::PromiseInfo& info : system_of(scenario).promises_in(scenario))
+        if (info.name == promise) return info.promise;
     return {};
 }
 

@@ -93,6 +93,8 @@ struct Judged {
     std::vector<Total> totals;
     std::vector<Checked> checks = {};
     properties::Outcomes outcomes;
+    /// Of all consumer groups, without the rebalance that first forms each group.
+    std::uint64_t rebalances = 0;
 };
 
 /// Watches a trial, says when it is over, and judges it. Made once, for one trial after the other,
@@ -137,6 +139,21 @@ struct Setting {
     std::optional<std::string> without;
     /// All that it can be, where it is a word and its system is not chat.
     std::vector<std::string> words = {};
+    /// Only a choice is ever suggested as a fix. The others would change the question.
+    enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
+};
+
+/// A change to a system that is more than another value.
+struct Redesign {
+    std::string setting;  ///< As `--set` takes it.
+    std::string says;     ///< `in worker, move ack after commit`
+};
+
+/// The most work that the workers of a system can do.
+struct Capacity {
+    std::uint64_t at_a_time = 1;
+    Duration mean_work_time{};
+    std::string setting;  ///< What raises it: `workers`.
 };
 
 /// A node of a system.
@@ -222,6 +239,16 @@ public:
     /// What can be set of it, and stays as long as the program.
     virtual const std::vector<Setting>& settings(const Scenario& scenario) const = 0;
     virtual std::vector<WordSetting> word_settings(const Scenario& scenario) const;
+    /// Whether a dot in the path of a setting leads into an object. Otherwise it is part of a name.
+    virtual bool nests_settings() const { return true; }
+    /// What `explain` tries besides other values.
+    virtual std::vector<Redesign> redesigns(const Scenario&) const { return {}; }
+    /// The keys that a story sets and that mean nothing to this system, such as `workload.flaky`.
+    virtual std::vector<std::string> ignored_keys(const Scenario&) const { return {}; }
+    /// Nothing if the system has not declared it.
+    virtual std::optional<Capacity> capacity(const Scenario&) const { return {}; }
+    /// The members of the file that `init` writes. Empty if they are made from the settings.
+    virtual std::string_view starter() const { return {}; }
     /// Settings that make a story small enough to try every fault, in the order to apply them in.
     virtual std::vector<std::string> smaller(const Scenario& scenario) const = 0;
     virtual std::vector<ActorGroup> actor_groups(const Scenario&, const Plan&) const { return {}; }
@@ -241,6 +268,10 @@ public:
     virtual std::unique_ptr<properties::StrainMeter> make_meter() const;
 
     virtual const std::vector<properties::PromiseInfo>& promises() const = 0;
+    /// The same with the limits that this story sets in their sentences.
+    virtual const std::vector<properties::PromiseInfo>& promises_in(const Scenario&) const {
+        return promises();
+    }
     /// Those that must hold in a story that names none.
     virtual const std::vector<std::string>& default_promises() const = 0;
     virtual std::span<const properties::RarePathInfo> rare_paths() const = 0;
@@ -276,8 +307,8 @@ inline const SystemKind& system_of(const Scenario& scenario) {
     return scenario.kind == nullptr ? *built_in_systems().front() : *scenario.kind;
 }
 
-/// The sentence of a promise, of whichever system; empty when there is none of this name.
-std::string_view sentence_of(std::string_view promise);
+/// Empty if the story's system has no promise of this name.
+std::string_view sentence_of(const Scenario& scenario, std::string_view promise);
 
 /// Whose system it is. A program with systems of its user shows only those.
 enum class Origin : std::uint8_t { built_in, user };

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -32,7 +33,7 @@ using namespace std::chrono_literals;
 struct Settings {
     std::string queue;
     int workers = 0;
-    Duration work_time{};
+    Distribution work_time;
     Duration poll_interval{};
     Duration backoff{};
     Duration fix_after{};
@@ -55,12 +56,16 @@ struct Request {
 
 struct Response {
     static constexpr std::string_view sentence = "the user learns that {message} is accepted";
+    static constexpr std::string_view noun = "response";
 };
 struct Timeout {
     static constexpr std::string_view sentence =
         "the request for {message} has failed or timed out, so the user will send it again";
 };
-struct Reply {};  ///< A row in the table `replies`.
+/// A row in the table `replies`.
+struct Reply {
+    static constexpr std::string_view noun = "reply";
+};
 struct Duplicate {
     static constexpr std::string_view sentence =
         "the reply to {message} is not stored, because its idempotency key exists already";
@@ -111,7 +116,10 @@ public:
         if (settings_.queue == "table")
             actors("worker", settings_.workers, [this](int) { poll_table(); });
         if (settings_.queue == "stream") add_consumers();
-        wait_for(settings_.fix_after + 2 * settings_.backoff + settings_.work_time);
+        wait_for(settings_.fix_after + 2 * settings_.backoff + settings_.work_time.longest());
+        has_capacity(settings_.workers, settings_.work_time.mean(), "workers");
+        // Even poison succeeds after `fix_after`, however many attempts come before that.
+        limits_attempts_to(std::numeric_limits<int>::max());
 
         counts_as<Reply>("replies");
         at_most_once<Reply>();
@@ -214,7 +222,7 @@ private:
         if (arrival.content == Content::flaky) fails = arrival.failures > 0;
         if (arrival.content == Content::flaky && fails) --arrival.failures;
         attempts_.add();
-        work(id, settings_.work_time,
+        work(id, time_for(id, settings_.work_time),
              fails ? model::WorkResult::failed : model::WorkResult::succeeded);
         if (fails && arrival.content == Content::killer) crash();
         return !fails;
@@ -374,7 +382,7 @@ private:
     void debug(Clients& clients, const Group& from, const Entry& entry) {
         const MessageId id = id_of(entry.about());
         decided("stream_prefix", id);
-        work(id, settings_.work_time);
+        work(id, time_for(id, settings_.work_time));
         record(id, LocalReply{});
         clients.redis.acknowledge(from, entry);
     }
@@ -425,12 +433,15 @@ Settings Streams::read_settings() {
                          .mistakes = {"none"}});
     all.workers = setting(
         "workers", 2, {.says = "the number of workers, and of the gateway's handlers", .most = 40});
-    all.work_time = setting("work_time", 200ms, length("how long an attempt takes", 1ms));
+    all.work_time =
+        setting("work_time", sim::fixed(200ms), length("how long an attempt takes", 1ms));
     all.poll_interval =
         setting("poll_interval", 1s, length("how long a worker sleeps if the table is empty", 1ms));
     all.backoff = setting("backoff", 1s, length("the delay before a retry; it doubles", 1ms));
-    all.fix_after = setting("fix_after", 10s,
-                            length("when poison messages stop failing, and the replay starts", 0s));
+    About fix =
+        length("when a deployment fixes the bug that poison meets, and the replay starts", 0s);
+    fix.role = About::Role::load;
+    all.fix_after = setting("fix_after", 10s, fix);
     all.idle_threshold = setting("idle_threshold", 30s,
                                  {.says = "how long an entry must be idle before it is claimed",
                                   .least = Duration{1s}.count(),

@@ -64,6 +64,8 @@ TEST(SweepCommand, PrintsTheSameBytesWhateverTheJobs) {
     const Finished first = run_program(sweep_of(one));
     EXPECT_EQ(first.exit_code, 0) << first.out;
     EXPECT_THAT(first.out, HasSubstr("\ntake       worker.idle_threshold="));
+    // This story has no republisher, so a crash of its gateway loses a message with any threshold.
+    EXPECT_THAT(first.out, HasSubstr("\nbut        a single crash violates exactly_one_reply"));
     EXPECT_EQ(first.out, run_program(sweep_of(two)).out);
 }
 
@@ -163,7 +165,7 @@ TEST(SweepCommand, LeavesOutTheLagOfAFewMessagesUnlessTheDrainTimeIsWanted) {
     EXPECT_THAT(run_program(sweep_of({"--seeds", "2"})).out,
                 AllOf(Not(HasSubstr("lag")), Not(HasSubstr("drain"))));
     EXPECT_THAT(run_program(sweep_of({"--seeds", "2", "--want", "drain<20s"})).out,
-                AllOf(HasSubstr("stream  drain\n"), HasSubstr("drain<20s: 1 of 2 combinations")));
+                AllOf(HasSubstr("stream  drain "), HasSubstr("drain<20s: 1 of 2 combinations")));
 }
 
 TEST(SweepCommand, WritesTheLagAsJsonCsvAndSvg) {

@@ -211,7 +211,7 @@ TEST(OwnRows, ADeleteDoesNotHideADuplicateEvent) {
         client.query("DELETE FROM marks");
         client.query(mark, {"order-1"});
     });
-    EXPECT_EQ(ran.duplicate, "has a second Marked");
+    EXPECT_EQ(ran.duplicate, "has a second Marked event");
 }
 
 TEST(SqlCache, GivesWhatReadingTheStatementAgainWouldGive) {

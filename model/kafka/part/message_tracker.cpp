@@ -47,7 +47,7 @@ std::uint64_t MessageTracker::settle(sim::NodeId actor, sim::NodeId broker,
     Partition& known = at(partition);
     end = std::min(end, known.readable_end);
     if (end <= known.settled) return 0;
-    const Name group = cluster_.world().intern(settling_group_);
+    const Name group = cluster_.world().intern(settling_group(partition.topic));
     const sim::StepNumber cause = cluster_.world().cause();
     std::uint64_t count = 0;
     for (auto batch = first_after(known.readable, known.settled);
@@ -166,7 +166,10 @@ void MessageTracker::subscribe(const std::string& group, const std::vector<Topic
 void MessageTracker::unsubscribe(const std::string& group) {
     const std::vector<GroupDescription> groups = cluster_.coordinator().groups().describe();
     const auto found = std::ranges::find(groups, group, &GroupDescription::name);
-    if (group != settling_group_ && (found == groups.end() || found->members.empty()))
+    const bool is_settling =
+        group == settling_group_ ||
+        std::ranges::count(cluster_.options().topics, group, &TopicOptions::group) > 0;
+    if (!is_settling && (found == groups.end() || found->members.empty()))
         subscriptions_[group].is_open = false;
 }
 
@@ -219,15 +222,38 @@ std::uint64_t MessageTracker::lag(const std::string& group, TopicId topic) const
     return sum;
 }
 
+std::optional<std::string> MessageTracker::divergence() const {
+    const Metadata& metadata = cluster_.controller().view()->metadata;
+    for (const TopicPartition partition : used_) {
+        const BrokerId leader = metadata.partition(partition).leader;
+        const Replica* const led =
+            leader == no_broker ? nullptr : cluster_.broker(leader).replica(partition);
+        if (led == nullptr) continue;
+        for (const BrokerId follower : led->state().replicas) {
+            const Replica* const copy = cluster_.broker(follower).replica(partition);
+            if (follower == leader || copy == nullptr) continue;
+            const Offset end = std::min(led->log().high_watermark(), copy->log().high_watermark());
+            for (const RecordBatch& batch : copy->log().batches())
+                if (batch.base_offset >= led->log().start_offset() && batch.end_offset() <= end &&
+                    !has_batch(led->log(), batch))
+                    return broker_name(follower) + " and its leader " + broker_name(leader) +
+                           " have different records at offset " +
+                           std::to_string(batch.base_offset) + " of " + cluster_.name_of(partition);
+        }
+    }
+    return {};
+}
+
 std::uint64_t MessageTracker::unfinished() const {
     auto sum = static_cast<std::uint64_t>(unsent_);
     for (const auto& [group, subscription] : subscriptions_)
         if (subscription.is_open)
             for (const TopicId topic : subscription.topics) sum += lag(group, topic);
     // The consumers may still be starting.
-    if (!subscriptions_.contains(settling_group_))
-        for (TopicId topic = 0; topic < partitions_.size(); ++topic)
-            if (settles(settling_group_, topic)) sum += lag(settling_group_, topic);
+    for (TopicId topic = 0; topic < partitions_.size(); ++topic)
+        if (const std::string& group = settling_group(topic);
+            settles(group, topic) && !subscriptions_.contains(group))
+            sum += lag(group, topic);
     const Metadata& metadata = cluster_.controller().view()->metadata;
     for (TopicId topic = 0; topic < partitions_.size(); ++topic)
         for (std::size_t number = 0; number < partitions_[topic].size(); ++number) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -73,10 +74,14 @@ public:
     void unsubscribe(const std::string& group);
     /// Whether this group's deliveries and commits count for this topic.
     bool settles(const std::string& group, TopicId topic) const {
-        return group == settling_group_ &&
+        return group == settling_group(topic) &&
                cluster_.options().topics[topic].holds == Holds::messages;
     }
     const std::string& settling_group() const { return settling_group_; }
+    const std::string& settling_group(TopicId topic) const {
+        const std::string& own = cluster_.options().topics[topic].group;
+        return own.empty() ? settling_group_ : own;
+    }
     const std::map<std::string, GroupInterest>& subscriptions() const { return subscriptions_; }
 
     void committed(sim::NodeId client, sim::NodeId broker, const std::string& group,
@@ -90,6 +95,9 @@ public:
     void add_unsent(std::int64_t records) { unsent_ += records; }
     std::uint64_t lag(const std::string& group, TopicPartition partition) const;
     std::uint64_t lag(const std::string& group, TopicId topic) const;
+    /// Describes the first offset at which two replicas hold different records below their high
+    /// watermarks. Nothing if there is none.
+    std::optional<std::string> divergence() const;
     /// Records that are being sent or replicated, or that a group has not committed.
     std::uint64_t unfinished() const;
 

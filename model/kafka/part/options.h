@@ -31,6 +31,8 @@ struct TopicOptions {
     std::int32_t replication_factor = 3;
     TopicConfig config = {.min_insync_replicas = 2};
     Holds holds = Holds::messages;
+    /// The group whose commits settle its messages, if that is not ClusterOptions::group.
+    std::string group = {};
 };
 
 struct ClusterOptions {

@@ -1,0 +1,58 @@
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+
+#include "model/step_info.h"
+#include "properties/delivery/message_table.h"
+#include "scenarios/own/arrival_feed.h"
+
+namespace redeliver::own {
+
+/// Finds the messages that are retried without end, so that a trial need not wait for them.
+///
+/// Only attempts after the faults count, because an outage can cause any number of them.
+class RetryLoops {
+public:
+    explicit RetryLoops(ArrivalFeed& arrivals) : arrivals_(arrivals) {}
+
+    void count_from(sim::Instant faults_over) { faults_over_ = faults_over; }
+    /// See System::limits_attempts_to.
+    void set_limit(std::uint32_t attempts) { limit_ = attempts; }
+
+    /// Call it for every step about a message. False if the step is only part of a loop.
+    bool is_progress(const sim::Step& step, model::Meaning meaning) {
+        return step.at < faults_over_ || is_progress_after_faults(step, meaning);
+    }
+    /// Counts a delivery that no broker makes, such as a request or a polled row.
+    void count_delivery(sim::Subject message, sim::Instant now) {
+        if (now >= faults_over_) count(attempts_[message].deliveries);
+    }
+    /// The time of the last step that was part of a loop.
+    sim::Instant last_retry() const { return last_retry_; }
+    /// Words to follow the evidence about `owed`, such as `; it is in a crash loop`.
+    std::string evidence(const sim::World& world, sim::Subject owed) const;
+
+private:
+    struct Attempts {
+        std::uint16_t deliveries = 0;
+        std::uint16_t executions = 0;
+    };
+
+    static void count(std::uint16_t& attempts) {
+        if (attempts < std::numeric_limits<std::uint16_t>::max()) ++attempts;
+    }
+    bool is_progress_after_faults(const sim::Step& step, model::Meaning meaning);
+
+    ArrivalFeed& arrivals_;
+    sim::Instant faults_over_{};
+    std::optional<std::uint32_t> limit_;
+    properties::MessageTable<Attempts> attempts_;
+    sim::Instant last_retry_{};
+    /// The message to blame: one that is worked on again and again, or else one that is delivered.
+    sim::Subject looping_ = sim::Subject::none;
+};
+
+}  // namespace redeliver::own
