@@ -7,6 +7,7 @@
 #include "scenarios/jobs/jobs.h"
 #include "scenarios/orders/orders.h"
 #include "scenarios/own/own_kind.h"
+#include "scenarios/pipeline/kind.h"
 #include "scenarios/shards/shards.h"
 #include "scenarios/story/system_kind.h"
 #include "scenarios/streams/streams.h"
@@ -22,6 +23,7 @@ std::span<const SystemKind* const> built_in_systems() {
         &checkout::kind(),
         &shards::kind(),
         &streams::kind(),
+        &pipeline::kind(),
     });
     return all;
 }

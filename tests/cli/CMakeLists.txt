@@ -8,8 +8,10 @@ add_layer_tests(cli
         own_check_test.cpp
         own_program_test.cpp
         own_sweep_test.cpp
+        pipeline_test.cpp
         serve_test.cpp
         sweep_test.cpp
+        system_verdicts_test.cpp
         terminal_test.cpp
         test_faults_test.cpp
         usage_test.cpp
@@ -21,6 +23,7 @@ add_layer_tests(cli
         explain_test.cpp
         explore_test.cpp
         lesson_test.cpp
+        pipeline_search_test.cpp
         replay_test.cpp
         report_test.cpp
         run_test.cpp

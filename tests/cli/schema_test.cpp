@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -32,13 +33,62 @@ Json schema_named(std::string_view name) {
 /// Empty when the document is as the schema says.
 std::string objections(const Json& document, const Json& schema_document) {
     valijson::Schema schema;
+    // The schemas of systems refer to that of the chat back end.
+    const auto fetch = [](const std::string& file) -> const Json* {
+        return new Json(schema_named(file.substr(0, file.rfind(".json"))));
+    };
     valijson::SchemaParser(valijson::SchemaParser::kDraft7)
-        .populateSchema(Adapter(schema_document), schema);
+        .populateSchema(Adapter(schema_document), schema, fetch,
+                        [](const Json* document) { delete document; });
     valijson::ValidationResults results;
     valijson::Validator().validate(schema, Adapter(document), &results);
     std::string text;
     for (const auto& each : results) text += each.description + "\n";
     return text;
+}
+
+Json story_in(const std::filesystem::path& file) {
+    return Json::parse(std::ifstream(file), nullptr, true, true);
+}
+
+TEST(SystemSchemas, AcceptEveryIncludedStory) {
+    for (const std::string system :
+         {"orders", "jobs", "delays", "checkout", "shards", "streams", "pipeline"})
+        for (const auto& file : std::filesystem::directory_iterator(
+                 house::source_root() / "scenarios" / system / "stories"))
+            EXPECT_EQ(objections(story_in(file), schema_named(system + ".schema")), "") << file;
+}
+
+TEST(SystemSchemas, AgreeWithTheProgram) {
+    const auto is_accepted = [](const Json& story) {
+        const TemporaryFolder folder;
+        const std::string file = folder.write("story.json", story.dump());
+        const bool runs = run_program({.arguments = {"run", file, "--seeds", "1"}}).exit_code != 64;
+        const std::string system = story["system"]["kind"];
+        EXPECT_EQ(objections(story, schema_named(system + ".schema")).empty(), runs) << story;
+        return runs;
+    };
+    const auto stories = house::source_root() / "tests/cli/stories";
+    for (const char* const name : {"redis-fails-over.json", "mixed-jobs.json"})
+        EXPECT_TRUE(is_accepted(story_in(stories / name)));
+    EXPECT_FALSE(is_accepted(story_in(stories / "typos.json")));
+    for (const char* const typo : {R"({"faults": {"untill": "1s"}})", R"({"expect": {"hold": []}})",
+                                   R"({"faults": {"pinned": [{"crsh": 1}]}})",
+                                   R"({"faults": {"random": {"crash_leader": [1, 1]}}})",
+                                   R"({"expect": {"totals": {"replies": 1}}})"}) {
+        Json story = story_in(stories / "redis-fails-over.json");
+        story.update(Json::parse(typo));
+        EXPECT_FALSE(is_accepted(story));
+    }
+    for (const char* const typo :
+         {R"({"system": {"handlers": {"sync": {"steps": ["cal crm", "ack"]}}}})",
+          R"({"system": {"handlers": {"sync": {"steps": [{"call": "crm", "kye": 1}, "ack"]}}}})",
+          R"({"system": {"queues": {"mails": {"timout": "1s"}}}})",
+          R"({"system": {"promises": {"crm": "once"}}})"}) {
+        Json story = story_in(house::source_root() / "scenarios/pipeline/stories/signups.json");
+        story.merge_patch(Json::parse(typo));
+        EXPECT_FALSE(is_accepted(story));
+    }
 }
 
 TEST(RunJson, IsAsItsSchemaSays) {

@@ -28,8 +28,7 @@ def attempts(ask: Ask) -> str:
     trial = ask("replay", "--seed", "1")
     if any(step["kind"] in ("MessageDeadLettered", "RetriesExhausted") for step in trial["steps"]):
         return f"{trial['totals']['attempts']}, then dead-lettered"
-    # The job went on failing until its bug was fixed.
-    assert trial["totals"]["done"] == 1
+    assert trial["totals"]["done"] == 0 and trial["totals"]["attempts"] > 30
     return "no limit"
 
 
@@ -77,7 +76,10 @@ def asker(program: Path, story: str, settings: list[str]) -> Ask:
     def ask(command: str, *options: str) -> Any:
         sets = [word for each in settings for word in ("--set", each)]
         arguments = [str(program), command, story, "--json", *sets, *options]
-        return json.loads(subprocess.run(arguments, check=True, capture_output=True, text=True).stdout)
+        # A job that is retried without end violates a promise, which gives exit code 1.
+        done = subprocess.run(arguments, check=False, capture_output=True, text=True)
+        assert done.returncode in (0, 1), done.stderr
+        return json.loads(done.stdout)
 
     return ask
 

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import comparison
+import system_schemas
 from markdown import ROOT
 
 SCHEMAS = ROOT / "docs/schemas"
@@ -110,57 +111,6 @@ def case_schema(case: str, scenario: str) -> str:
     return f'{head}{shared}\n    }},\n    "scenario": {{\n{story}\n    }},\n{own}'
 
 
-def setting_schema(setting: dict[str, Any]) -> dict[str, Any]:
-    allowed = setting["allowed"]
-    schema: dict[str, Any] = {"description": f"{setting['meaning']}; by default {setting['default']}"}
-    if allowed.startswith("a duration"):
-        schema["anyOf"] = [{"$ref": "scenario.schema.json#/definitions/duration"}]
-        if setting["path"].endswith(".ms"):
-            schema["anyOf"].append({"type": "integer", "minimum": 0})
-    elif allowed.startswith("a number"):
-        schema["type"] = "integer"
-        schema.update(zip(("minimum", "maximum"), map(int, re.findall(r"\d+", allowed)), strict=False))
-    else:
-        words = allowed.split(", ")
-        schema["enum"] = words + [json.loads(word) for word in words if re.fullmatch(r"\d+|true|false", word)]
-    return schema
-
-
-def system_schema(program: Path, system: str) -> str:
-    """The stories of a built-in redeliver::System. What all stories share stays in their schema."""
-
-    def names(what: str) -> dict[str, Any]:
-        return {"enum": [each["name"] for each in listed(program, what, system)[what]]}
-
-    shared = ("$schema", "name", "story", "workload", "schedule", "seeds", "quiet")
-    settings = {
-        each["path"]: setting_schema(each) for each in listed(program, "settings", system)["settings"]
-    }
-    promises = {"type": "array", "items": {"$ref": "#/definitions/promise"}}
-    schema = {
-        "$schema": "http://json-schema.org/draft-07/schema#",
-        "title": f"redeliver story of the system {system}",
-        "type": "object",
-        "required": ["name", "story", "system"],
-        "additionalProperties": False,
-        "properties": {
-            **{name: {"$ref": f"scenario.schema.json#/properties/{name}"} for name in shared},
-            "system": {
-                "properties": {"kind": {"const": system}, **settings},
-                "required": ["kind"],
-                "additionalProperties": False,
-            },
-            "faults": {"properties": {"random": {"propertyNames": names("faults")}}},
-            "expect": {
-                "properties": {"holds": promises, "breaks": promises, "reaches": {"items": names("paths")}}
-            },
-            "repaired_by": {"required": ["scenario", "differs"]},
-        },
-        "definitions": {"promise": names("promises")},
-    }
-    return json.dumps(schema, indent=2) + "\n"
-
-
 def derived(program: Path) -> dict[Path, str]:
     """What each file should hold."""
     faults = listed(program, "faults")
@@ -178,8 +128,10 @@ def derived(program: Path) -> dict[Path, str]:
         schema = with_words(schema, "lose_machine", [each["name"] for each in faults["singles"]])
         schema = with_words(schema, paths[0], paths)
         written[path] = with_random_faults(schema, chat_faults)
-    for system in ("orders", "jobs", "delays", "checkout", "shards", "streams"):
-        written[SCHEMAS / f"{system}.schema.json"] = system_schema(program, system)
+    scenario = json.loads(written[SCHEMAS / "scenario.schema.json"])
+    for system in ("orders", "jobs", "delays", "checkout", "shards", "streams", "pipeline"):
+        schema = system_schemas.schema_of(program, system, scenario)
+        written[SCHEMAS / f"{system}.schema.json"] = schema
     jobs = ROOT / "docs/jobs.md"
     written[jobs] = with_rows(jobs.read_text(), comparison.HEADER, comparison.rows(program))
     case = SCHEMAS / "case.schema.json"

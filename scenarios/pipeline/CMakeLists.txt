@@ -1,0 +1,49 @@
+add_folder_library(pipeline
+    SOURCES
+        interpreter.cpp
+        kafka_transport.cpp
+        pipeline.cpp
+        transport.cpp
+        triggers.cpp
+    COLD
+        kind.cpp
+        read_design.cpp
+        read_steps.cpp
+        redesigns.cpp
+        section.cpp
+    USES system)
+
+# Every story, in the order in which `redeliver list` shows them.
+embed_files(redeliver_pipeline FUNCTION embedded_pipeline_stories FOLDER stories FILES
+    signups.json
+    signups-with-mail-keys.json
+    shop-on-kafka.json
+    long-jobs-outlast-visibility.json
+    long-jobs-extend-visibility.json
+    fifo-batch-goes-on.json
+    fifo-batch-is-given-back.json
+    backlog-grows.json
+    consumers-are-added.json
+    consumers-outnumber-partitions.json
+    backlog-moves-to-wider-topic.json
+    backlog-is-skipped.json
+    one-hot-key.json
+    hot-key-is-spread.json
+    ninth-partition-moves-keys.json
+    ninth-partition-after-drain.json
+    doubled-partitions-drain-slowly.json
+    backlog-moves-to-doubled-topic.json
+    deployment-stops-all-consumers.json
+    rolling-deployment.json
+    database-is-overloaded.json
+    rate-limit-protects-database.json
+    refusals-use-up-attempts.json
+    workers-pause-when-refused.json
+    full-buffer-drops-orders.json
+    full-buffer-pushes-back.json
+    send-failure-is-ignored.json
+    failed-send-is-stored.json
+    inbox-is-cleaned-too-soon.json
+    inbox-outlives-redelivery.json
+    two-services-share-a-group.json
+    second-group-on-a-stream.json)

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "scenarios/pipeline/pipeline.h"
+
+namespace redeliver::pipeline {
+
+/// What the threads of one process share. A crash destroys it.
+struct SharedMemory {
+    std::unique_ptr<Publisher> publisher;
+    /// The rate limit allows the next message at this time.
+    Duration next_start{};
+    bool is_stopping = false;
+    std::uint32_t busy_threads = 0;
+    std::uint32_t stopped_threads = 0;
+};
+
+/// Runs the steps of a handler for one message after the other. Each thread has its own.
+class Interpreter {
+public:
+    /// Where the message came from.
+    class Source {
+    public:
+        virtual ~Source() = default;
+        /// Carries out `ack`, `nack` or `reply`.
+        virtual void answer(const Step& /*step*/) {}
+        virtual void pause(Duration time) { System::sleep_for(time); }
+    };
+
+    enum class Result : std::uint8_t {
+        done,
+        failed,
+        no_answer,
+        /// The work itself has failed.
+        bad_message
+    };
+
+    Interpreter(Pipeline& system, const Handler& handler, std::shared_ptr<SharedMemory> shared);
+
+    /// Returns the first failure, if there was one. No transaction is open afterwards.
+    Result handle(MessageId message, Source& source);
+    /// The same under a lock on the message's row. It does nothing if another poller has that.
+    Result handle_locked(MessageId message, Source& source);
+    DatabaseClient& database();
+
+private:
+    /// What a step found, for `if_exists` and `if_missing`.
+    struct Outcome {
+        Result result = Result::done;
+        const std::optional<Steps>* branch = nullptr;
+    };
+
+    void wait_for_rate_limit();
+    /// `is_error_branch` says that a further failure only ends the steps.
+    Result run(const Steps& steps, bool is_error_branch);
+    Outcome execute(const Step& step);
+    Outcome run_statement(const Step& step);
+    Outcome run_mark(const Step& step);
+    Result call(const Step& step);
+    Result send(std::string_view sql);
+    void roll_back();
+
+    Pipeline& system_;
+    const Handler& handler_;
+    std::shared_ptr<SharedMemory> shared_;
+    // Each is opened at its first use.
+    std::optional<DatabaseClient> database_;
+    std::optional<RedisClient> redis_;
+    std::vector<std::optional<sim::ConnectionId>> services_;
+
+    MessageId message_ = MessageId::none;
+    Source* source_ = nullptr;
+    bool is_in_transaction_ = false;
+    bool has_answered_ = false;
+};
+
+}  // namespace redeliver::pipeline

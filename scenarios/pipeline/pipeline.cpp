@@ -1,0 +1,290 @@
+// The servers, the users and the promises of a pipeline.
+
+#include "scenarios/pipeline/pipeline.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <mutex>
+
+namespace redeliver::pipeline {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+struct Accepted {
+    static constexpr std::string_view sentence = "the user learns that {message} is accepted";
+};
+struct NotAccepted {
+    static constexpr std::string_view sentence = "the user gives up on {message}";
+};
+struct CallFailed {
+    static constexpr std::string_view sentence =
+        "{who} answers the call for {message} with an error";
+};
+struct CallRefused {
+    static constexpr std::string_view sentence = "{who} is overloaded, and refuses {message}";
+};
+struct KeyKnown {
+    static constexpr std::string_view sentence =
+        "{who} knows the idempotency key of {message}, and does nothing";
+};
+
+/// Each has a stack. Further requests wait for one of them.
+constexpr std::uint32_t most_users = 2000;
+constexpr std::uint32_t most_calls = 2000;
+
+/// The kind of event that stands for the effects of a table or a service.
+const own::EventKind& effect_of(const std::string& name) {
+    static std::mutex mutex;
+    static std::map<std::string, own::EventKind> kinds;
+    const std::lock_guard lock(mutex);
+    const auto [found, is_new] = kinds.try_emplace(name);
+    if (is_new) {
+        found->second = {found->first, own::forever("pipeline::" + name), own::next_event_index()};
+        model::add_event_type(
+            found->second.full_name,
+            {own::forever("call to " + name), [](const model::Stored&) { return std::string(); },
+             "{who} carries out the call for {message}"});
+    }
+    return found->second;
+}
+
+std::string schema_of(const Design& design) {
+    std::string sql;
+    for (const Table& table : design.tables) {
+        const bool is_inbox = table.name == inbox_table;
+        sql += fmt::format("CREATE TABLE \"{}\" (message text, status text, due bigint{});",
+                           table.name,
+                           is_inbox          ? ", PRIMARY KEY (message, status)"
+                           : table.is_unique ? ", PRIMARY KEY (message)"
+                                             : "");
+    }
+    return sql;
+}
+
+}  // namespace
+
+Pipeline::Pipeline(const Design& of) : design(of) {
+    add_stores();
+    for (const Service& service : design.services) add_service(service);
+    for (std::size_t index = 0; index < design.handlers.size(); ++index) add_handler(index);
+    workload("message-", [this](const Arrival& arrival) { send(arrival); });
+    if (std::ranges::count(design.operations, Operation::Kind::partitions, &Operation::kind) > 0)
+        actor("operator", [this] {
+            for (const Operation& each : design.operations) {
+                if (each.kind != Operation::Kind::partitions) continue;
+                if (each.at > elapsed()) sleep_for(each.at - elapsed());
+                transport->add_partitions(design.queues[each.target], each.to);
+            }
+        });
+    add_promises();
+    declare_times();
+    if (backstage().is_declaring()) declare_capacity();
+}
+
+void Pipeline::add_stores() {
+    const bool has_queues = !design.queues.empty();
+    if (design.has_marks || (has_queues && design.broker.kind == BrokerKind::redis))
+        redis = std::make_unique<Redis>(
+            *this, design.has_marks ? Redis::Commands::all : Redis::Commands::streams);
+    if (has_queues) transport = make_transport(*this, design, redis.get());
+    bool has_transactions = false;
+    for (const Handler& handler : design.handlers)
+        for_each_step(handler,
+                      [&](const Step& step) { has_transactions |= step.verb == Verb::begin; });
+    // No design runs out of connections: `capacity` is how a story limits the database.
+    constexpr int connections = 100'000;
+    if (!design.tables.empty() || has_transactions)
+        database =
+            std::make_unique<Database>(*this, schema_of(design), DatabaseOptions{connections});
+}
+
+void Pipeline::add_service(const Service& service) {
+    RunningService& running = services.emplace_back(
+        RunningService{.load = {world(), service.performance, service.name},
+                       .operation = world().operation("call " + service.name)});
+    const own::EventKind& effect = effect_of(service.name);
+    const auto carry_out = [this, &service, &running, &effect](const Request& request) {
+        const auto served = running.load.admit();
+        if (!served) {
+            overload_refusals.add();
+            record(request.message, CallRefused{});
+            return Answer::failed;
+        }
+        sleep_for(served->takes);
+        if (served->fails) {
+            record(request.message, CallFailed{});
+            return Answer::failed;
+        }
+        if (service.honours_keys && request.key != 0 &&
+            !running.keys.emplace(request.message, request.key).second) {
+            duplicate_absorbed.add();
+            record(request.message, KeyKnown{});
+        } else {
+            backstage().store(effect, request.message, {}, nullptr);
+        }
+        return Answer::ok;
+    };
+    const Endpoint::Serve serve = [&running, carry_out](const Endpoint::Inbox::Received& call) {
+        running.endpoint->answer(call, carry_out(call.request));
+    };
+    running.endpoint =
+        std::make_unique<Endpoint>(*this, service.name, scenarios::Role::service, most_calls,
+                                   [&running, serve]() -> std::function<Endpoint::Serve()> {
+                                       running.load.clear();
+                                       return [serve] { return serve; };
+                                   });
+}
+
+void Pipeline::add_handler(std::size_t index) {
+    const Handler& handler = design.handlers[index];
+    if (handler.trigger != Trigger::request)
+        return actors(handler.name, static_cast<int>(most_processes(design, index)),
+                      [this, index](int number) {
+                          run_handler(*this, index, static_cast<std::uint32_t>(number));
+                      });
+    for (std::uint32_t number = 1; number <= handler.count; ++number)
+        apis_.push_back(make_api(*this, handler, number));
+    api_connections_.resize(apis_.size());
+}
+
+void Pipeline::add_promises() {
+    for (const Table& table : design.tables)
+        backstage().count_rows(table.name, effect_of(table.name), nullptr);
+    for (const own::PromiseTerms& terms : design.promises) {
+        backstage().add_promise(terms);
+        if (terms.wants == own::PromiseTerms::Wants::in_sent_order) turns_.emplace();
+    }
+    // A dead letter satisfies the other promises, so it must not hide a healthy message.
+    if (std::ranges::count(design.handlers, Trigger::queue, &Handler::trigger) > 0)
+        dead_letters_are_deserved();
+}
+
+void Pipeline::declare_times() {
+    // Without a limit in the design, a message that gets this many attempts is retried without end.
+    std::uint32_t attempts = 30;
+    Duration wait = transport ? transport->longest_wait() : 0s;
+    for (const Queue& queue : design.queues) {
+        attempts += queue.attempts;
+        wait = std::max(wait, queue.retry_delay.value_or(0s));
+        if (backstage().is_declaring())
+            setting("timeout of " + queue.name, queue.timeout, {.timer = About::Timer::threshold});
+    }
+    const auto fails_at_times = [](const Performance& server) {
+        return server.failures_per_million > 0 || server.capacity > 0;
+    };
+    bool is_unreliable = fails_at_times(design.database);
+    std::uint32_t executions = 0;
+    Duration delay{};
+    Duration poll{};
+    for (const Handler& handler : design.handlers) {
+        Duration longest = handler.between_messages;
+        std::uint32_t works = 0;
+        for_each_step(handler, [&](const Step& step) {
+            if (step.verb == Verb::work) works += step.tries;
+            if (step.verb == Verb::call)
+                is_unreliable |= fails_at_times(design.services[step.target].performance);
+            if (step.verb == Verb::insert || step.verb == Verb::publish)
+                delay = std::max(delay, step.after);
+            longest +=
+                step.time.longest() + step.timeout + (step.verb == Verb::pause ? step.after : 0s);
+            if (step.tries > 1) longest += longest_backoff(step);
+        });
+        executions += std::max(works, 1U);
+        wait = std::max(wait, longest);
+        if (handler.trigger == Trigger::rows)
+            poll = std::max(poll, handler.poll.every + handler.poll.older_than);
+    }
+    // No broker knows of a row that is due later, so a trial waits for it in any case.
+    if (poll > 0s && backstage().is_declaring()) setting("poll", poll + delay);
+    if (!design.operations.empty()) wait += design.operations.back().at;
+    wait_for(wait + design.user_timeout);
+    delays_work_by(delay);
+    constexpr std::uint32_t patience_with_errors = 10;
+    limits_attempts_to(
+        static_cast<int>(attempts * executions * (is_unreliable ? patience_with_errors : 1)));
+}
+
+void Pipeline::declare_capacity() {
+    // Operations change the capacity during the trial.
+    if (!design.operations.empty()) return;
+    std::optional<scenarios::Capacity> least;
+    const auto consider = [&](std::uint64_t at_a_time, Duration time, std::string raise) {
+        if (at_a_time > 0 &&
+            (!least || time / at_a_time > least->mean_work_time / least->at_a_time))
+            least = {at_a_time, time, std::move(raise)};
+    };
+    for (const Handler& handler : design.handlers) {
+        const auto shares = [&](const Handler& other) {
+            return handler.trigger == Trigger::queue && other.group == handler.group;
+        };
+        if (std::ranges::count_if(design.handlers, shares) > 1) continue;
+        Duration time{};
+        for (const Step& step : handler.steps) {
+            time += step.time.mean() + (step.sql.empty() ? 0s : design.database.time.mean());
+            if (step.verb != Verb::call) continue;
+            const Performance& service = design.services[step.target].performance;
+            time += service.time.mean();
+            consider(service.capacity, service.time.mean(), "services." + step.name + ".capacity");
+        }
+        const std::string count = "handlers." + handler.name + ".count";
+        consider(std::uint64_t{handler.count} * handler.concurrency, time, count);
+        consider(handler.count, handler.between_messages, "handlers." + handler.name + ".rate");
+        if (handler.trigger == Trigger::queue && design.broker.kind == BrokerKind::kafka)
+            consider(design.queues[handler.queue].partitions, time,
+                     "queues." + design.queues[handler.queue].name + ".partitions");
+    }
+    if (least) backstage().declare_capacity(*least);
+}
+
+/// Users do not wait for each other. If order is promised, each waits for its own last reply.
+void Pipeline::send(const Arrival& arrival) {
+    if (arrivals_.get(arrival.id).key == 0) arrivals_[arrival.id] = {arrival.key, elapsed()};
+    while (active_users_ == most_users) user_finished_.wait();
+    if (turns_) {
+        std::deque<MessageId>& waiting = (*turns_)[arrival.key];
+        waiting.push_back(arrival.id);
+        if (waiting.size() > 1) return;
+    }
+    ++active_users_;
+    spawn([this, message = arrival.id, key = arrival.key] {
+        // A pinned fault can crash the users' node, which unwinds this stack.
+        const std::unique_ptr<std::uint32_t, void (*)(std::uint32_t*)> leave(
+            &active_users_, [](std::uint32_t* count) { --*count; });
+        if (!turns_) run_user(message);
+        while (turns_ && !(*turns_)[key].empty()) {
+            run_user((*turns_)[key].front());
+            (*turns_)[key].pop_front();
+        }
+        user_finished_.wake_one();
+    });
+}
+
+void Pipeline::run_user(MessageId message) {
+    for (std::uint32_t tries = 1;; ++tries) {
+        const std::size_t api = (sim::number_of(message) + tries) % apis_.size();
+        std::vector<sim::ConnectionId>& idle = api_connections_[api];
+        if (idle.empty()) idle.push_back(apis_[api]->connect());
+        const sim::ConnectionId connection = idle.back();
+        idle.pop_back();
+        const auto answer = apis_[api]->call(connection, request_, {message}, design.user_timeout);
+        idle.push_back(connection);
+        if (answer == Answer::ok) {
+            accepted_.add();
+            record(message, Accepted{});
+            return record_accepted(message);
+        }
+        if (answer == Answer::rejected || tries == design.user_tries) {
+            not_accepted_.add();
+            return record(message, NotAccepted{});
+        }
+        backstage().retry_loops().count_delivery(message, world().now());
+        sleep_for(1s);
+    }
+}
+
+}  // namespace redeliver::pipeline

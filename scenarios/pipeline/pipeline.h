@@ -1,0 +1,92 @@
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "scenarios/own/database.h"
+#include "scenarios/own/waiting_line.h"
+#include "scenarios/pipeline/design.h"
+#include "scenarios/pipeline/endpoint.h"
+#include "scenarios/pipeline/server_load.h"
+#include "scenarios/pipeline/transport.h"
+
+namespace redeliver::pipeline {
+
+/// One trial of a design. Its members survive crashes, so they hold only what lies outside the
+/// handlers: the servers, and what users and services know.
+class Pipeline final : public System {
+public:
+    struct RunningService {
+        ServerLoad load;
+        sim::OperationKind operation = 0;
+        /// The idempotency keys that it has carried out, with their messages.
+        std::set<std::pair<MessageId, std::uint64_t>> keys = {};
+        std::unique_ptr<Endpoint> endpoint = {};
+    };
+
+    /// The design must outlive the trial.
+    explicit Pipeline(const Design& of);
+
+    /// The time since the trial began, by no node's clock.
+    Duration elapsed() { return world().now().time_since_epoch(); }
+    std::uint32_t key_of(MessageId message) const { return arrivals_.get(message).key; }
+    Duration arrival_of(MessageId message) const { return arrivals_.get(message).at; }
+    /// An idempotency key that nobody has used. The key 1 stands for a message's own.
+    std::uint64_t fresh_key() { return ++last_key_; }
+
+    const Design& design;
+    // Only the servers that the design needs exist.
+    std::unique_ptr<Redis> redis;
+    std::unique_ptr<Transport> transport;
+    std::unique_ptr<Database> database;
+    ServerLoad database_load{world(), design.database, "postgres"};
+    std::deque<RunningService> services;
+
+    const Counter failed_steps = total("failed_steps");
+    const Counter overload_refusals = total("overload_refusals");
+    const Counter skipped = total("skipped");
+    const Counter duplicate_absorbed = rare_path(
+        "duplicate_absorbed", "A unique row, a mark or an idempotency key stopped a repetition.");
+
+private:
+    struct Arrived {
+        std::uint32_t key = 0;
+        Duration at{};
+    };
+
+    void add_stores();
+    void add_service(const Service& service);
+    void add_handler(std::size_t index);
+    void add_promises();
+    /// Tells the referee and the fault planner how long the design can wait.
+    void declare_times();
+    void declare_capacity();
+
+    void send(const Arrival& arrival);
+    void run_user(MessageId message);
+
+    std::vector<std::unique_ptr<Endpoint>> apis_;
+    /// The idle connections of the users to each of them.
+    std::vector<std::vector<sim::ConnectionId>> api_connections_;
+    sim::OperationKind request_ = world().operation("request");
+    properties::MessageTable<Arrived> arrivals_;
+    std::uint32_t active_users_ = 0;
+    own::WaitingLine user_finished_;
+    /// If order is promised, the messages of each key that wait for an earlier one's reply.
+    std::optional<std::map<std::uint32_t, std::deque<MessageId>>> turns_;
+    std::uint64_t last_key_ = 1;
+    const Counter accepted_ = total("accepted");
+    const Counter not_accepted_ = total("not_accepted");
+};
+
+// The processes of the handlers. `number` counts from 1.
+std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std::uint32_t number);
+void run_handler(Pipeline& system, std::size_t handler, std::uint32_t number);
+
+}  // namespace redeliver::pipeline

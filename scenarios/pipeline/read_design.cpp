@@ -1,0 +1,444 @@
+// Reads everything of a pipeline but its steps.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include "scenarios/json/nearest.h"
+#include "scenarios/json/units.h"
+#include "scenarios/pipeline/reading.h"
+
+namespace redeliver::pipeline {
+
+namespace {
+
+using namespace std::chrono_literals;
+using enum BrokerKind;
+using Kind = json::Value::Kind;
+using Role = Section::Role;
+
+constexpr std::uint32_t most_instances = 500;
+/// Each has a stack.
+constexpr std::uint64_t most_threads = 10'000;
+
+bool is_one_of(BrokerKind broker, std::initializer_list<BrokerKind> some) {
+    return std::ranges::count(some, broker) > 0;
+}
+
+json::Value member(std::string key, json::Value value) {
+    value.key = std::move(key);
+    return value;
+}
+
+/// `"broker": "sqs"` as `{"kind": "sqs"}`, so that `--set` can add to it.
+json::Value broker_object(const json::Value& broker) {
+    if (broker.kind != Kind::text) return broker;
+    return {.kind = Kind::object,
+            .line = broker.line,
+            .key = broker.key,
+            .children = {member("kind", broker)}};
+}
+
+void read_broker(Section& in, Broker& broker) {
+    in.reader().require({"kind"});
+    in.set_role(Role::load);
+    broker.kind = static_cast<BrokerKind>(
+        in.word("kind", 2, {"redis", "kafka", "rabbitmq", "sqs", "rocketmq", "pulsar"},
+                "the broker of all queues"));
+    in.set_role(Role::choice);
+    in.set_applies(broker.kind == rabbitmq);
+    broker.confirms = in.word("confirms", 1, {"false", "true"},
+                              "RabbitMQ: whether a publish waits for its confirm", {"false"}) == 1;
+    in.set_applies(is_one_of(broker.kind, {kafka, rocketmq}));
+    broker.flushes = in.word("flush", 0, {"async", "sync"},
+                             "Kafka, RocketMQ: whether a message is flushed before it is confirmed",
+                             {"async"}) == 1;
+    in.set_applies(broker.kind == kafka);
+    broker.brokers = in.number("brokers", 3, {1, 9}, "Kafka: brokers; up to three hold a replica");
+    const std::uint32_t replicas = std::min(broker.brokers, 3U);
+    broker.acks = in.word("acks", 0, {"all", "1", "0"}, "Kafka: acks", {"1", "0"});
+    broker.min_insync_replicas = in.number("min_insync_replicas", std::min(replicas, 2U),
+                                           {1, replicas}, "Kafka: min.insync.replicas");
+    broker.protocol = in.word("rebalance", 0, {"eager", "cooperative", "consumer"},
+                              "Kafka: how a group moves partitions; consumer is KIP-848");
+    broker.session_timeout = in.duration("session_timeout", 45s, 6s, "Kafka: session.timeout.ms");
+    broker.metadata_age = in.duration("metadata_age", 5min, 1s, "Kafka: metadata.max.age.ms");
+    broker.delivery_timeout =
+        in.duration("delivery_timeout", 2min, 1s, "Kafka: delivery.timeout.ms");
+    broker.buffer = in.number("buffer", 100'000, {1, 100'000'000},
+                              "Kafka: the unsent records that fit into buffer.memory");
+    broker.max_block = in.duration("max_block", 1min, {}, "Kafka: max.block.ms");
+}
+
+Queue read_queue(Section& in, const std::string& name, BrokerKind broker) {
+    Queue queue{.name = name};
+    const Duration timeout = broker == kafka      ? 5min
+                             : broker == rabbitmq ? 30min
+                             : broker == pulsar   ? Duration{}
+                                                  : 30s;
+    in.set_applies(broker != rocketmq);
+    queue.timeout = in.duration("timeout", timeout, broker == pulsar ? 0s : 1s,
+                                "how long a handler may hold a message");
+    if (broker == sqs && queue.timeout > 12h)
+        in.reject("timeout", "found more than 12h, which is the most that SQS allows");
+    in.set_applies(true);
+    queue.attempts = in.number("attempts", 0, {0, 1000},
+                               "the attempts before a message is dead-lettered; 0 is the broker's "
+                               "default");
+    if (broker == pulsar && queue.attempts == 1)
+        in.reject("attempts", "found 1, but Pulsar dead-letters after 2 attempts at the earliest");
+    queue.dead = in.name("dead");
+    if (queue.dead.empty()) queue.dead = name + "-dead";
+    in.set_applies(is_one_of(broker, {kafka, rocketmq}));
+    queue.partitions = in.number("partitions", 3, {1, 1000}, "Kafka, RocketMQ: its partitions");
+    in.set_applies(broker != redis);
+    queue.is_ordered = in.flag("ordered", broker == kafka,
+                               "whether the messages of a key go to one handler at a time");
+    in.set_applies(is_one_of(broker, {kafka, sqs, pulsar}));
+    const Duration delay = in.duration("retry_delay",
+                                       broker == kafka    ? 1s
+                                       : broker == pulsar ? 1min
+                                                          : queue.timeout,
+                                       {}, "Kafka, SQS, Pulsar: from a nack to the next delivery");
+    if (broker != sqs || in.take("retry_delay") != nullptr) queue.retry_delay = delay;
+    return queue;
+}
+
+Performance read_performance(Section& in, Duration usual_time) {
+    in.set_role(Role::load);
+    return {.time = in.distribution("time", sim::fixed(usual_time), "how long a request takes"),
+            .failures_per_million = in.share("fails", "the requests that fail without an effect"),
+            .capacity = in.number("capacity", 0, {0, 1000},
+                                  "the requests that it serves at a time; 0 means no limit"),
+            .refuses = in.word("overload", 0, {"queue", "refuse"},
+                               "what happens to a request beyond the capacity") == 1};
+}
+
+void read_poll(Section& in, Design& design, Handler& handler) {
+    Poll& poll = handler.poll;
+    poll.table = in.name("rows");
+    if (poll.table.empty())
+        in.reject("", "found an object without \"rows\", which names the table to poll");
+    table_named(in, "rows", poll.table, design);
+    poll.every = in.duration("every", 1s, 10ms, "the time between two polls");
+    poll.older_than = in.duration("older_than", {}, {}, "how old a row must be");
+    const std::string status = in.name("where");
+    const std::string filter = status.empty() ? "" : fmt::format(" AND status = '{}'", status);
+    poll.select = fmt::format("SELECT message FROM \"{}\" WHERE due <= $1{} ORDER BY due LIMIT {}",
+                              poll.table, filter, handler.batch);
+    if (in.flag("lock", false, "whether each row is handled under FOR UPDATE SKIP LOCKED"))
+        poll.lock =
+            fmt::format("SELECT message FROM \"{}\" WHERE message = $1{} FOR UPDATE SKIP LOCKED",
+                        poll.table, filter);
+}
+
+void subscribe(Section& in, Design& design, Handler& handler, const std::string& name) {
+    const BrokerKind broker = design.broker.kind;
+    handler.queue = index_named(in, "on", name, design.queues, "queue");
+    Queue& queue = design.queues[handler.queue];
+    handler.group = in.name("group");
+    if (handler.group.empty()) handler.group = queue.name + "_workers";
+    in.list_setting("group", "a name", "its consumer group");
+    if (std::ranges::count(queue.groups, handler.group) == 0) queue.groups.push_back(handler.group);
+    if (queue.groups.size() > 1 && is_one_of(broker, {rabbitmq, sqs}))
+        in.reject("group",
+                  "found a second group, but all handlers of a RabbitMQ or SQS queue "
+                  "share its messages; publish to a second queue");
+    for (const Queue& other : design.queues)
+        if (&other != &queue && std::ranges::count(other.groups, handler.group) > 0)
+            in.reject("group", fmt::format("found \"{}\", which reads {} already; a group has one "
+                                           "queue",
+                                           handler.group, other.name));
+    handler.extends_every = in.duration(
+        "extend", {}, {}, "SQS, Redis: how often it restarts the timeout of what it holds");
+    if (handler.extends_every > 0s && !is_one_of(broker, {sqs, redis}))
+        in.reject("extend",
+                  "found an extension, which only sqs and redis have; raise the "
+                  "queue's timeout");
+    if (handler.extends_every > 0s && handler.extends_every < 100ms)
+        in.reject("extend", "found less than 100ms, which is the least that is allowed");
+    if (broker == sqs && handler.batch > 10)
+        in.reject("batch", fmt::format("found {}, but SQS returns at most 10", handler.batch));
+}
+
+Handler read_handler(Section& in, Design& design, const std::string& name) {
+    const json::Value* const on = in.take("on");
+    if (on == nullptr || (on->kind != Kind::text && on->kind != Kind::object))
+        in.reject("on", "wanted is \"on\": \"request\", the name of a queue, or {\"rows\": TABLE}");
+    Handler handler{.name = name,
+                    .trigger = on->kind == Kind::object ? Trigger::rows
+                               : on->text == "request"  ? Trigger::request
+                                                        : Trigger::queue};
+    const bool serves = handler.trigger == Trigger::request;
+    const bool polls = handler.trigger == Trigger::rows;
+    const BrokerKind broker = design.broker.kind;
+    handler.count = in.number("count", 1, {serves ? 1U : 0U, most_instances}, "its processes");
+    handler.concurrency =
+        in.number("concurrency", serves ? 100 : 1, {1, 1000}, "the threads of each process");
+    handler.between_messages = in.rate("rate", "the most messages that each process starts");
+    in.set_applies(polls || (!serves && broker != rocketmq));
+    handler.batch =
+        in.number("batch", polls ? 10 : 1, {1, 10'000}, "the messages that it fetches at once");
+    in.set_applies(true);
+    if (polls) in.object("on", [&](Section& inner) { read_poll(inner, design, handler); });
+    if (handler.trigger == Trigger::queue) subscribe(in, design, handler, on->text);
+    const bool keeps_order = !polls && !serves && design.queues[handler.queue].is_ordered;
+    in.set_applies(polls || (!serves && is_one_of(broker, {redis, kafka, sqs})));
+    handler.gives_rest_back = in.word("rest_of_batch", keeps_order ? 1 : 0, {"go_on", "give_back"},
+                                      "what happens to the rest of a batch after a failure") == 1;
+    in.set_applies(true);
+    read_steps(in, design, handler);
+    return handler;
+}
+
+/// Users send their messages to this handler if the story has none for requests.
+Handler default_api() {
+    return {.name = "api",
+            .concurrency = 100,
+            .steps = {{.verb = Verb::publish}, {.verb = Verb::reply}}};
+}
+
+Operation read_operation(Section& in, const Design& design) {
+    using enum Operation::Kind;
+    static constexpr auto kinds =
+        std::to_array<std::string_view>({"scale", "deploy", "partitions", "skip"});
+    const std::size_t kind = in.reader().alternative(kinds, 0);
+    Operation operation{.kind = static_cast<Operation::Kind>(kind)};
+    const std::string name = in.name(kinds[kind]);
+    in.reader().require({"at"});
+    in.set_role(Role::load);
+    operation.at = in.duration("at", {}, 1ms, "when the operator does it");
+    if (operation.kind == scale || operation.kind == deploy) {
+        operation.target = index_named(in, kinds[kind], name, design.handlers, "handler");
+        if (design.handlers[operation.target].trigger == Trigger::request)
+            in.reject(kinds[kind], "found the handler of requests, allowed are the others");
+    } else {
+        operation.target = index_named(in, kinds[kind], name, design.queues, "queue");
+    }
+    if (operation.kind == deploy) {
+        operation.every = in.duration("every", 10s, {}, "from one process to the next");
+        operation.down = in.duration("down", 2s, 1ms, "how long each process is away");
+    }
+    if (operation.kind == partitions && design.broker.kind != kafka)
+        in.reject("partitions", "found more partitions, which needs the broker kafka");
+    if (operation.kind == scale || operation.kind == partitions) {
+        in.reader().require({"to"});
+        const json::NumberRange range =
+            operation.kind == scale
+                ? json::NumberRange{0, most_instances}
+                : json::NumberRange{design.queues[operation.target].partitions, 2000};
+        operation.to = in.number("to", 0, range, "the new number");
+    }
+    return operation;
+}
+
+void read_operations(Section& in, Design& design) {
+    constexpr std::size_t most_operations = 100;
+    in.set_role(Role::load);
+    in.list_setting("operations", "a list of operations", "what an operator does");
+    const json::Value* const list = in.take("operations");
+    if (list == nullptr) return;
+    if (list->kind != Kind::list || list->children.size() > most_operations)
+        in.reject("operations", fmt::format("found {}, wanted is a list of up to {} operations",
+                                            json::describe(*list), most_operations));
+    for (const json::Value& item : list->children)
+        in.stand_in(
+            fmt::format("operations/{}", design.operations.size()), item, true,
+            [&](Section& inner) { design.operations.push_back(read_operation(inner, design)); });
+    std::ranges::stable_sort(design.operations, {}, &Operation::at);
+}
+
+/// What promises call the effects of a table or a service.
+std::string noun_of(Section& in, std::string_view key, const std::string& name, Design& design) {
+    if (std::ranges::count(design.services, name, &Service::name) > 0) return "call to " + name;
+    std::vector<Table> all = design.tables;
+    for (const Service& service : design.services) all.push_back({service.name});
+    index_named(in, key, name, all, "table or service");
+    return "row in " + name;
+}
+
+void read_terms(Section& in, Design& design, own::PromiseTerms& terms) {
+    using enum own::PromiseTerms::Wants;
+    static constexpr auto keys = std::to_array<std::string_view>({"between", "only_if"});
+    if (in.reader().alternative(keys, 0) == 1) {
+        terms.wants = only_if;
+        terms.condition = in.name("only_if");
+        terms.condition_noun = noun_of(in, "only_if", terms.condition, design);
+        return;
+    }
+    const std::vector<std::string> times = in.reader().text_list("between");
+    const auto earliest = times.size() == 2 ? json::parse_duration(times[0]) : std::nullopt;
+    const auto latest = times.size() == 2 ? json::parse_duration(times[1]) : std::nullopt;
+    if (!earliest || !latest || *earliest > *latest)
+        in.reject("between",
+                  "wanted are two durations, the shorter first, such as [\"0s\", \"2s\"]");
+    terms.wants = between;
+    terms.earliest = *earliest;
+    terms.limit = *latest;
+}
+
+void read_promises(Section& in, Design& design, const std::string& name) {
+    using enum own::PromiseTerms::Wants;
+    static constexpr auto words = std::to_array<std::string_view>(
+        {"at_most_once", "at_least_once", "exactly_once", "in_order"});
+    static constexpr std::array wants = {at_most_one, accepted_at_least_one, accepted_exactly_one,
+                                         in_sent_order};
+    const json::Value& written = *in.take(name);
+    const bool is_list = written.kind == Kind::list;
+    const std::string noun = noun_of(in, name, name, design);
+    const std::size_t first = design.promises.size();
+    for (const json::Value& item : is_list ? written.children : std::vector{written}) {
+        own::PromiseTerms terms{.event = name, .noun = noun};
+        const auto* const word = std::ranges::find(words, item.text);
+        if (item.kind == Kind::object)
+            in.stand_in(is_list ? fmt::format("{}/{}", name, design.promises.size() - first) : name,
+                        item, false, [&](Section& inner) { read_terms(inner, design, terms); });
+        else if (word != words.end())
+            terms.wants = wants[static_cast<std::size_t>(word - words.begin())];
+        else
+            in.reject(name,
+                      fmt::format("found {}{}, {{\"between\": [...]}} and {{\"only_if\": ...}}",
+                                  json::describe(item), json::advice(item.text, words)));
+        for (std::size_t earlier = first; earlier < design.promises.size(); ++earlier)
+            if (design.promises[earlier].wants == terms.wants)
+                in.reject(name, "found the same kind of promise twice");
+        design.promises.push_back(std::move(terms));
+    }
+}
+
+/// A queue that is named under `dead` is made by the broker's adapter, and needs no entry.
+bool is_dead_letter_queue(const json::Value* queues, const std::string& name) {
+    return std::ranges::any_of(queues->children, [&](const json::Value& queue) {
+        const json::Value* const dead = queue.find("dead");
+        return dead != nullptr && dead->text == name;
+    });
+}
+
+void read_stores(Section& in, Design& design) {
+    in.each_named("queues", [&](Section& all, const std::string& name) {
+        if (name == "request") all.reject(name, "found \"request\", which is a trigger's name");
+        all.object(name, [&](Section& inner) {
+            if (!is_dead_letter_queue(in.take("queues"), name))
+                design.queues.push_back(read_queue(inner, name, design.broker.kind));
+        });
+    });
+    in.each_named("tables", [&](Section& all, const std::string& name) {
+        if (name == inbox_table)
+            all.reject(name, "found a table that every pipeline has already; remove this entry");
+        design.tables.push_back(
+            {name,
+             all.word(name, 0, {"plain", "unique"},
+                      "whether the table takes only one row for each message", {"plain"}) == 1});
+    });
+    in.object("database", [&](Section& inner) {
+        design.database_timeout =
+            inner.duration("timeout", 5s, 10ms, "how long a handler waits for a statement");
+        design.database = read_performance(inner, {});
+    });
+    in.each_named("services", [&](Section& all, const std::string& name) {
+        constexpr auto nodes = std::to_array<std::string_view>(
+            {"postgres", "redis", "rabbitmq", "sqs", "rocketmq", "pulsar", "controller", "outside",
+             "operator", "leader", "follower", "coordinator", inbox_table});
+        if (std::ranges::count(nodes, name) +
+                std::ranges::count(design.tables, name, &Table::name) >
+            0)
+            all.reject(name, "found a name that a table or a server has; choose another");
+        all.object(name, [&](Section& inner) {
+            design.services.push_back(
+                {name, read_performance(inner, 10ms),
+                 inner.flag("honours_keys", false, "whether it ignores a key that it has seen")});
+        });
+    });
+}
+
+void read_handlers(Section& in, Design& design) {
+    const auto has_api = [&] {
+        return std::ranges::count(design.handlers, Trigger::request, &Handler::trigger) > 0;
+    };
+    in.each_named("handlers", [&](Section& all, const std::string& name) {
+        if (name == "kafka") all.reject(name, "found the name of Kafka's nodes; choose another");
+        const bool had_api = has_api();
+        all.object(name, [&](Section& inner) {
+            design.handlers.push_back(read_handler(inner, design, name));
+            if (had_api && design.handlers.back().trigger == Trigger::request)
+                inner.reject("on", "found a second handler of requests, allowed is one");
+        });
+    });
+    if (design.handlers.empty())
+        in.reject("handlers", "found no \"handlers\"; 'init pipeline' writes an example");
+    if (has_api()) return;
+    if (design.queues.empty() || std::ranges::count(design.handlers, "api", &Handler::name) > 0)
+        in.reject("handlers",
+                  "found no handler with \"on\": \"request\", so no message would come");
+    design.handlers.push_back(default_api());
+}
+
+/// What only the whole design shows.
+void check_whole(Section& in, const Design& design) {
+    std::vector<bool> is_published(design.queues.size());
+    std::uint64_t threads = 0;
+    for (std::size_t index = 0; index < design.handlers.size(); ++index) {
+        const Handler& handler = design.handlers[index];
+        for_each_step(handler, [&](const Step& step) {
+            if (step.verb == Verb::publish) is_published[step.target] = true;
+        });
+        threads += std::uint64_t{most_processes(design, index)} * handler.concurrency;
+    }
+    for (std::size_t queue = 0; queue < design.queues.size(); ++queue)
+        if (!is_published[queue])
+            in.reject("queues", fmt::format("found the queue {}, to which no step publishes",
+                                            design.queues[queue].name));
+    if (threads > most_threads)
+        in.reject("handlers",
+                  fmt::format("found {} threads in all, allowed are {}", threads, most_threads));
+    if (design.promises.empty())
+        in.reject("promises",
+                  "found no \"promises\"; write, for example, \"promises\": "
+                  "{\"payments\": \"exactly_once\"}");
+}
+
+}  // namespace
+
+std::uint32_t most_processes(const Design& design, std::size_t handler) {
+    std::uint32_t most = design.handlers[handler].count;
+    for (const Operation& each : design.operations)
+        if (each.kind == Operation::Kind::scale && each.target == handler)
+            most = std::max(most, each.to);
+    return most;
+}
+
+Design read_design(json::Reader& system) {
+    Design design;
+    design.written = json::object_value();
+    for (const char* const key : {"broker", "queues", "tables", "database", "services", "users",
+                                  "handlers", "operations", "promises"})
+        if (const json::Value* const value = system.take(key))
+            design.written.children.push_back(value->key == "broker" ? broker_object(*value)
+                                                                     : *value);
+    // A misspelt section explains more than what is missing because of it.
+    system.finish();
+    Section in(system, design, "");
+    if (const json::Value* const broker = design.written.find("broker"))
+        in.stand_in("broker", *broker, true,
+                    [&](Section& inner) { read_broker(inner, design.broker); });
+    else if (in.take("queues") != nullptr)
+        in.reject("queues", "found queues without a \"broker\", such as \"broker\": \"kafka\"");
+    read_stores(in, design);
+    in.object("users", [&](Section& inner) {
+        inner.set_role(Role::load);
+        design.user_timeout = inner.duration("timeout", 30s, 10ms, "how long a user waits");
+        design.user_tries =
+            inner.number("tries", 0, {0, 1000}, "how often a user asks; 0 means until the reply");
+    });
+    read_handlers(in, design);
+    read_operations(in, design);
+    in.each_named("promises",
+                  [&](Section& all, const std::string& name) { read_promises(all, design, name); });
+    check_whole(in, design);
+    return design;
+}
+
+}  // namespace redeliver::pipeline

@@ -1,0 +1,283 @@
+// Reads lists of steps, and rejects a step that cannot work where it stands.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include "scenarios/json/nearest.h"
+#include "scenarios/pipeline/reading.h"
+
+namespace redeliver::pipeline {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+/// In the order of Verb.
+constexpr auto verbs = std::to_array<std::string_view>(
+    {"work", "begin", "commit", "rollback", "read", "insert", "update", "delete", "mark", "unmark",
+     "call", "publish", "ack", "nack", "reply", "pause"});
+constexpr std::size_t most_steps = 50;
+
+/// What the earlier steps have done on the way to a step.
+struct Path {
+    /// A failure rolls a transaction back, so its branch may say `rollback`, but not `commit`.
+    enum class Transaction : std::uint8_t { none, open, failed, of_poll };
+    Transaction transaction = Transaction::none;
+    bool has_answered = false;
+
+    bool is_in_transaction() const {
+        return transaction == Transaction::open || transaction == Transaction::of_poll;
+    }
+    Path after_failure() const {
+        return {is_in_transaction() ? Transaction::failed : transaction, has_answered};
+    }
+};
+
+class StepReader {
+public:
+    StepReader(Design& design, const Handler& handler) : design_(design), handler_(handler) {}
+
+    /// Nothing if the key is absent. `path` becomes the state after the last step.
+    std::optional<Steps> list(Section& in, std::string_view key, Path& path) {
+        const json::Value* const found = in.take(key);
+        if (found == nullptr) return {};
+        if (found->kind != json::Value::Kind::list)
+            in.reject(key,
+                      fmt::format("found {}, wanted is a list of steps", json::describe(*found)));
+        if (found->children.size() > most_steps)
+            in.reject(key, fmt::format("found {} steps, allowed are {}", found->children.size(),
+                                       most_steps));
+        Steps steps;
+        for (const json::Value& item : found->children) {
+            const json::Value object = as_object(item);
+            in.stand_in(fmt::format("{}/{}", key, steps.size()), object,
+                        item.kind == json::Value::Kind::object,
+                        [&](Section& inner) { steps.push_back(step(inner, object, path)); });
+        }
+        return steps;
+    }
+
+    ErrorBranches error_branches(Section& in, const Path& before) {
+        return {branch(in, "on_error", before.after_failure()),
+                branch(in, "on_no_answer", before.after_failure())};
+    }
+
+private:
+    std::optional<Steps> branch(Section& in, std::string_view key, Path path) {
+        return list(in, key, path);
+    }
+
+    static Verb verb_of(Section& in, const json::Value& object) {
+        for (const json::Value& member : object.children)
+            if (const auto* const verb = std::ranges::find(verbs, member.key); verb != verbs.end())
+                return static_cast<Verb>(verb - verbs.begin());
+        const std::string first = object.children.empty() ? "" : object.children.front().key;
+        in.reject(
+            "", fmt::format("found {}, which is no step{}", json::describe(json::text_value(first)),
+                            json::advice(first, verbs)));
+    }
+
+    Step step(Section& in, const json::Value& object, Path& path) {
+        using enum Verb;
+        Step step{.verb = verb_of(in, object)};
+        const std::string_view word = verbs[static_cast<std::size_t>(step.verb)];
+        const json::Value& argument = *in.take(word);
+        const bool is_bare = argument.kind == json::Value::Kind::boolean;
+        const bool takes_nothing = step.verb == begin || step.verb == commit ||
+                                   step.verb == rollback || step.verb == nack || step.verb == reply;
+        if (takes_nothing && !is_bare)
+            in.reject("", fmt::format("found {} after '{}', which takes nothing",
+                                      json::describe(argument), word));
+        if (is_bare && !takes_nothing && step.verb != ack)
+            in.reject("",
+                      fmt::format("found '{0}' alone; write, for example, \"{0} {1}\"", word,
+                                  step.verb == work || step.verb == pause ? "200ms" : "orders"));
+        const Path before = path;
+        switch (step.verb) {
+        case work: step.time = in.distribution(word, {}, "how long the work takes"); break;
+        case pause:
+            step.after = in.duration(word, {}, 1ms, "how long the handler takes no message");
+            return step;
+        case begin:
+        case commit:
+        case rollback: follow_transaction(in, step.verb, path); break;
+        case read:
+        case insert:
+        case update:
+        case remove: read_statement(in, word, step, path); break;
+        case mark:
+        case unmark: read_mark(in, word, step, path); break;
+        case call: read_call(in, step); break;
+        case publish: read_publish(in, step); break;
+        case ack:
+            step.covers_batch = !is_bare && in.word(word, 0, {"each", "batch"},
+                                                    "whether the ack waits for the end of the "
+                                                    "batch") == 1;
+            [[fallthrough]];
+        case nack:
+        case reply: follow_answer(in, word, step.verb, path); return step;
+        }
+        if (step.verb == rollback) return step;
+        if (step.verb != begin && step.verb != commit) read_tries(in, step, path);
+        step.errors = error_branches(in, step.verb == begin ? path : before);
+        return step;
+    }
+
+    static void follow_transaction(Section& in, Verb verb, Path& path) {
+        using enum Path::Transaction;
+        if (path.transaction == of_poll)
+            in.reject("",
+                      "found a transaction's step, but with \"lock\" all steps already run in "
+                      "one transaction");
+        if (verb == Verb::begin && path.transaction == open)
+            in.reject("", "found 'begin' inside a transaction; put 'commit' before it");
+        if (verb == Verb::commit && path.transaction == failed)
+            in.reject("", "found 'commit' after a failure, which has rolled the transaction back");
+        if (verb != Verb::begin && path.transaction == none)
+            in.reject("", fmt::format("found '{}' without 'begin' before it",
+                                      verb == Verb::commit ? "commit" : "rollback"));
+        path.transaction = verb == Verb::begin ? open : none;
+    }
+
+    void follow_answer(Section& in, std::string_view word, Verb verb, Path& path) const {
+        if (verb == Verb::reply && handler_.trigger != Trigger::request)
+            in.reject("", "found 'reply', which needs a handler with \"on\": \"request\"");
+        if (verb != Verb::reply && handler_.trigger != Trigger::queue)
+            in.reject("", fmt::format("found '{}', which needs a handler of a queue", word));
+        if (std::exchange(path.has_answered, true))
+            in.reject("",
+                      fmt::format("found '{}', but an earlier step has answered already", word));
+    }
+
+    void read_statement(Section& in, std::string_view word, Step& step, const Path& path) {
+        step.name = in.name(word);
+        const std::size_t table = table_named(in, word, step.name, design_);
+        const bool is_unique = design_.tables[table].is_unique;
+        const bool is_inbox = step.name == inbox_table;
+        const auto with_status = [&](std::string_view key) {
+            const std::string status =
+                is_inbox && step.verb == Verb::read ? handler_.name : in.name(key);
+            return status.empty() ? "" : fmt::format(" AND status = '{}'", status);
+        };
+        if (step.verb == Verb::insert) {
+            const std::string status = is_inbox ? handler_.name : in.name("status");
+            step.after = in.duration("after", {}, {}, "how long the row is hidden from polls");
+            step.sql = fmt::format("INSERT INTO \"{}\" VALUES ($1, '{}', $2){}", step.name,
+                                   status.empty() ? "new" : status,
+                                   is_unique ? " ON CONFLICT DO NOTHING" : "");
+        } else if (step.verb == Verb::update) {
+            const std::string to = in.name("to");
+            if (to.empty()) in.reject("", "found 'update' without \"to\", the new status");
+            if (is_inbox) in.reject("", "found 'update', but this table has no status");
+            step.sql = fmt::format("UPDATE \"{}\" SET status = '{}' WHERE message = $1{}",
+                                   step.name, to, with_status("from"));
+        } else {
+            step.sql = fmt::format("{} FROM \"{}\" WHERE message = $1{}",
+                                   step.verb == Verb::read ? "SELECT message" : "DELETE", step.name,
+                                   with_status("where"));
+        }
+        if (step.verb == Verb::read || step.verb == Verb::insert)
+            step.if_exists = branch(in, "if_exists", path);
+        if (step.verb != Verb::insert) step.if_missing = branch(in, "if_missing", path);
+        if (step.verb == Verb::insert && step.if_exists && !is_unique)
+            in.reject("if_exists", fmt::format("found \"if_exists\", but only a unique table "
+                                               "notices a second row, and {} is plain",
+                                               step.name));
+    }
+
+    void read_mark(Section& in, std::string_view word, Step& step, const Path& path) {
+        design_.has_marks = true;
+        step.name = in.name(word);
+        if (step.verb == Verb::unmark) return;
+        step.after = in.duration("expires", 24h, 1ms, "how long Redis keeps the mark");
+        step.if_exists = branch(in, "if_exists", path);
+    }
+
+    void read_call(Section& in, Step& step) {
+        step.name = in.name("call");
+        step.target = index_named(in, "call", step.name, design_.services, "service");
+        step.key = static_cast<Key>(in.word("key", 0, {"none", "message", "fresh"},
+                                            "the idempotency key of the call", {"none", "fresh"}));
+        step.timeout = in.duration("timeout", 30s, 1ms, "how long the handler waits for an answer");
+    }
+
+    void read_publish(Section& in, Step& step) {
+        step.name = in.name("publish");
+        step.target = index_named(in, "publish", step.name, design_.queues, "queue");
+        const BrokerKind broker = design_.broker.kind;
+        in.set_applies(broker != BrokerKind::redis && broker != BrokerKind::rabbitmq);
+        if (in.word("key", 0, {"session", "message"}, "what chooses its partition or group") == 1)
+            step.key = Key::message;
+        in.set_applies(true);
+        in.set_role(Section::Role::load);
+        step.after = in.duration("after", {}, {}, "how long the broker holds the message back");
+        in.set_role(Section::Role::choice);
+        if (step.after > 0s && broker != BrokerKind::rocketmq && broker != BrokerKind::pulsar)
+            in.reject("after",
+                      "found a delay, which only rocketmq and pulsar have; on other "
+                      "brokers, insert a row with \"after\" and poll its table");
+        in.set_applies(broker == BrokerKind::kafka);
+        step.waits =
+            in.word("wait", 1, {"false", "true"},
+                    "Kafka: whether the step waits for the acknowledgement", {"false"}) == 1;
+        in.set_applies(true);
+    }
+
+    static void read_tries(Section& in, Step& step, const Path& path) {
+        step.tries = in.number("tries", 1, {1, 100}, "how often the step is tried");
+        step.backoff = in.duration("backoff", 1s, {}, "the wait before a second try; it doubles");
+        if (step.tries > 1 && !step.sql.empty() && path.is_in_transaction())
+            in.reject("tries",
+                      "found a statement that is tried again in a transaction, which its "
+                      "first failure ends");
+    }
+
+    Design& design_;
+    const Handler& handler_;
+};
+
+}  // namespace
+
+json::Value as_object(const json::Value& step) {
+    if (step.kind != json::Value::Kind::text) return step;
+    const std::size_t blank = step.text.find(' ');
+    json::Value member{.kind = json::Value::Kind::boolean, .text = "true"};
+    if (const std::size_t argument = step.text.find_first_not_of(' ', blank);
+        argument != std::string::npos)
+        member = json::text_value(step.text.substr(argument));
+    member.key = step.text.substr(0, blank);
+    member.line = step.line;
+    return {.kind = json::Value::Kind::object, .line = step.line, .children = {std::move(member)}};
+}
+
+std::size_t table_named(Section& in, std::string_view key, const std::string& name,
+                        Design& design) {
+    if (name == inbox_table && std::ranges::count(design.tables, name, &Table::name) == 0)
+        design.tables.push_back({name, true});
+    return index_named(in, key, name, design.tables, "table");
+}
+
+void read_steps(Section& in, Design& design, Handler& handler) {
+    StepReader reader(design, handler);
+    Path path;
+    if (!handler.poll.lock.empty()) path.transaction = Path::Transaction::of_poll;
+    in.list_setting("steps", "a list of steps", "what the handler does with each message");
+    handler.steps = reader.list(in, "steps", path).value_or(Steps{});
+    if (handler.steps.empty()) in.reject("steps", "found no steps; a handler needs at least one");
+    if (path.transaction == Path::Transaction::open)
+        in.reject("steps", "found 'begin' without 'commit' after it");
+    if (!path.has_answered && handler.trigger != Trigger::rows)
+        in.reject("steps", handler.trigger == Trigger::request
+                               ? "found no 'reply', so the user would never get an answer"
+                               : "found no 'ack', so no message would ever leave the queue");
+    in.list_setting("on_error", "a list of steps", "what follows a step that fails");
+    handler.errors = reader.error_branches(in, {.transaction = Path::Transaction::open});
+    if (!handler.errors.on_error && handler.trigger == Trigger::queue)
+        handler.errors.on_error = Steps{{.verb = Verb::nack}};
+}
+
+}  // namespace redeliver::pipeline

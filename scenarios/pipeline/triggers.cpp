@@ -1,0 +1,252 @@
+// The loops that bring messages to a handler: from users, from a queue, or from a table.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "scenarios/pipeline/interpreter.h"
+
+namespace redeliver::pipeline {
+
+namespace {
+
+using namespace std::chrono_literals;
+using Result = Interpreter::Result;
+
+struct Skipped {
+    static constexpr std::string_view sentence =
+        "{who} skips {message}, because the operator has moved its queue to the end";
+};
+
+/// A process that is told to stop is killed after this time, as Kubernetes does it.
+constexpr Duration grace_period = 30s;
+
+class RequestSource final : public Interpreter::Source {
+public:
+    RequestSource(Endpoint& api, const Endpoint::Inbox::Received& request)
+        : api_(api), request_(request) {}
+
+    void answer(const Step&) override { finish(Answer::ok); }
+    void finish(Answer result) {
+        if (!std::exchange(has_answered_, true)) api_.answer(request_, result);
+    }
+
+private:
+    Endpoint& api_;
+    const Endpoint::Inbox::Received& request_;
+    bool has_answered_ = false;
+};
+
+/// One thread that consumes a queue.
+class QueueLoop final : private Interpreter::Source {
+public:
+    QueueLoop(Pipeline& system, const Handler& handler, const std::shared_ptr<SharedMemory>& shared,
+              const std::string& name)
+        : system_(system),
+          handler_(handler),
+          shared_(*shared),
+          interpreter_(system, handler, shared),
+          consumer_(system.transport->consumer(handler, name)) {}
+
+    /// `self` keeps the loop alive for the thread that extends its messages.
+    void run(const std::shared_ptr<QueueLoop>& self) {
+        if (handler_.extends_every > 0s) System::spawn([self] { self->extend_for_ever(); });
+        while (!shared_.is_stopping) {
+            batch_.clear();
+            consumer_->fetch(batch_);
+            // A broker that is down refuses at once.
+            if (batch_.empty()) System::sleep_for(10ms);
+            if (batch_.empty() || shared_.is_stopping) continue;
+            ++shared_.busy_threads;
+            handle_batch();
+            --shared_.busy_threads;
+        }
+        consumer_->close();
+    }
+
+private:
+    void handle_batch() {
+        is_held_.assign(batch_.size(), true);
+        ++batches_;
+        has_batch_.wake_one();
+        for (position_ = 0; position_ < batch_.size(); ++position_) {
+            const bool goes_on = is_skipped(batch_[position_]) ||
+                                 interpreter_.handle(batch_[position_], *this) == Result::done ||
+                                 !handler_.gives_rest_back;
+            if (deferred_.empty() || deferred_.back() != position_) is_held_[position_] = false;
+            if (goes_on && !shared_.is_stopping) continue;
+            std::fill(is_held_.begin() + static_cast<std::ptrdiff_t>(position_) + 1, is_held_.end(),
+                      false);
+            consumer_->give_back(position_ + 1);
+            break;
+        }
+        if (!deferred_.empty()) consumer_->ack(deferred_);
+        deferred_.clear();
+        is_held_.clear();
+    }
+
+    bool is_skipped(MessageId message) {
+        const auto skips = [&](const Operation& each) {
+            return each.kind == Operation::Kind::skip && each.target == handler_.queue &&
+                   system_.arrival_of(message) <= each.at && each.at <= system_.elapsed();
+        };
+        if (std::ranges::none_of(system_.design.operations, skips)) return false;
+        system_.skipped.add();
+        system_.record(message, Skipped{});
+        deferred_.push_back(position_);
+        return true;
+    }
+
+    void answer(const Step& step) override {
+        if (step.covers_batch) return deferred_.push_back(position_);
+        is_held_[position_] = false;
+        if (step.verb == Verb::nack) return consumer_->nack(position_);
+        // On Kafka, a later commit of an earlier offset would take this one back.
+        deferred_.push_back(position_);
+        for (const std::size_t each : deferred_) is_held_[each] = false;
+        consumer_->ack(deferred_);
+        deferred_.clear();
+    }
+
+    void pause(Duration time) override { consumer_->pause(time); }
+
+    [[noreturn]] void extend_for_ever() {
+        while (true) {
+            while (is_held_.empty()) has_batch_.wait();
+            const std::uint64_t batch = batches_;
+            // A new batch wakes it, so each batch has its first extension a whole period later.
+            if (has_batch_.wait_until(sim::at(system_.elapsed() + handler_.extends_every)))
+                continue;
+            for (std::size_t each = 0; batch == batches_ && each < is_held_.size(); ++each)
+                if (is_held_[each]) consumer_->extend(each);
+        }
+    }
+
+    Pipeline& system_;
+    const Handler& handler_;
+    SharedMemory& shared_;
+    Interpreter interpreter_;
+    std::unique_ptr<Consumer> consumer_;
+    std::vector<MessageId> batch_;
+    std::size_t position_ = 0;
+    /// The positions whose ack waits for the end of the batch.
+    std::vector<std::size_t> deferred_;
+    std::vector<bool> is_held_;
+    std::uint64_t batches_ = 0;
+    own::WaitingLine has_batch_;
+};
+
+void poll_table(Pipeline& system, const Handler& handler,
+                const std::shared_ptr<SharedMemory>& shared) {
+    const Poll& poll = handler.poll;
+    Interpreter interpreter(system, handler, shared);
+    Interpreter::Source source;
+    // Otherwise the next poll finds the same rows, and must not come at once.
+    const bool removes_rows = std::ranges::any_of(handler.steps, [&](const Step& step) {
+        return step.name == poll.table && (step.verb == Verb::remove || step.verb == Verb::update);
+    });
+    while (!shared->is_stopping) {
+        const Duration latest = System::now() - sim::wall_start - poll.older_than;
+        const auto found = interpreter.database().query(poll.select, {latest.count()});
+        const std::size_t rows = found.arrived() && found->ok() ? found->rows.size() : 0;
+        bool has_more = removes_rows && rows == handler.batch;
+        ++shared->busy_threads;
+        for (std::size_t row = 0; row < rows && !shared->is_stopping; ++row) {
+            const MessageId message = system.message_named(found->rows[row][0].text()).value();
+            system.backstage().retry_loops().count_delivery(message, system.world().now());
+            const Result result = poll.lock.empty() ? interpreter.handle(message, source)
+                                                    : interpreter.handle_locked(message, source);
+            has_more &= result == Result::done;
+            if (result != Result::done && handler.gives_rest_back) break;
+        }
+        --shared->busy_threads;
+        if (!has_more) System::sleep_for(poll.every);
+    }
+}
+
+/// What the operator's plan means for one process.
+struct Shift {
+    /// Nothing if it never runs again.
+    std::optional<Duration> start;
+    std::optional<Duration> stop = {};
+    Duration down = 1ms;
+};
+
+Shift shift_of(const Design& design, std::size_t handler, std::uint32_t number, Duration now) {
+    Shift shift{design.handlers[handler].count >= number ? std::optional(now) : std::nullopt};
+    for (const Operation& each : design.operations) {
+        if (each.kind != Operation::Kind::scale || each.target != handler) continue;
+        const bool runs = each.to >= number;
+        if (each.at <= now)
+            shift.start = runs ? std::optional(now) : std::nullopt;
+        else if (runs && !shift.start)
+            shift.start = each.at;
+        else if (!runs && shift.start && !shift.stop)
+            shift.stop = each.at;
+    }
+    for (const Operation& each : design.operations) {
+        if (each.kind != Operation::Kind::deploy || each.target != handler || !shift.start)
+            continue;
+        const Duration turn = each.at + (number - 1) * each.every;
+        if (turn > *shift.start && turn < shift.stop.value_or(Duration::max()))
+            shift = {shift.start, turn, each.down};
+    }
+    return shift;
+}
+
+}  // namespace
+
+std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std::uint32_t number) {
+    // The endpoint does not exist yet when its functions are made.
+    const auto api = std::make_shared<Endpoint*>();
+    const auto start = [&system, &handler, api]() -> std::function<Endpoint::Serve()> {
+        return [&system, &handler, api, shared = std::make_shared<SharedMemory>()] {
+            return [api, interpreter = std::make_shared<Interpreter>(system, handler, shared)](
+                       const Endpoint::Inbox::Received& request) {
+                RequestSource source(**api, request);
+                const Result result = interpreter->handle(request.request.message, source);
+                source.finish(result == Result::bad_message ? Answer::rejected : Answer::failed);
+            };
+        };
+    };
+    auto endpoint = std::make_unique<Endpoint>(system, handler.name + "-" + std::to_string(number),
+                                               scenarios::Role::actor, handler.concurrency, start);
+    *api = endpoint.get();
+    return endpoint;
+}
+
+void run_handler(Pipeline& system, std::size_t index, std::uint32_t number) {
+    const Handler& handler = system.design.handlers[index];
+    const Shift shift = shift_of(system.design, index, number, system.elapsed());
+    if (!shift.start) return;
+    if (*shift.start > system.elapsed()) System::sleep_for(*shift.start - system.elapsed());
+    const auto shared = std::make_shared<SharedMemory>();
+    for (std::uint32_t thread = 1; thread <= handler.concurrency; ++thread) {
+        std::string name = handler.name + "-" + std::to_string(number);
+        if (handler.concurrency > 1) name += fmt::format(".{}", thread);
+        System::spawn([&system, &handler, shared, name] {
+            if (handler.trigger == Trigger::rows) {
+                poll_table(system, handler, shared);
+            } else {
+                const auto loop = std::make_shared<QueueLoop>(system, handler, shared, name);
+                loop->run(loop);
+            }
+            ++shared->stopped_threads;
+        });
+    }
+    if (!shift.stop) return;
+    System::sleep_for(*shift.stop - system.elapsed());
+    shared->is_stopping = true;
+    // Only Kafka must be told. Other brokers take the messages back when the connection closes.
+    const bool must_leave =
+        handler.trigger == Trigger::queue && system.design.broker.kind == BrokerKind::kafka;
+    const Duration deadline = system.elapsed() + grace_period;
+    while (system.elapsed() < deadline &&
+           (must_leave ? shared->stopped_threads < handler.concurrency : shared->busy_threads > 0))
+        System::sleep_for(10ms);
+    sim::Process::current()->die({.restart_after = shift.down});
+}
+
+}  // namespace redeliver::pipeline
