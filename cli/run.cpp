@@ -257,7 +257,8 @@ private:
     std::vector<std::string> notes_of(const Selected& story, const StoryResult& result) const {
         std::vector<std::string> notes =
             reports::notes_of(result, guards_.back(), streams_.look.charset);
-        if (is_file(story.argument) || !options_.settings.empty())
+        // A case has every key of each message, although its user has written none of them.
+        if (!story.seed && (is_file(story.argument) || !options_.settings.empty()))
             for (const std::string& key : system_of(story.scenario).ignored_keys(story.scenario))
                 notes.push_back(
                     fmt::format("{} is ignored: it changes nothing in this story", key));

@@ -99,6 +99,15 @@ TEST(Pipeline, SaysWhichKeysChangeNothing) {
     EXPECT_THAT(ran.out, HasSubstr("content \"poison\" is ignored"));
 }
 
+TEST(Pipeline, RunsItsCaseWithoutNotesOnGeneratedKeys) {
+    const TemporaryFolder folder;
+    run_program({.arguments = {"report", "pipeline", "--out", "page"}, .folder = folder.path()});
+    const Finished ran =
+        run_program({.arguments = {"run", "page/case.json"}, .folder = folder.path()});
+    EXPECT_EQ(ran.exit_code, 0) << ran.err;
+    EXPECT_THAT(ran.out, testing::Not(HasSubstr("is ignored")));
+}
+
 TEST(Pipeline, TakesSqlKeywordsAsNames) {
     expect_as_expected(
         R"({"system": {"tables": {"results": null, "order": "unique", "select": "plain"},
