@@ -64,7 +64,8 @@ std::vector<std::string_view> keys_in(const Value& object) {
 /// Paths begin at `/system` or at the outermost object. If the system's settings are flat, a dot in
 /// their path is part of the name.
 std::vector<std::string_view> absolute_keys(std::string_view path, const Value& scenario,
-                                            bool is_flat, const std::string& file) {
+                                            const Scenario& story, const std::string& file) {
+    const bool is_flat = !system_of(story).nests_settings();
     constexpr std::string_view system_prefix = "system.";
     std::vector<std::string_view> keys = keys_of(path, file);
     const Value& system = *scenario.find("system");
@@ -77,6 +78,12 @@ std::vector<std::string_view> absolute_keys(std::string_view path, const Value& 
     if (std::ranges::find(outermost, keys.front()) != outermost.end()) return keys;
     if (is_flat) keys = {path};
     std::vector<std::string_view> valid = keys_in(system);
+    // A pipeline writes only the sections that its story has.
+    if (!is_flat && story.kind != nullptr)
+        for (const Setting& each : story.kind->settings(story)) {
+            const auto section = std::string_view{each.path}.substr(0, each.path.find('.'));
+            if (std::ranges::count(valid, section) == 0) valid.push_back(section);
+        }
     if (std::ranges::find(valid, keys.front()) == valid.end()) {
         valid.insert(valid.end(), outermost.begin(), outermost.end());
         refuse(file, fmt::format("unknown key '{}'{}", printable(keys.front(), 60),
@@ -150,8 +157,8 @@ void apply_setting(Scenario& scenario, std::string_view setting) {
         had.faults.absent.insert(had.faults.absent.end(), nodes.begin(), nodes.end());
     }
     Value whole = written(had);
-    const std::vector<std::string_view> keys = absolute_keys(
-        setting.substr(0, equals), whole, !system_of(scenario).nests_settings(), file);
+    const std::vector<std::string_view> keys =
+        absolute_keys(setting.substr(0, equals), whole, scenario, file);
     Value value = value_of(setting.substr(equals + 1), file);
     forget_lines(value);
     if (scenario.kind == nullptr && actor_name_at(keys, scenario.system) != nullptr &&

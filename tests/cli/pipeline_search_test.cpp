@@ -56,7 +56,9 @@ public:
 
 private:
     /// The standard's distributions differ between libraries, and its engines do not.
-    std::uint32_t below(std::uint32_t limit) { return random_() % limit; }
+    std::uint32_t below(std::uint32_t limit) {
+        return static_cast<std::uint32_t>(random_() % limit);
+    }
 
     void can_lose(const std::string& handler, Json steps) {
         removals_.push_back({{"handlers", {{handler, {{"steps", std::move(steps)}}}}}});
@@ -153,7 +155,8 @@ TEST(RandomPipelines, BreakWithoutAnyOneSafeguard) {
             Json story = pipeline.story();
             story["workload"] = {{"runs", 1}};
             story["system"].merge_patch(removal);
-            const Finished ran = command("explore", story, {"--only", "crash", "--json"});
+            const Finished ran =
+                command("explore", story, {"--only", "crash", "--no-hints", "--json"});
             EXPECT_EQ(ran.exit_code, 1) << "seed " << seed << ": " << story << ran.err;
         }
     }

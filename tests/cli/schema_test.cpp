@@ -39,7 +39,7 @@ std::string objections(const Json& document, const Json& schema_document) {
     };
     valijson::SchemaParser(valijson::SchemaParser::kDraft7)
         .populateSchema(Adapter(schema_document), schema, fetch,
-                        [](const Json* document) { delete document; });
+                        [](const Json* loaded) { delete loaded; });
     valijson::ValidationResults results;
     valijson::Validator().validate(schema, Adapter(document), &results);
     std::string text;
@@ -74,7 +74,7 @@ TEST(SystemSchemas, AgreeWithTheProgram) {
     EXPECT_FALSE(is_accepted(story_in(stories / "typos.json")));
     for (const char* const typo : {R"({"faults": {"untill": "1s"}})", R"({"expect": {"hold": []}})",
                                    R"({"faults": {"pinned": [{"crsh": 1}]}})",
-                                   R"({"faults": {"random": {"crash_leader": [1, 1]}}})",
+                                   R"({"faults": {"random": {"crash_wroker": [1, 1]}}})",
                                    R"({"expect": {"totals": {"replies": 1}}})"}) {
         Json story = story_in(stories / "redis-fails-over.json");
         story.update(Json::parse(typo));

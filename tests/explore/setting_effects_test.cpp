@@ -52,7 +52,11 @@ std::string kind_of_setting(const Scenario& story, const std::string& path) {
 
 TEST(Settings, EachOfEachSystemChangesSomeTrial) {
     // The settings that matter only together with others, and a story in which they do.
-    const std::map<std::string, std::vector<std::string>> contexts = {};
+    const std::map<std::string, std::vector<std::string>> contexts = {
+        {"slow-database", {"worker.count=1", "worker.concurrency=6", "worker.pool=1"}},
+        {"failed-send-is-delivered", {"request.timeout.ms=500ms", "retries=1000"}},
+        {"database-is-overloaded",
+         {R"(handlers.worker.steps=[{"insert": "payments", "tries": 2}, "ack"])"}}};
     std::map<std::string, bool> has_effect;
     TrialRunner runner;
     runner.cap(200'000);

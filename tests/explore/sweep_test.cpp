@@ -67,12 +67,12 @@ TEST(Sweep, ComesToWhatOneWorksOutByHand) {
     // 3.5 s: the second worker takes each message over at its fourth look, 4 s after the delivery,
     // and works on it as well. When the first dies, after 5 s, it holds nothing any more, and the
     // answer comes 4 + 10 s after the message.
-    EXPECT_EQ(readings(table.each[0]), "0 0 2 11s 15s - 1 2 11s");
+    EXPECT_EQ(readings(table.each[0]), "0 0 2 11s 15s - 1 2 11s 0 3 0");
     // 20 s: the entry was idle for 5 s when its worker died, so it waits for 15 s more, and up to a
     // second until somebody looks; the answer comes after 20 + 10 s, and as much again.
-    EXPECT_EQ(readings(table.each[1]), "0 0 1 11s 31s 16s 1 2 11s");
+    EXPECT_EQ(readings(table.each[1]), "0 0 1 11s 31s 16s 1 2 11s 0 1 0");
     // 60 s: 55 s more, and 60 + 10 s.
-    EXPECT_EQ(readings(table.each[2]), "0 0 1 11s 71s 56s 1 2 11s");
+    EXPECT_EQ(readings(table.each[2]), "0 0 1 11s 71s 56s 1 2 11s 0 1 0");
 }
 
 TEST(Sweep, LetsNobodyWhoIsNeverAnsweredLookFast) {

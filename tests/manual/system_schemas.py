@@ -75,11 +75,11 @@ def setting_schema(setting: Schema) -> Schema:
 
 
 def named(value: Schema) -> Schema:
-    return {"type": "object", "propertyNames": local("name"), "additionalProperties": value}
+    return {"type": "object", "propertyNames": local("identifier"), "additionalProperties": value}
 
 
 def pipeline_steps() -> Schema:
-    duration, name, steps = shared("definitions/duration"), local("name"), local("steps")
+    duration, name, steps = shared("definitions/duration"), local("identifier"), local("steps")
     bare = {"type": "boolean"}
     errors = {"on_error": steps, "on_no_answer": steps}
     tries = {"tries": {"type": "integer", "minimum": 1, "maximum": 100}, "backoff": duration} | errors
@@ -116,7 +116,7 @@ def pipeline_members(settings: list[Schema]) -> Schema:
             member["description"] = member["description"].partition("; by default")[0]
         return members
 
-    duration, name = shared("definitions/duration"), local("name")
+    duration, name = shared("definitions/duration"), local("identifier")
     count = {"type": "integer", "minimum": 0}
     broker = below("broker.")
     broker["min_insync_replicas"]["maximum"] = 3
@@ -169,7 +169,7 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
         definitions = {
             "promise": {"type": "string", "pattern": f"^(nobody_throws|dead_letters_are_deserved|.+_({endings}))$"},
             "path": {"type": "string"},
-            "name": {"type": "string", "pattern": "^[a-z][a-z0-9_]{0,23}$"},
+            "identifier": {"type": "string", "pattern": "^[a-z][a-z0-9_]{0,23}$"},
             "steps": pipeline_steps(),
         }
     if not definitions["path"].get("enum", True):
