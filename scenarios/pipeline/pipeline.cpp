@@ -136,7 +136,7 @@ void Pipeline::add_service(const Service& service) {
         std::make_unique<Endpoint>(*this, service.name, scenarios::Role::service, most_calls,
                                    [&running, serve]() -> std::function<Endpoint::Serve()> {
                                        running.load.clear();
-                                       return [serve] { return serve; };
+                                       return [serve] { return Endpoint::Serve(serve); };
                                    });
 }
 

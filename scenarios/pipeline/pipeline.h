@@ -87,6 +87,6 @@ private:
 
 // The processes of the handlers. `number` counts from 1.
 std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std::uint32_t number);
-void run_handler(Pipeline& system, std::size_t handler, std::uint32_t number);
+void run_handler(Pipeline& system, std::size_t index, std::uint32_t number);
 
 }  // namespace redeliver::pipeline

@@ -197,7 +197,7 @@ private:
         step.if_exists = branch(in, "if_exists", path);
     }
 
-    void read_call(Section& in, Step& step) {
+    void read_call(Section& in, Step& step) const {
         step.name = in.name("call");
         step.target = index_named(in, "call", step.name, design_.services, "service");
         step.key = static_cast<Key>(in.word("key", 0, {"none", "message", "fresh"},
@@ -205,7 +205,7 @@ private:
         step.timeout = in.duration("timeout", 30s, 1ms, "how long the handler waits for an answer");
     }
 
-    void read_publish(Section& in, Step& step) {
+    void read_publish(Section& in, Step& step) const {
         step.name = in.name("publish");
         step.target = index_named(in, "publish", step.name, design_.queues, "queue");
         const BrokerKind broker = design_.broker.kind;

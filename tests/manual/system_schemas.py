@@ -110,7 +110,9 @@ def pipeline_members(settings: list[Schema]) -> Schema:
     """The settings are those of the starter, whose names stand for all of their kind."""
 
     def below(prefix: str) -> Schema:
-        keys = ((each["path"].removeprefix(prefix), each) for each in settings if each["path"].startswith(prefix))
+        keys = (
+            (each["path"].removeprefix(prefix), each) for each in settings if each["path"].startswith(prefix)
+        )
         members = {key: setting_schema(each) for key, each in keys if "." not in key}
         for member in members.values():  # The starter's values are not the defaults.
             member["description"] = member["description"].partition("; by default")[0]
@@ -167,7 +169,10 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
         required += ["handlers", "promises"]
         endings = "at_most_once|at_least_once|exactly_once|in_order|between|only_if"
         definitions = {
-            "promise": {"type": "string", "pattern": f"^(nobody_throws|dead_letters_are_deserved|.+_({endings}))$"},
+            "promise": {
+                "type": "string",
+                "pattern": f"^(nobody_throws|dead_letters_are_deserved|.+_({endings}))$",
+            },
             "path": {"type": "string"},
             "identifier": {"type": "string", "pattern": "^[a-z][a-z0-9_]{0,23}$"},
             "steps": pipeline_steps(),
