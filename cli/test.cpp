@@ -6,6 +6,7 @@
 #include <array>
 #include <cctype>
 #include <cmath>
+#include <cstdlib>
 #include <exception>
 #include <filesystem>
 #include <thread>
@@ -25,6 +26,7 @@
 #include "explore/processes/findings.h"
 #include "explore/trial/trial.h"
 #include "reports/processes/summary.h"
+#include "reports/text/json_text.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 
@@ -60,7 +62,23 @@ public:
     Testing(const TestOptions& options, Streams& streams)
         : options_(options), streams_(streams), progress_(streams), files_(options) {}
 
-    ExitCode run() try {
+    ExitCode run() {
+        const ExitCode code = run_trials();
+        if (const char* folder = std::getenv("REDELIVER_RUN_LOG")) log_run(folder, code);
+        return code;
+    }
+
+private:
+    /// tests/workers/compare_runs.py reads these files, to compare two builds.
+    void log_run(const std::filesystem::path& folder, ExitCode code) {
+        log_.add("command", typed_without_password());
+        log_.add("exit_code", static_cast<int>(code));
+        log_.add("seconds", progress_.seconds());
+        const auto now = std::chrono::system_clock::now().time_since_epoch();
+        write_file(folder / fmt::format("{}.json", now.count()), log_.text());
+    }
+
+    ExitCode run_trials() try {
         runner_.emplace(
             bridge::ProcessRunner::Options{.command = options_.command,
                                            .setup = options_.setup,
@@ -92,7 +110,6 @@ public:
         return ExitCode::inconclusive;
     }
 
-private:
     void attend(std::string_view waiting_for) {
         constexpr double grace_seconds = 2;
         Interruption::check();
@@ -294,6 +311,11 @@ private:
         writing.attempt(
             [&] { examples = files_.keep_examples(result.examples, runner_->alone()); });
         keep_reports(result, findings, examples);
+        log_.add("steps", reports::json_list(result.baseline.points.steps, [](const auto& step) {
+                     return fmt::format("{} {} {}", step.command, step.message, step.occurrence);
+                 }));
+        log_.add("result", reports::Json::document(reports::worker_document(
+                               result, words_, options_.command, findings)));
         print(options_.format == Format::json
                   ? reports::worker_document(result, words_, options_.command, findings)
                   : reports::summary(result, words_, findings, streams_.look));
@@ -385,6 +407,7 @@ private:
     WorkerFiles::Logs undecided_logs_;
     std::string last_wait_;
     bool has_first_ = false;
+    reports::Json log_ = reports::Json::object();
 };
 
 }  // namespace
