@@ -12,13 +12,13 @@
 #include "cli/shell_files.h"
 #include "explore/bugs/hunters.h"
 #include "explore/bugs/planted_bug.h"
-#include "explore/processes/fault.h"
 #include "properties/checking/property.h"
 #include "reports/exports/exports.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/system_kind.h"
+#include "tester/history/fault.h"
 
 namespace redeliver::cli::shell {
 namespace {
@@ -151,7 +151,7 @@ private:
 
     /// Reports write `killed before`. With a hyphen, the name needs no quotes.
     void offer_worker_faults() {
-        for (const std::string_view each : processes::fault_names()) {
+        for (const std::string_view each : tester::fault_names()) {
             std::string name(each);
             std::ranges::replace(name, ' ', '-');
             offer(name);

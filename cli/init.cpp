@@ -6,10 +6,10 @@
 
 #include "cli/errors.h"
 #include "cli/files.h"
-#include "cli/test_file.h"
 #include "reports/text/words.h"
 #include "scenarios/catalog/starter.h"
 #include "scenarios/json/limits.h"
+#include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
 
@@ -56,7 +56,7 @@ ExitCode init(const InitOptions& options, Streams& streams) {
 
 ExitCode init_worker(const InitWorkerOptions& options, Streams& streams) {
     refuse_file(options.file);
-    write_file(std::filesystem::absolute(options.file), test_file_text(options.test));
+    write_file(std::filesystem::absolute(options.file), worker_file_text(options.test));
     tell_written(options.file, "redeliver test", streams);
     return ExitCode::as_expected;
 }

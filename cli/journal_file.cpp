@@ -135,7 +135,7 @@ JournalFile::JournalFile(const std::filesystem::path& folder, const JournalHeade
     try_folder(folder);
     const std::string name = path_.string();
     file_ =
-        bridge::Descriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+        tester::Descriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
     if (!file_.is_open()) throw OutputError("cannot write " + name, errno);
     // Some network file systems have no locks. Two writers would still break the checksums.
     if (::flock(file_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)

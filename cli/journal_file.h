@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "bridge/system/descriptor.h"
 #include "explore/search/journal.h"
+#include "tester/process/descriptor.h"
 
 namespace redeliver::cli {
 
@@ -77,7 +77,7 @@ private:
 
     std::filesystem::path path_;
     JournalHeader header_;
-    bridge::Descriptor file_;
+    tester::Descriptor file_;
     std::map<std::uint64_t, StoryLines> stories_;
     std::uint64_t good_bytes_ = 0;
     std::uint64_t checksum_ = 0;

@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "bridge/kafka_server.h"
-#include "bridge/protocol_server.h"
-#include "bridge/redis_server.h"
+#include "bridge/served_brokers.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "model/rabbitmq/wire/protocol.h"
@@ -34,32 +32,7 @@ void refuse_what_is_not_meant(const ServeOptions& options, Output& err) {
     err.flush();
 }
 
-/// As one types it behind a client's -h and -p.
-std::string place(const std::string& address, std::uint16_t port) {
-    const bool is_v6 = address.find(':') != std::string::npos;
-    return is_v6 ? fmt::format("[{}]:{}", address, port) : fmt::format("{}:{}", address, port);
-}
-
-bridge::RedisServer::Options bridge_options(const ServeOptions& options) {
-    return {.address = options.address, .port = options.port, .settings = options.settings};
-}
-
-std::function<void(const std::string&)> reporter_to(Output& err) {
-    return [&err](const std::string& line) {
-        err.print(fmt::format("redeliver serve: {}\n", line));
-        err.flush();
-    };
-}
-
-ExitCode serve_kafka(const ServeOptions& options, Output& out, Output& err) {
-    bridge::KafkaServer server({options.address, options.port, options.kafka, reporter_to(err)});
-    out.print(fmt::format("redeliver serve: kafka on {}\n", place(options.address, server.port())));
-    out.flush();
-    server.run();
-    return ExitCode::as_expected;
-}
-
-std::unique_ptr<model::Broker> queue_broker(const ServeOptions& options) try {
+std::unique_ptr<model::Server> queue_broker(const ServeOptions& options) try {
     if (options.broker == ServeOptions::Broker::sqs)
         return model::sqs::wire::sqs_protocol(
             {.queues = options.queues, .is_test = false, .max_memory = options.max_memory});
@@ -72,28 +45,38 @@ std::unique_ptr<model::Broker> queue_broker(const ServeOptions& options) try {
     throw UsageError(error.what());
 }
 
-ExitCode serve_queues(const ServeOptions& options, Output& out, Output& err) {
-    const std::unique_ptr<model::Broker> broker = queue_broker(options);
-    bridge::ProtocolServer server(*broker, {options.address, options.port, reporter_to(err)});
-    out.print(fmt::format("redeliver serve: {} on {}\n",
-                          options.broker == ServeOptions::Broker::sqs ? "sqs" : "rabbitmq",
-                          place(options.address, server.port())));
-    out.flush();
-    server.run();
-    return ExitCode::as_expected;
+std::unique_ptr<bridge::ServedBroker> broker_to_serve(const ServeOptions& options, Output& err) {
+    const auto report = [&err](const std::string& line) {
+        err.print(fmt::format("redeliver serve: {}\n", line));
+        err.flush();
+    };
+    switch (options.broker) {
+    case ServeOptions::Broker::redis: return bridge::served_redis(options.settings);
+    case ServeOptions::Broker::kafka: return bridge::served_kafka(options.kafka, report);
+    case ServeOptions::Broker::rabbitmq:
+    case ServeOptions::Broker::sqs: break;
+    }
+    return bridge::served(queue_broker(options), report);
+}
+
+std::string served_name(const ServeOptions& options) {
+    switch (options.broker) {
+    case ServeOptions::Broker::kafka: return "kafka";
+    case ServeOptions::Broker::rabbitmq: return "rabbitmq";
+    case ServeOptions::Broker::sqs: return "sqs";
+    case ServeOptions::Broker::redis: break;
+    }
+    return fmt::format("redis {}", model::redis::resp::release(options.settings.server.version));
 }
 
 }  // namespace
 
 ExitCode serve(const ServeOptions& options, Output& out, Output& err) try {
     refuse_what_is_not_meant(options, err);
-    if (options.broker == ServeOptions::Broker::kafka) return serve_kafka(options, out, err);
-    if (options.broker != ServeOptions::Broker::redis) return serve_queues(options, out, err);
-    bridge::RedisServer server(bridge_options(options));
+    bridge::SocketServer server(broker_to_serve(options, err), {options.address, options.port});
     server.stop_on_signals();
-    out.print(fmt::format("redeliver serve: redis {} on {}\n",
-                          model::redis::resp::release(options.settings.server.version),
-                          place(options.address, server.port())));
+    out.print(fmt::format("redeliver serve: {} on {}\n", served_name(options),
+                          bridge::SocketAddress{options.address, server.port()}.text()));
     out.flush();
     server.run();
     return ExitCode::as_expected;

@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 
 #include "cli/files.h"
-#include "explore/processes/case.h"
 #include "reports/exports/exports.h"
-#include "reports/processes/worker_trace.h"
+#include "reports/tester/worker_trace.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/topology/case.h"
 
 namespace redeliver::cli {
 namespace {
@@ -80,25 +80,25 @@ std::string WorkerFiles::worker_line() const {
     return command;
 }
 
-reports::ToldFinding WorkerFiles::keep(const processes::Finding& finding,
-                                       const bridge::ProcessRunner& runner) const {
+reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
+                                       const tester::Result& result) const {
     const std::uint32_t message = finding.breach.message;
-    const fs::path folder =
-        claim_folder(reports::file_name(finding, message > 0 ? runner.shown_key(message) : ""));
+    const fs::path folder = claim_folder(
+        reports::file_name(finding, message > 0 ? shown_key(result.setup, message) : ""));
     reports::ToldFinding told =
-        keep_trial(finding, runner, folder.string() + ".json", (folder / "report.html").string());
+        keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
     return told;
 }
 
 std::vector<reports::ToldFinding> WorkerFiles::keep_examples(
-    const std::vector<processes::Finding>& examples, const bridge::ProcessRunner& runner) const {
+    const std::vector<tester::Finding>& examples, const tester::Result& result) const {
     if (examples.empty()) return {};
     const fs::path folder = claim_folder(examples_folder);
     std::vector<reports::ToldFinding> told;
-    for (const processes::Finding& example : examples) {
+    for (const tester::Finding& example : examples) {
         const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();
-        told.push_back(keep_trial(example, runner, stem + ".json", stem + ".html"));
+        told.push_back(keep_trial(example, result, stem + ".json", stem + ".html"));
     }
     return told;
 }
@@ -112,30 +112,20 @@ std::string WorkerFiles::keep_reports(const reports::WorkerRun& run) const {
     return (fs::path(options_.folder) / "report.html").lexically_normal().string();
 }
 
-reports::ToldFinding WorkerFiles::keep_trial(const processes::Finding& finding,
-                                             const bridge::ProcessRunner& runner,
-                                             std::string case_file, std::string page) const {
+reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
+                                             const tester::Result& result, std::string case_file,
+                                             std::string page) const {
     reports::ToldFinding told = {
         .finding = &finding, .case_file = std::move(case_file), .page = std::move(page)};
-    if (finding.breach.message > 0) told.key = runner.shown_key(finding.breach.message);
+    if (finding.breach.message > 0) told.key = shown_key(result.setup, finding.breach.message);
     for (const std::uint32_t message : finding.others)
-        told.other_keys.push_back(runner.shown_key(message));
+        told.other_keys.push_back(shown_key(result.setup, message));
     told.replay = "redeliver test --case " + one_line_word(told.case_file) + " -- " + worker_line();
 
-    processes::Setup setup = options_.setup;
-    if (!setup.effects_in)
-        setup.effects_in = runner.effects().option_for(place_of(finding.breach, finding.record));
-    if (finding.plan.messages > 0) setup.messages = finding.plan.messages - (setup.poison ? 1 : 0);
-    if (has_single_message(finding.plan)) setup.messages = 1;
-    if (finding.plan.workers > 0) setup.workers = finding.plan.workers;
-    write_file(fs::absolute(told.case_file), processes::write_case({.setup = setup,
-                                                                    .fault = finding.plan.fault,
-                                                                    .then = finding.plan.then,
-                                                                    .clock = finding.plan.clock,
-                                                                    .breach = finding.breach}));
-    reports::WorkerTrial trial = {runner.broker().description(), worker_line(), told.replay, {}};
+    write_file(fs::absolute(told.case_file), write_case(case_of(finding, result)));
+    reports::WorkerTrial trial = {result.broker, worker_line(), told.replay, {}};
     for (std::uint32_t message = 1; message <= finding.record.keys.size(); ++message)
-        trial.shown_keys.push_back(runner.shown_key(message));
+        trial.shown_keys.push_back(shown_key(result.setup, message));
     write_file(fs::absolute(told.page), reports::html(reports::worker_trace(finding, trial)));
     return told;
 }

@@ -5,26 +5,25 @@
 #include <string>
 #include <vector>
 
-#include "bridge/processes/process_runner.h"
 #include "cli/test.h"
-#include "reports/processes/worker_document.h"
-#include "reports/processes/worker_reports.h"
+#include "reports/tester/worker_document.h"
+#include "reports/tester/worker_reports.h"
+#include "tester/campaign/run.h"
 
 namespace redeliver::cli {
 
 /// The files of one run of `redeliver test` in its output folder.
 class WorkerFiles {
 public:
-    using Logs = std::vector<std::shared_ptr<const processes::WorkerLog>>;
+    using Logs = std::vector<std::shared_ptr<const tester::WorkerLog>>;
 
     explicit WorkerFiles(const TestOptions& options) : options_(options) {}
 
     /// Writes the case, the page and the workers' logs, and says where they are.
-    reports::ToldFinding keep(const processes::Finding& finding,
-                              const bridge::ProcessRunner& runner) const;
+    reports::ToldFinding keep(const tester::Finding& finding, const tester::Result& result) const;
     /// Writes a case and a page for each example, all in one folder.
-    std::vector<reports::ToldFinding> keep_examples(const std::vector<processes::Finding>& examples,
-                                                    const bridge::ProcessRunner& runner) const;
+    std::vector<reports::ToldFinding> keep_examples(const std::vector<tester::Finding>& examples,
+                                                    const tester::Result& result) const;
     /// Writes the index page and the files for CI. Returns the path of the page.
     std::string keep_reports(const reports::WorkerRun& run) const;
     /// The worker's command as a shell reads it.
@@ -33,9 +32,8 @@ public:
     std::vector<std::string> keep_logs(const Logs& logs, const std::string& name) const;
 
 private:
-    reports::ToldFinding keep_trial(const processes::Finding& finding,
-                                    const bridge::ProcessRunner& runner, std::string case_file,
-                                    std::string page) const;
+    reports::ToldFinding keep_trial(const tester::Finding& finding, const tester::Result& result,
+                                    std::string case_file, std::string page) const;
     std::filesystem::path claim_folder(const std::string& name) const;
 
     const TestOptions& options_;

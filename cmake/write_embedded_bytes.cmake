@@ -1,5 +1,5 @@
 # cmake -D OUTPUT= -D FILE= -D FUNCTION= -P <this file>: puts a file that is no text into a C++ one, as
-# `std::string_view redeliver::bridge::FUNCTION()`.
+# `std::string_view redeliver::tester::FUNCTION()`.
 
 file(READ ${FILE} bytes HEX)
 string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${bytes}")
@@ -10,7 +10,7 @@ string(REGEX REPLACE "(.........................................................
 file(WRITE ${OUTPUT} "// Written by cmake/write_embedded_bytes.cmake; edit what it is made of instead.
 #include <string_view>
 
-namespace redeliver::bridge {
+namespace redeliver::tester {
 
 std::string_view ${FUNCTION}() {
     static constexpr char bytes[] =
@@ -18,5 +18,5 @@ std::string_view ${FUNCTION}() {
     return {bytes, sizeof bytes - 1};
 }
 
-}  // namespace redeliver::bridge
+}  // namespace redeliver::tester
 ")

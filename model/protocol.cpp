@@ -1,6 +1,7 @@
 #include "model/protocol.h"
 
 #include <array>
+#include <map>
 
 #include <fmt/format.h>
 

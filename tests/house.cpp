@@ -20,9 +20,10 @@ const std::map<std::string, Folders, std::less<>> below = {
     {"properties", {"sim", "model"}},
     {"scenarios", {"sim", "model", "properties"}},
     {"explore", {"sim", "model", "properties", "scenarios"}},
-    {"reports", {"sim", "model", "properties", "scenarios", "explore"}},
-    {"bridge", {"sim", "model", "properties", "scenarios", "explore"}},
-    {"cli", {"sim", "model", "properties", "scenarios", "explore", "reports", "bridge"}},
+    {"bridge", {"sim", "model"}},
+    {"tester", {"sim", "model", "scenarios"}},
+    {"reports", {"sim", "model", "properties", "scenarios", "explore", "tester"}},
+    {"cli", {"sim", "model", "properties", "scenarios", "explore", "bridge", "tester", "reports"}},
 };
 
 std::string_view first_folder(std::string_view path) {

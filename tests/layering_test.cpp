@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <map>
 #include <regex>
 #include <sstream>
@@ -14,8 +15,8 @@ using testing::Contains;
 using testing::Field;
 using testing::IsEmpty;
 
-const std::vector<std::string> layers = {"sim",     "model",   "properties", "scenarios",
-                                         "explore", "reports", "bridge",     "cli"};
+const std::vector<std::string> layers = {"sim",    "model",  "properties", "scenarios", "explore",
+                                         "bridge", "tester", "reports",    "cli"};
 
 std::vector<SourceFile> sources() {
     auto folders = layers;
@@ -46,14 +47,60 @@ TEST(Layering, NoFoldersIncludeEachOtherInACircle) {
     EXPECT_THAT(folder_circles(read_files(source_root(), layers, {".h", ".cpp"})), IsEmpty());
 }
 
-// Another broker must be able to run on the same trial loop.
+std::vector<SourceFile> tester_files(const std::vector<std::string>& folders) {
+    auto files = read_files(source_root(), folders, {".h", ".cpp"});
+    EXPECT_THAT(files, testing::Not(IsEmpty()));
+    return files;
+}
+
+/// Each line that matches, outside comments.
+std::vector<std::string> lines_with(const std::vector<SourceFile>& files, const char* pattern) {
+    const std::regex wanted(pattern);
+    std::vector<std::string> found;
+    for (const SourceFile& file : files) {
+        std::istringstream lines(file.text);
+        for (std::string line; std::getline(lines, line);)
+            if (std::regex_search(line.substr(0, line.find("//")), wanted))
+                found.push_back(file.path + ": " + line);
+    }
+    return found;
+}
+
+TEST(Layering, TheTesterUsesOnlyTheJsonOfScenarios) {
+    EXPECT_THAT(lines_with(tester_files({"tester"}), R"(scenarios/(?!json/|format/reader\.h))"),
+                IsEmpty());
+}
+
+// Another server must be able to run in the same trials.
 TEST(Layering, TrialsOfRealWorkersKnowNoBroker) {
-    const auto files =
-        read_files(source_root(), {"bridge/processes", "explore/processes", "reports/processes"},
-                   {".h", ".cpp"});
-    ASSERT_THAT(files, testing::Not(IsEmpty()));
-    for (const SourceFile& file : files)
-        EXPECT_EQ(file.text.find("redis/"), std::string::npos) << file.path;
+    EXPECT_THAT(lines_with(tester_files({"tester/trial", "tester/decide", "tester/checks"}),
+                           "[Rr]edis|[Kk]afka|[Rr]abbit|sqs|SQS|dynamic_cast"),
+                IsEmpty());
+}
+
+TEST(Layering, TheTrialLoopIsSmallAndAsksNoServerForItsStyle) {
+    auto files = tester_files({"tester/trial"});
+    std::erase_if(files, [](const SourceFile& file) {
+        return !file.path.starts_with("tester/trial/trial.");
+    });
+    ASSERT_EQ(files.size(), 2U);
+    EXPECT_LT(std::ranges::count(files[0].text + files[1].text, '\n'), 500);
+    EXPECT_THAT(lines_with(files, "style|groups|pushes|is_tracked|redelivers|Fault::[a-z]"),
+                IsEmpty());
+}
+
+TEST(Layering, DecideDoesNoIoAndReadsNoClock) {
+    EXPECT_THAT(lines_with(tester_files({"tester/decide"}),
+                           R"(#include <(sys/|unistd|thread|fstream|iostream|filesystem|cstdio))"
+                           R"(|tester/(trial|servers|process/(?!activity))|\bnow\(\))"),
+                IsEmpty());
+}
+
+TEST(Layering, EveryDurationOfATrialHasAName) {
+    EXPECT_THAT(lines_with(tester_files({"tester/trial", "tester/decide", "tester/effects",
+                                         "tester/campaign"}),
+                           R"(\b[0-9][0-9']*(us|ms|s|min|h)\b|(seconds|minutes|hours)[{(][1-9])"),
+                IsEmpty());
 }
 
 // Also by way of other headers, so that a change to a broker recompiles none of them.

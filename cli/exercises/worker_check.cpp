@@ -9,12 +9,12 @@
 #include <map>
 #include <set>
 
-#include "bridge/system/not_testable.h"
-#include "bridge/system/shell_command.h"
 #include "cli/exercises/handout.h"
 #include "reports/text/words.h"
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
+#include "tester/process/not_testable.h"
+#include "tester/process/shell_command.h"
 
 namespace redeliver::cli::exercises {
 
@@ -150,7 +150,7 @@ Failure failure_in_log(const std::filesystem::path& log, const WorkerCheck& chec
 }  // namespace
 
 bool is_installed(const Language& language) {
-    const bridge::ShellCommand search{.text = fmt::format("command -v {}", language.interpreter),
+    const tester::ShellCommand search{.text = fmt::format("command -v {}", language.interpreter),
                                       .name = "the shell"};
     return run_shell(search, std::chrono::minutes(1), {}).exit_code == 0;
 }
@@ -166,14 +166,14 @@ Failure check_worker(const Exercise& exercise, const Value& check, const Answer&
     const std::filesystem::path log = folder.path() / "work.log";
 
     const auto deadline = std::chrono::steady_clock::now() + conditions.time_limit;
-    bridge::Printed printed;
+    tester::Printed printed;
     try {
-        printed = bridge::run_shell(
+        printed = tester::run_shell(
             {.text = test_command(wanted, answer, folder.path(), conditions.time_limit),
              .environment = {{"REDELIVER_WORK_LOG", log.string()}},
              .name = "the test"},
             conditions.time_limit, conditions.attend);
-    } catch (const bridge::NotTestable& error) {
+    } catch (const tester::NotTestable& error) {
         if (std::chrono::steady_clock::now() < deadline) return error.what();
         return fmt::format("the test did not finish within {} s", conditions.time_limit.count());
     }

@@ -1,4 +1,4 @@
-# No part of the layer `model`: only bridge/ and the wire of SQS link it.
+# No part of the layer `model`: only tester/ and the wire of SQS link it.
 add_folder_library(http
     COLD
         request_reader.cpp

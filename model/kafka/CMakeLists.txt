@@ -39,7 +39,7 @@ add_folder_library(kafka
         part/tables.cpp
     USES kafka_core parts)
 
-# No part of the layer `model`: only bridge/ and cli/ link it.
+# No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(kafka_wire
     COLD
         wire/batch.cpp

@@ -9,7 +9,7 @@ add_folder_library(rabbitmq_core
 
 add_subdirectory(part)
 
-# No part of the layer `model`: only bridge/ and cli/ link it.
+# No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(rabbitmq_wire
     COLD
         wire/arguments.cpp

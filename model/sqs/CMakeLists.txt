@@ -3,7 +3,7 @@ add_folder_library(sqs_core
         core/service.cpp
     USES sim)
 
-# No part of the layer `model`: only bridge/ and cli/ link it.
+# No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(sqs_wire
     COLD
         wire/api_messages.cpp

@@ -4,7 +4,10 @@
 
 #include <algorithm>
 #include <charconv>
+#include <stdexcept>
 #include <utility>
+
+#include "scenarios/json/printable.h"
 
 namespace redeliver::scenarios::json {
 
@@ -75,6 +78,18 @@ std::string duration_text(sim::Duration duration) {
         if (duration.count() % microseconds == 0)
             return fmt::format("{}{}", duration.count() / microseconds, unit);
     return {};
+}
+
+std::uint64_t option_number(std::string_view option, std::string_view text, std::uint64_t least,
+                            std::uint64_t most) {
+    std::uint64_t number = 0;
+    const char* const last = text.data() + text.size();
+    const auto [end, error] = std::from_chars(text.data(), last, number);
+    const bool is_number = error == std::errc{} && end == last && !text.empty();
+    if (is_number && number >= least && number <= most) return number;
+    throw std::invalid_argument(
+        fmt::format("{}: found '{}', allowed is a whole number from {} to {}", option,
+                    printable(text, 40), least, most));
 }
 
 }  // namespace redeliver::scenarios::json

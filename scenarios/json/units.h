@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,5 +18,10 @@ std::optional<sim::Duration> meant_duration(std::string_view text);
 
 /// In the largest unit that gives a whole number; `0s` for none.
 std::string duration_text(sim::Duration duration);
+
+/// The whole decimal number that was typed for an option. Throws std::invalid_argument, which names
+/// the option, what was found and what is allowed.
+std::uint64_t option_number(std::string_view option, std::string_view text, std::uint64_t least,
+                            std::uint64_t most);
 
 }  // namespace redeliver::scenarios::json

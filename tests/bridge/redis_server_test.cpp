@@ -1,7 +1,7 @@
 // A server over real sockets of this machine. Nothing here measures time: where something must not
 // happen, a later answer on another connection shows that it has not.
 
-#include "bridge/redis_server.h"
+#include "bridge/socket_server.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -164,7 +164,7 @@ TEST(RedisServer, ServesManyClientsAtATime) {
 TEST(RedisServer, SaysWhyItCannotListen) {
     Served served;
     const auto listen = [](const std::string& address, std::uint16_t port) {
-        RedisServer({.address = address, .port = port});
+        const SocketServer server(served_redis({}), {address, port});
     };
     EXPECT_THROW(
         try { listen("127.0.0.1", served.port()); } catch (const CannotListen& error) {

@@ -14,10 +14,6 @@
 namespace redeliver::bridge {
 namespace {
 
-RedisServer::Options on_a_free_port(const model::redis::resp::Settings& settings) {
-    return {.address = "127.0.0.1", .port = 0, .settings = settings};
-}
-
 sockaddr_in on_this_machine(std::uint16_t port) {
     sockaddr_in place{};
     place.sin_family = AF_INET;
@@ -34,8 +30,8 @@ void be_patient(int socket) {
 
 }  // namespace
 
-Served::Served(model::redis::resp::Settings settings)
-    : server_(on_a_free_port(settings)), thread_([this] { server_.run(); }) {}
+Served::Served(const model::redis::resp::Settings& settings)
+    : server_(served_redis(settings), {}), thread_([this] { server_.run(); }) {}
 
 Served::~Served() {
     if (!thread_.joinable()) return;

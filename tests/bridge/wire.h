@@ -5,14 +5,14 @@
 #include <string_view>
 #include <thread>
 
-#include "bridge/redis_server.h"
+#include "bridge/served_brokers.h"
 
 namespace redeliver::bridge {
 
 /// A server on a free port of this machine, for one test.
 class Served {
 public:
-    explicit Served(model::redis::resp::Settings settings = {});
+    explicit Served(const model::redis::resp::Settings& settings = {});
     ~Served();
     Served(const Served&) = delete;
     Served& operator=(const Served&) = delete;
@@ -23,7 +23,7 @@ public:
     void join() { thread_.join(); }
 
 private:
-    RedisServer server_;
+    SocketServer server_;
     std::thread thread_;
 };
 

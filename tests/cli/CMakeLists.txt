@@ -13,7 +13,6 @@ add_layer_tests(cli
         sweep_test.cpp
         system_verdicts_test.cpp
         terminal_test.cpp
-        test_faults_test.cpp
         usage_test.cpp
         workers_test.cpp
     USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json

@@ -43,7 +43,7 @@ const std::vector<Mistake> mistakes = {
     {{"test", "python3", "worker.py"}, {"'python3'", "after --", "redeliver test -- python3"}},
     {{"test", "missing.json"}, {"cannot read missing.json"}},
     {{"init", "worker", "mine.txt"}, {"'mine.txt'", ".json"}},
-    {{"init", "worker", "--json", "--", "true"}, {"init worker: --case and --json"}},
+    {{"init", "worker", "--json", "--", "true"}, {"init worker: --schema, --case and --json"}},
     {{"test", "--workers", "0", "--", "true"}, {"--workers", "'0'", "from 1 to 16"}},
     {{"test", "--message", "order=o", "--", "true"}, {"--message", "'order=o'", "{n}"}},
     {{"test", "--only", "kiled", "--", "true"}, {"--only", "'kiled'", "killed before"}},

@@ -31,14 +31,14 @@ instrument(format scenarios/format/*.cpp)
 instrument(http model/http/request_reader.cpp)
 instrument(json scenarios/json/*.cpp)
 instrument(kafka model/kafka/wire/*.cpp)
-instrument(postgres bridge/postgres/postgres_*.cpp)
+instrument(postgres tester/servers/postgres_answers.cpp tester/servers/postgres_reader.cpp)
 instrument(resp model/redis/resp/*.cpp)
 instrument(resp_steps model/redis/wire/*.cpp)
 instrument(sql scenarios/own/sql_*.cpp)
 instrument(sqs model/sqs/wire/*.cpp)
 instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/older_traces.cpp)
-instrument(workers explore/processes/case.cpp explore/processes/decoding.cpp explore/processes/known.cpp
-    explore/processes/statements.cpp)
+instrument(workers tester/topology/case.cpp tester/topology/option_values.cpp tester/messages/decoding.cpp
+    tester/checks/known.cpp tester/messages/statements.cpp)
 
 file(GLOB_RECURSE release_libraries ${root}build/release/libredeliver_*.a)
 list(JOIN release_libraries , release_libraries)

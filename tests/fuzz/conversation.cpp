@@ -11,10 +11,7 @@ using Role = model::Request::Role;
 
 class Conversation {
 public:
-    explicit Conversation(model::Protocol& server)
-        : server_(server), broker_(dynamic_cast<model::Broker*>(&server)) {
-        pass_time(0s);
-    }
+    explicit Conversation(model::Server& server) : server_(server) { pass_time(0s); }
 
     void play(const Turn& turn, std::string_view frame) {
         act(turn);
@@ -51,7 +48,7 @@ private:
     void connect(unsigned number) {
         const model::ConnectionId id{++connections_};
         clients_.emplace(number, Client{id});
-        server_.open_on(id, 9092);
+        server_.open(id, 9092);
     }
 
     void close(unsigned number) {
@@ -68,7 +65,7 @@ private:
 
     void pass_time(sim::Duration time) {
         now_ += time;
-        if (broker_ != nullptr) broker_->set_time(now_);
+        server_.set_time(now_);
         for (auto& [number, client] : clients_) client.is_due = true;
     }
 
@@ -78,7 +75,9 @@ private:
         case Action::second: return pass_time(1s);
         case Action::minute: return pass_time(1min);
         case Action::publish:
-            if (broker_ != nullptr && broker_->can_publish()) broker_->publish({{"id", "o-1"}});
+            if (model::Inbox* const inbox = server_.inbox();
+                inbox != nullptr && inbox->can_publish())
+                inbox->publish({{"id", "o-1"}});
             return;
         case Action::fault: injects_fault_ = true; return;
         case Action::next_trial: return server_.next_trial();
@@ -126,8 +125,7 @@ private:
         return true;
     }
 
-    model::Protocol& server_;
-    model::Broker* broker_;
+    model::Server& server_;
     std::map<unsigned, Client> clients_;
     std::uint64_t connections_ = 0;
     sim::WallTime now_ = sim::wall_start;
@@ -157,7 +155,7 @@ std::string frame_of(const Turn& turn, Repair repair) {
     return frame;
 }
 
-bool converse(model::Protocol& server, std::string_view input, Repair repair) {
+bool converse(model::Server& server, std::string_view input, Repair repair) {
     Conversation conversation(server);
     for (const Turn& turn : turns_in(input)) conversation.play(turn, frame_of(turn, repair));
     return conversation.finish();

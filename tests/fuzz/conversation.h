@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/protocol.h"
+#include "model/server.h"
 
 /// The input of a protocol's target is a list of turns. A turn is a line feed, `@@`, a digit for
 /// the client, a letter for the action, and then one frame that the client sends.
@@ -35,6 +35,6 @@ using Repair = void (*)(std::string& frame);
 std::string frame_of(const Turn& turn, Repair repair);
 
 /// Calls the server as the trial loop does. Returns whether a request was a step.
-bool converse(model::Protocol& server, std::string_view input, Repair repair);
+bool converse(model::Server& server, std::string_view input, Repair repair);
 
 }  // namespace redeliver::fuzz

@@ -6,9 +6,6 @@
 #include <string>
 #include <typeinfo>
 
-#include "explore/processes/case.h"
-#include "explore/processes/known.h"
-#include "explore/processes/statements.h"
 #include "model/database/statements/sql.h"
 #include "model/database/statements/statement_check.h"
 #include "reports/exports/exports.h"
@@ -16,6 +13,9 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/own/sql.h"
 #include "scenarios/tables/column.h"
+#include "tester/checks/known.h"
+#include "tester/messages/statements.h"
+#include "tester/topology/case.h"
 #include "tests/fuzz/target.h"
 
 namespace redeliver::fuzz {
@@ -59,12 +59,12 @@ bool fuzz_case(std::string_view input) {
 
 /// The two kinds of file that `redeliver test` writes: cases and `--accept` files.
 bool fuzz_worker_case(std::string_view input) {
-    const auto read = [](std::string_view text) { return processes::read_case(text, "case.json"); };
+    const auto read = [](std::string_view text) { return tester::read_case(text, "case.json"); };
     const auto read_accepted = [](std::string_view text) {
-        return processes::KnownBreaches(text, "accept.txt");
+        return tester::KnownBreaches(text, "accept.txt");
     };
-    const auto write_accepted = [](const processes::KnownBreaches& known) { return known.text(); };
-    return round_trip(input, read, processes::write_case) ||
+    const auto write_accepted = [](const tester::KnownBreaches& known) { return known.text(); };
+    return round_trip(input, read, tester::write_case) ||
            round_trip(input, read_accepted, write_accepted);
 }
 
@@ -110,8 +110,8 @@ constexpr std::string_view default_tables = R"(
 
 /// One statement. CREATE statements and an empty line before it replace the default tables.
 bool fuzz_sql(std::string_view input) try {
-    processes::statement_name(input);
-    processes::is_query(input);
+    tester::statement_name(input);
+    tester::is_query(input);
     const std::size_t gap = input.find("\n\n");
     const bool has_tables = gap != std::string_view::npos;
     const std::string_view statement = has_tables ? input.substr(gap) : input;

@@ -1,9 +1,5 @@
 // The targets for what real workers and their database send. None of them opens a socket.
 
-#include "bridge/http/schema_registry.h"
-#include "bridge/http/stub.h"
-#include "bridge/postgres/postgres_answers.h"
-#include "bridge/postgres/postgres_reader.h"
 #include "model/kafka/wire/batch.h"
 #include "model/kafka/wire/bytes.h"
 #include "model/kafka/wire/protocol.h"
@@ -11,6 +7,10 @@
 #include "model/redis/wire/built_in_backend.h"
 #include "model/redis/wire/protocol.h"
 #include "model/sqs/wire/protocol.h"
+#include "tester/servers/http_stub.h"
+#include "tester/servers/postgres_answers.h"
+#include "tester/servers/postgres_reader.h"
+#include "tester/servers/schema_registry.h"
 #include "tests/fuzz/conversation.h"
 #include "tests/fuzz/target.h"
 
@@ -84,7 +84,7 @@ bool fuzz_resp(std::string_view input) {
 }
 
 bool fuzz_kafka(std::string_view input) {
-    return converse(*kafka::kafka_protocol({{"orders", 2}}), input, repair_kafka_frame);
+    return converse(*kafka::kafka_protocol({.topics = {{"orders", 2}}}), input, repair_kafka_frame);
 }
 
 bool fuzz_kafka_batch(std::string_view input) {
@@ -120,14 +120,14 @@ bool fuzz_sqs(std::string_view input) {
 }
 
 bool fuzz_http(std::string_view input) {
-    converse(*bridge::schema_registry(), input, repair_content_length);
-    return converse(*bridge::http_stub(), input, repair_content_length);
+    converse(*tester::schema_registry(), input, repair_content_length);
+    return converse(*tester::http_stub(), input, repair_content_length);
 }
 
 /// Both directions of one connection through the proxy. Client 1 is the database server.
 bool fuzz_postgres(std::string_view input) try {
-    bridge::PostgresReader reader;
-    bridge::PostgresAnswers answers;
+    tester::PostgresReader reader;
+    tester::PostgresAnswers answers;
     bool has_result = false;
     for (const Turn& turn : turns_in(input)) {
         const std::string message = frame_of(turn, repair_postgres_message);

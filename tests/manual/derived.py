@@ -111,6 +111,18 @@ def case_schema(case: str, scenario: str) -> str:
     return f'{head}{shared}\n    }},\n    "scenario": {{\n{story}\n    }},\n{own}'
 
 
+def worker_case_schema(case: str, worker_file: str) -> str:
+    """A worker case has the options that shape a trial, and names kinds of fault without hyphens."""
+    schema = json.loads(case)
+    options = json.loads(worker_file)["properties"]
+    own = {key: schema["properties"][key] for key in ("clock", "fault", "then", "breach")}
+    shared = {key: member for key, member in options.items() if member.pop("inCases", False)}
+    schema["properties"] = {"worker_case": schema["properties"]["worker_case"]} | shared | own
+    names = options["only"]["items"]["enum"]
+    schema["definitions"]["kind"]["enum"] = [name for name in names if "-" not in name and name != "outage"]
+    return json.dumps(schema, indent=2) + "\n"
+
+
 def derived(program: Path) -> dict[Path, str]:
     """What each file should hold."""
     faults = listed(program, "faults")
@@ -136,6 +148,10 @@ def derived(program: Path) -> dict[Path, str]:
     written[jobs] = with_rows(jobs.read_text(), comparison.HEADER, comparison.rows(program))
     case = SCHEMAS / "case.schema.json"
     written[case] = case_schema(written[case], written[SCHEMAS / "scenario.schema.json"])
+    worker = subprocess.check_output([program, "test", "--schema"], text=True)
+    written[SCHEMAS / "worker.schema.json"] = worker
+    case = SCHEMAS / "worker-case.schema.json"
+    written[case] = worker_case_schema(written[case], worker)
     return written
 
 

@@ -104,7 +104,7 @@ test_aarch64() {
     "$clone/tests/fingerprints_agree.sh" --seeds 2 "$work/$archive/redeliver" "$arm/emulated"
     # The clocks that it preloads may need nothing but the C library, which can be run as a program.
     local library libc=/usr/aarch64-linux-gnu
-    for library in "$clone"/build/aarch64/bridge/libredeliver_{worker,server}_clock_library.so; do
+    for library in "$clone"/build/aarch64/tester/libredeliver_{worker,server}_clock_library.so; do
         [[ -e $library ]] || fail "$library is missing; run ./dev package first"
         quietly qemu-aarch64 -L $libc -E LD_BIND_NOW=1 -E LD_PRELOAD="$library" $libc/lib/libc.so.6
     done

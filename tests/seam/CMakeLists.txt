@@ -7,6 +7,10 @@ embed_files(toy FUNCTION embedded_toy_stories FOLDER toy/stories FILES
     majority-acknowledges.json)
 add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.py $<TARGET_FILE:toy>)
 
+# A server and a topology that `redeliver test` does not know.
+add_subdirectory(toy_server)
+add_subdirectory(services)
+
 foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns)
     string(TOLOWER ${system} name)
     add_test(NAME Seam.${system}
@@ -40,5 +44,5 @@ add_dependencies(link_without_systems redeliver_reports redeliver_explore redeli
 target_link_libraries(link_without_systems PRIVATE
     -Wl,--whole-archive $<TARGET_FILE:redeliver_reports> $<TARGET_FILE:redeliver_explore>
     $<TARGET_FILE:redeliver_story> -Wl,--no-whole-archive
-    redeliver_promises ZLIB::ZLIB Threads::Threads)
+    redeliver_json redeliver_promises ZLIB::ZLIB Threads::Threads)
 add_test(NAME Seam.LinksWithoutSystems COMMAND link_without_systems)

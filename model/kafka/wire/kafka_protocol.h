@@ -18,9 +18,9 @@ namespace redeliver::model::kafka::wire {
 /// Only four kinds of request can be steps: a Fetch that gives an owner records of this trial, a
 /// commit that would move the offset past some, a Produce, and an EndTxn. All others are answered
 /// as soon as they arrive.
-class KafkaProtocol final : public GroupBroker {
+class KafkaProtocol final : public model::Server, public Inbox {
 public:
-    explicit KafkaProtocol(std::vector<TopicOption> topics);
+    explicit KafkaProtocol(Options options);
 
     std::string_view name() const override { return "Kafka"; }
     std::string description() const override;
@@ -28,47 +28,40 @@ public:
     std::map<std::string, std::string> environment(std::uint16_t port) const override;
     std::map<std::string, std::string> placeholders(std::uint16_t port) const override;
 
-    void open(ConnectionId connection) override { open_on(connection, 0); }
-    void open_on(ConnectionId connection, std::uint16_t port) override;
+    void open(ConnectionId connection, std::uint16_t port) override;
     void feed(ConnectionId connection, std::string_view bytes) override;
     std::size_t buffered(ConnectionId connection) const override;
     const model::Request* request(ConnectionId connection) override;
     void execute(ConnectionId connection) override;
     std::optional<Response> reply(ConnectionId connection) override;
-    Response unasked(ConnectionId /*connection*/) override { return {}; }
     void close(ConnectionId connection) override;
     void client_gone(std::uint16_t port) override { end_sessions(port); }
 
-    void inject(ServerFault fault, ConnectionId connection) override;
+    void inject(std::string_view fault, ConnectionId connection) override;
     const std::vector<Place>& places() override;
     std::vector<Table> tables() override;
     void next_trial() override;
     std::vector<std::string> refusals() const override;
 
+    Inbox* inbox() override { return this; }
+    DeliveryStyle style() const override {
+        return {.is_tracked = has_consumers_, .has_groups = has_consumers_};
+    }
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override;
     std::vector<std::string> inputs() const override;
-    Item publish(const Fields& fields) override;
-    bool has_own_clock() override { return true; }
+    Item publish(const MessageFields& fields) override;
+    void start_ids_at(std::uint64_t number) override;
+
+    ServerBacklog backlog() override;
+    TimeLimits time_limits() override;
     void set_time(sim::WallTime now) override;
     void rewind(sim::WallTime now) override { now_ = now; }
-    // Nothing is taken back or removed: see TrialRecords.
-    void checkpoint() override {}
-    void roll_back() override {}
-    bool can_undo() const override { return false; }
-    void clear(const std::vector<Place>& /*places*/) override {}
-    void clear_all() override;
-
-    bool is_balanced() override { return memberships_.is_balanced(node()); }
-    std::optional<Unfetched> unfetched_partition() override {
-        return memberships_.unfetched_partition(node());
+    void time_out_client(std::uint16_t port) override {
+        if (has_consumers_) end_sessions(port);
     }
-    std::map<std::string, bool> groups_of_source() const override;
-    bool is_member(std::uint16_t port) override { return memberships_.is_member(port); }
-    void end_sessions(std::uint16_t port) override;
-    std::chrono::milliseconds session_timeout() const override { return session_timeout_; }
-    std::chrono::milliseconds poll_interval() const override { return poll_interval_; }
-    void start_logs_at(std::uint64_t offset) override;
+    // Between trials nothing is removed: see TrialRecords.
+    void reset() override;
 
 private:
     struct Client {
@@ -94,6 +87,7 @@ private:
     static Value retriable_error(const wire::Request& request);
 
     Node& node() { return endpoint_->node(); }
+    void end_sessions(std::uint16_t port);
     void learn_from(const wire::Request& request);
     void create_topic(const std::string& name);
     /// The group under test and the topic for the messages.
@@ -101,6 +95,7 @@ private:
     std::vector<Offset> committed_offsets();
 
     std::vector<TopicOption> topics_;
+    bool has_consumers_;
     Settings settings_;
     std::unique_ptr<Endpoint> endpoint_;
     std::map<ConnectionId, Client> clients_;

@@ -105,7 +105,7 @@ bool Memberships::is_balanced(Node& node) const {
     return !members_.empty();
 }
 
-std::optional<GroupBroker::Unfetched> Memberships::unfetched_partition(Node& node) const {
+std::optional<ConsumerGroups::Unfetched> Memberships::unfetched_partition(Node& node) const {
     if (std::ranges::any_of(members_, [](const auto& each) { return !each.second.is_stable; }))
         return {};
     for (const auto& [key, member] : members_)
@@ -120,9 +120,10 @@ bool Memberships::has_members(const std::string& group) const {
                                [&](const auto& each) { return each.first.first == group; });
 }
 
-bool Memberships::is_member(std::uint16_t port) const {
-    return std::ranges::any_of(members_,
-                               [&](const auto& each) { return each.second.port == port; });
+std::set<std::uint16_t> Memberships::ports() const {
+    std::set<std::uint16_t> ports;
+    for (const auto& [key, member] : members_) ports.insert(member.port);
+    return ports;
 }
 
 std::vector<std::string> Memberships::readers_of(const std::string& topic) const {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "model/group_broker.h"
 #include "model/kafka/wire/node.h"
+#include "model/server.h"
 
 namespace redeliver::model::kafka::wire {
 
@@ -28,9 +28,9 @@ public:
     void commit_everything(Node& node) const;
 
     bool is_balanced(Node& node) const;
-    std::optional<GroupBroker::Unfetched> unfetched_partition(Node& node) const;
+    std::optional<ConsumerGroups::Unfetched> unfetched_partition(Node& node) const;
     bool has_members(const std::string& group) const;
-    bool is_member(std::uint16_t port) const;
+    std::set<std::uint16_t> ports() const;
     /// In the order in which they were first seen. They outlast their members.
     const std::vector<Subscription>& subscriptions() const { return subscriptions_; }
     std::vector<std::string> readers_of(const std::string& topic) const;

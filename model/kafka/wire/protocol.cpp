@@ -23,25 +23,26 @@ bool is_for_retries_or_failures(std::string topic) {
 
 }  // namespace
 
-std::unique_ptr<GroupBroker> kafka_protocol(std::vector<TopicOption> topics) {
-    return std::make_unique<KafkaProtocol>(std::move(topics));
+std::unique_ptr<model::Server> kafka_protocol(Options options) {
+    return std::make_unique<KafkaProtocol>(std::move(options));
 }
 
-KafkaProtocol::KafkaProtocol(std::vector<TopicOption> topics) : topics_(std::move(topics)) {
+KafkaProtocol::KafkaProtocol(Options options)
+    : topics_(std::move(options.topics)), has_consumers_(options.has_consumers) {
     for (const TopicOption& topic : topics_) settings_.topics[topic.name] = topic.partitions;
-    clear_all();
+    reset();
 }
 
-void KafkaProtocol::clear_all() {
+void KafkaProtocol::reset() {
     endpoint_ = std::make_unique<Endpoint>(settings_, sim::wall_start);
     memberships_ = {};
     records_ = {};
     transactions_.clear();
 }
 
-void KafkaProtocol::start_logs_at(std::uint64_t offset) {
+void KafkaProtocol::start_ids_at(std::uint64_t number) {
     // Some workers keep offsets in 32 bits.
-    settings_.first_offset = static_cast<std::int32_t>(offset % (1U << 30U));
+    if (has_consumers_) settings_.first_offset = static_cast<std::int32_t>(number % (1U << 30U));
 }
 
 std::optional<Memberships::Subscription> KafkaProtocol::source() const {
@@ -89,7 +90,7 @@ std::map<std::string, std::string> KafkaProtocol::placeholders(std::uint16_t por
             {"{kafka}", fmt::format("127.0.0.1:{}", port)}};
 }
 
-void KafkaProtocol::open_on(ConnectionId connection, std::uint16_t port) {
+void KafkaProtocol::open(ConnectionId connection, std::uint16_t port) {
     endpoint_->open(connection, {.advertised_port = port});
     clients_[connection].port = port;
 }
@@ -199,7 +200,7 @@ std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
     return response;
 }
 
-void KafkaProtocol::inject(ServerFault fault, ConnectionId connection) {
+void KafkaProtocol::inject(std::string_view fault, ConnectionId connection) {
     Client& client = clients_.at(connection);
     client.must_fail = client.request.faults.contains(fault);
 }
@@ -210,12 +211,27 @@ std::vector<std::string> KafkaProtocol::inputs() const {
     return {topics.begin(), topics.end()};
 }
 
-std::map<std::string, bool> KafkaProtocol::groups_of_source() const {
-    std::map<std::string, bool> groups;
+ServerBacklog KafkaProtocol::backlog() {
+    if (!has_consumers_) return {places()};
+    ConsumerGroups groups = {.members = memberships_.ports(),
+                             .is_balanced = memberships_.is_balanced(node()),
+                             .unfetched = memberships_.unfetched_partition(node()),
+                             .session_timeout = session_timeout_,
+                             .poll_interval = poll_interval_};
     if (const auto read = source())
         for (const std::string& group : memberships_.readers_of(read->second))
-            groups[group] = memberships_.has_members(group);
-    return groups;
+            groups.subscribers[group] = memberships_.has_members(group);
+    return {places(), std::move(groups)};
+}
+
+TimeLimits KafkaProtocol::time_limits() {
+    if (!has_consumers_) return {};
+    // Every member must get to send a heartbeat before its session ends.
+    const milliseconds longest = std::min(session_timeout_ / 3, milliseconds{10'000});
+    // A fetch of kafka-go times out after 10 s, even if its response has come.
+    return {.longest_jump = longest,
+            .longest_blind_jump = milliseconds{5000},
+            .horizon = horizon_with_heartbeats};
 }
 
 std::vector<std::string> KafkaProtocol::refusals() const {
@@ -244,7 +260,7 @@ void KafkaProtocol::next_trial() {
     ++version_;
 }
 
-Item KafkaProtocol::publish(const Fields& fields) {
+Item KafkaProtocol::publish(const MessageFields& fields) {
     const auto read = source();
     HostedTopic* const topic = read ? node().topic(read->second) : nullptr;
     if (topic == nullptr) throw ProtocolViolation("has deleted the topic for the messages");

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "model/group_broker.h"
+#include "model/server.h"
 
 namespace redeliver::model::kafka::wire {
 
@@ -15,8 +15,15 @@ struct TopicOption {
     std::int32_t partitions = 1;
 };
 
-/// Kafka as the trial loop sees it. These topics exist from the start, and messages go to the
-/// first. Without any, they go to the first topic that a worker subscribes to.
-std::unique_ptr<GroupBroker> kafka_protocol(std::vector<TopicOption> topics);
+struct Options {
+    /// These exist from the start, and messages go to the first. Without any, they go to the first
+    /// topic that a worker subscribes to.
+    std::vector<TopicOption> topics = {};
+    /// Workers get their messages here, so a trial must wait for their consumer groups.
+    bool has_consumers = true;
+};
+
+/// Kafka as the trial loop sees it.
+std::unique_ptr<model::Server> kafka_protocol(Options options);
 
 }  // namespace redeliver::model::kafka::wire

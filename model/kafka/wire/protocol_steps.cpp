@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "model/kafka/wire/faults.h"
 #include "model/kafka/wire/kafka_protocol.h"
 
 namespace redeliver::model::kafka::wire {
@@ -42,7 +43,7 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client) {
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }
         // Without acknowledgements there is no reply that could carry an error.
-        if (request.body["Acks"].number() != 0) step.faults = {ServerFault::failed};
+        if (request.body["Acks"].number() != 0) step.faults = {faults::failed.name};
     } else if (name == "EndTxn") {
         const Transaction& open = transactions_[request.body["TransactionalId"].text()];
         const bool commits = request.body["Committed"].is_true();
@@ -52,7 +53,7 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client) {
         step.item_ids = open.item_ids;
         step.target = open.topic;
         if (commits && !open.item_ids.empty()) step.meaning = Meaning::settles;
-        step.faults = {ServerFault::failed};
+        step.faults = {faults::failed.name};
     }
     step.joins_group = name == "JoinGroup" || name == "ConsumerGroupHeartbeat";
     step.produces = name == "Produce";
@@ -103,7 +104,7 @@ void KafkaProtocol::describe_commit(const wire::Request& request, model::Request
                     records_.between(node(), *which, node().groups.committed(group, *which).offset,
                                      partition["CommittedOffset"].number()));
     if (request.name() == "OffsetCommit") step.meaning = Meaning::settles;
-    step.faults = {ServerFault::failed};
+    step.faults = {faults::failed.name};
 }
 
 Value KafkaProtocol::retriable_error(const wire::Request& request) {

@@ -100,7 +100,7 @@ std::string text_of(const WireRecord& record) {
     return text;
 }
 
-WireRecord record_of(const Broker::Fields& fields) {
+WireRecord record_of(const MessageFields& fields) {
     WireRecord record;
     std::string members;
     for (const auto& [name, value] : fields) {

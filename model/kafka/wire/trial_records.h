@@ -39,6 +39,6 @@ std::string text_of(const WireRecord& record);
 
 /// The record for the fields of --message. `@key` is its key, `@value` its value, and any other
 /// `@NAME` a header. Without `@value`, the value is a JSON object of the remaining fields.
-WireRecord record_of(const Broker::Fields& fields);
+WireRecord record_of(const MessageFields& fields);
 
 }  // namespace redeliver::model::kafka::wire

@@ -63,7 +63,7 @@ Json parse_file(const std::string& text) {
 
 }  // namespace
 
-std::string json_object(const Broker::Fields& members) {
+std::string json_object(const MessageFields& members) {
     std::string inside;
     for (const auto& [name, value] : members)
         inside.append(inside.empty() ? "" : ", ")

@@ -7,7 +7,7 @@
 namespace redeliver::model::rabbitmq::wire {
 
 /// A value that is valid JSON is taken as it is, and any other becomes a string.
-std::string json_object(const Broker::Fields& members);
+std::string json_object(const MessageFields& members);
 
 /// A JSON object as a field table. Throws std::invalid_argument for anything else.
 FieldTable table_of_json(const std::string& text);

@@ -106,12 +106,12 @@ Message published_message(const std::string& exchange, const std::string& routin
     return message;
 }
 
-Message message_of_fields(const Broker::Fields& fields, const std::string& queue) {
+Message message_of_fields(const MessageFields& fields, const std::string& queue) {
     Properties properties;
     properties.values[Properties::content_type] = "application/json";
     properties.values[Properties::delivery_mode] = "\2";
     FieldTable headers;
-    Broker::Fields members;
+    MessageFields members;
     std::optional<std::string> body;
     for (const auto& [name, value] : fields) {
         if (!name.starts_with('@')) {

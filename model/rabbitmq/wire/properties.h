@@ -41,7 +41,7 @@ Message published_message(const std::string& exchange, const std::string& routin
                           const std::string& properties, const std::string& body);
 
 /// The message that the fields of `--message` describe.
-Message message_of_fields(const Broker::Fields& fields, const std::string& queue);
+Message message_of_fields(const MessageFields& fields, const std::string& queue);
 
 /// With the headers that RabbitMQ adds. `clock_ahead` is subtracted from the times of deaths.
 std::string delivered_properties(const Delivery& delivery, QueueType queue_type,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/rabbitmq/wire/faults.h"
 #include "model/rabbitmq/wire/rabbitmq_protocol.h"
 
 namespace redeliver::model::rabbitmq::wire {
@@ -20,7 +21,7 @@ void take_output(Connection& connection, Response& response) {
 
 }  // namespace
 
-std::unique_ptr<Broker> rabbitmq_protocol(const Options& options) {
+std::unique_ptr<model::Server> rabbitmq_protocol(const Options& options) {
     return std::make_unique<RabbitmqProtocol>(options);
 }
 
@@ -38,7 +39,7 @@ std::map<std::string, std::string> RabbitmqProtocol::placeholders(std::uint16_t 
     return {{"{amqp}", url_of(port)}, {"{host}", "127.0.0.1"}, {"{port}", std::to_string(port)}};
 }
 
-void RabbitmqProtocol::open_on(ConnectionId connection, std::uint16_t port) {
+void RabbitmqProtocol::open(ConnectionId connection, std::uint16_t port) {
     clients_[connection].connection = &server_.open(port);
 }
 
@@ -49,7 +50,7 @@ void RabbitmqProtocol::close(ConnectionId connection) {
     finish_change();
 }
 
-void RabbitmqProtocol::client_paused(std::uint16_t port) {
+void RabbitmqProtocol::time_out_client(std::uint16_t port) {
     for (const auto& [id, connection] : server_.connections())
         if (connection.port == port) server_.drop(id);
     finish_change();
@@ -89,22 +90,20 @@ const Request* RabbitmqProtocol::request(ConnectionId connection) {
     return client.request ? &*client.request : nullptr;
 }
 
-void RabbitmqProtocol::inject(ServerFault fault, ConnectionId connection) {
+void RabbitmqProtocol::inject(std::string_view fault, ConnectionId connection) {
     const Request* const next = request(connection);
     if (next && next->faults.contains(fault)) clients_.at(connection).fault = fault;
 }
 
-void RabbitmqProtocol::strike(ServerFault fault, const Client& client) {
+void RabbitmqProtocol::strike(std::string_view fault, const Client& client) {
     const Node& node = server_.node();
     const ChannelId channel = client.command
                                   ? client.connection->channel_id(client.command->channel)
                                   : node.consumers().at(client.offered).channel;
-    switch (fault) {
-    case ServerFault::failed: return Server::fail_publish(*client.connection, *client.command);
-    case ServerFault::restarts: return server_.restart();
-    case ServerFault::timed_out: return server_.time_out(channel, std::chrono::minutes{30});
-    default: break;
-    }
+    if (fault == faults::failed.name)
+        return wire::Server::fail_publish(*client.connection, *client.command);
+    if (fault == faults::restarts.name) return server_.restart();
+    if (fault == faults::timed_out.name) return server_.time_out(channel, std::chrono::minutes{30});
     for (auto next = node.consumers().begin(); next != node.consumers().end();)
         if (const auto& [id, consumer] = *next++;
             consumer.channel == channel && consumer.queue == client.request->target)
@@ -137,7 +136,7 @@ void RabbitmqProtocol::execute(ConnectionId connection) {
     if (step.meaning == Request::Meaning::reads)
         response.line = line_of_words(step.item_ids);
     else if (step.role == Request::Role::ordinary)
-        response.line = fault == ServerFault::failed ? "basic.nack"
+        response.line = fault == faults::failed.name ? "basic.nack"
                         : response.changed_data      ? "OK"
                                                      : "changes nothing";
     response.content = response.line;
@@ -175,22 +174,18 @@ void RabbitmqProtocol::set_time(sim::WallTime now) {
     finish_change();
 }
 
-std::optional<sim::WallTime> RabbitmqProtocol::next_deadline() {
+TimeLimits RabbitmqProtocol::time_limits() {
     std::optional<sim::WallTime> next = server_.node().next_deadline();
     if (const auto heartbeat = server_.next_heartbeat(); heartbeat && !options_.is_test)
         next = std::min(next.value_or(*heartbeat), *heartbeat);
     if (next) *next -= server_.clock_ahead;
-    return next;
-}
-
-std::optional<std::chrono::milliseconds> RabbitmqProtocol::longest_time_step() const {
     std::optional<std::chrono::milliseconds> shortest;
     for (const auto& [id, connection] : server_.connections())
         // Clients look at their timer twice in each timeout, and may send only the second time.
         if (const auto half = std::chrono::milliseconds{connection.heartbeat} / 2;
             half.count() > 0 && (!shortest || half < *shortest))
             shortest = half;
-    return shortest;
+    return {.next_deadline = next, .longest_jump = shortest, .horizon = horizon_with_heartbeats};
 }
 
 std::vector<std::uint16_t> RabbitmqProtocol::pass_client_time(sim::Duration time) {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "model/protocol.h"
+#include "model/server.h"
 
 namespace redeliver::model::rabbitmq::wire {
 
@@ -24,6 +24,6 @@ struct Options {
 };
 
 /// One RabbitMQ node that speaks AMQP 0-9-1. Throws std::invalid_argument for bad options.
-std::unique_ptr<Broker> rabbitmq_protocol(const Options& options);
+std::unique_ptr<model::Server> rabbitmq_protocol(const Options& options);
 
 }  // namespace redeliver::model::rabbitmq::wire

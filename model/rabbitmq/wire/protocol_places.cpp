@@ -59,7 +59,7 @@ std::string RabbitmqProtocol::why_cannot_publish() const {
 
 std::vector<std::string> RabbitmqProtocol::notes() const { return server_.notes(); }
 
-Item RabbitmqProtocol::publish(const Fields& fields) {
+Item RabbitmqProtocol::publish(const MessageFields& fields) {
     Node& node = server_.node();
     const auto queue = source();
     if (!queue) throw ProtocolViolation("reads no queue for the messages");
@@ -98,7 +98,7 @@ void RabbitmqProtocol::clear(const std::vector<Place>& places) {
     finish_change();
 }
 
-void RabbitmqProtocol::clear_all() {
+void RabbitmqProtocol::reset() {
     server_.reset();
     finish_change();
 }

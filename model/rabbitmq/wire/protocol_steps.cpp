@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/rabbitmq/wire/faults.h"
 #include "model/rabbitmq/wire/properties.h"
 #include "model/rabbitmq/wire/rabbitmq_protocol.h"
 
@@ -87,7 +88,7 @@ void RabbitmqProtocol::describe_publish(const Channel& channel, const Command& c
     if (!exchange.empty()) request.texts.push_back(key);
     request.line += (exchange.empty() ? " " : " " + line_of_words({key}) + " ") +
                     line_of_words({request.texts.front()});
-    if (channel.confirms && !channel.is_closing) request.faults = {ServerFault::failed};
+    if (channel.confirms && !channel.is_closing) request.faults = {faults::failed.name};
 }
 
 void RabbitmqProtocol::describe_settlement(const Connection& connection, const Command& command,
@@ -117,7 +118,7 @@ void RabbitmqProtocol::describe_settlement(const Connection& connection, const C
     if (command.method != Method::basic_ack)
         request.line += command.bit(is_reject ? 0 : 1) ? " requeue=true" : " requeue=false";
     if (!channel.is_closing)
-        request.faults = {ServerFault::timed_out, ServerFault::cancelled, ServerFault::restarts};
+        request.faults = {faults::timed_out.name, faults::cancelled.name, faults::restarts.name};
 }
 
 std::optional<Request> RabbitmqProtocol::describe_push(Client& client) const {
@@ -135,8 +136,8 @@ std::optional<Request> RabbitmqProtocol::describe_push(Client& client) const {
             for (const MessageId message : node.deliverable(id))
                 request.item_ids.push_back(item_id(message));
             if (!request.item_ids.empty()) {
-                request.faults = {ServerFault::cancelled, ServerFault::restarts};
-                if (!consumer.is_auto_ack) request.faults.insert(ServerFault::timed_out);
+                request.faults = {faults::cancelled.name, faults::restarts.name};
+                if (!consumer.is_auto_ack) request.faults.insert(faults::timed_out.name);
                 client.offered = id;
                 return request;
             }

@@ -6,7 +6,7 @@ namespace redeliver::model::rabbitmq::wire {
 
 /// The server as the trial loop sees it. In a test, a delivery is a request that the client never
 /// sent, so that the loop decides when it happens and to whom.
-class RabbitmqProtocol final : public Broker {
+class RabbitmqProtocol final : public model::Server, public Inbox {
 public:
     explicit RabbitmqProtocol(const Options& options) : options_(options), server_(options) {}
 
@@ -18,38 +18,34 @@ public:
     std::vector<std::string> notes() const override;
     std::vector<std::string> refusals() const override { return server_.refusals(); }
 
-    void open(ConnectionId connection) override { open_on(connection, 0); }
-    void open_on(ConnectionId connection, std::uint16_t port) override;
+    void open(ConnectionId connection, std::uint16_t port) override;
     void feed(ConnectionId connection, std::string_view bytes) override;
     std::size_t buffered(ConnectionId connection) const override;
     const Request* request(ConnectionId connection) override;
-    void inject(ServerFault fault, ConnectionId connection) override;
+    void inject(std::string_view fault, ConnectionId connection) override;
     void execute(ConnectionId connection) override;
     std::optional<Response> reply(ConnectionId connection) override;
     Response unasked(ConnectionId connection) override;
     void close(ConnectionId connection) override;
-    void client_paused(std::uint16_t port) override;
+    void time_out_client(std::uint16_t port) override;
 
+    Inbox* inbox() override { return this; }
+    DeliveryStyle style() const override {
+        return {.is_tracked = true, .redelivers = true, .pushes = true};
+    }
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override;
     std::vector<std::string> inputs() const override { return server_.read_queues(); }
-    Item publish(const Fields& fields) override;
+    Item publish(const MessageFields& fields) override;
     const std::vector<Place>& places() override;
     void clear(const std::vector<Place>& places) override;
-    void clear_all() override;
+    void reset() override;
 
-    bool tracks_deliveries() const override { return true; }
-    bool pushes() const override { return true; }
-    bool has_own_clock() override { return true; }
     void set_time(sim::WallTime now) override;
     void rewind(sim::WallTime now) override { server_.clock_ahead = server_.node().now() - now; }
-    std::optional<sim::WallTime> next_deadline() override;
-    std::optional<std::chrono::milliseconds> longest_time_step() const override;
+    TimeLimits time_limits() override;
     std::vector<std::uint16_t> pass_client_time(sim::Duration time) override;
     void next_trial() override { server_.forget_silence(); }
-    void checkpoint() override {}
-    void roll_back() override {}
-    bool can_undo() const override { return false; }
 
 private:
     struct Client {
@@ -60,7 +56,7 @@ private:
         ConsumerId offered = 0;
         std::optional<Request> request = {};
         std::optional<std::uint64_t> described_for = {};
-        std::optional<ServerFault> fault = {};
+        std::optional<std::string_view> fault = {};
         Response response = {};
     };
 
@@ -76,12 +72,12 @@ private:
     void describe_get(const std::string& name, Request& request) const;
     /// A delivery, a wait, or nothing. It sets `offered`.
     std::optional<Request> describe_push(Client& client) const;
-    void strike(ServerFault fault, const Client& client);
+    void strike(std::string_view fault, const Client& client);
     /// Returns whether a message has moved.
     bool finish_change();
 
     Options options_;
-    Server server_;
+    wire::Server server_;
     std::map<ConnectionId, Client> clients_;
     /// Grows with every change that may alter a request.
     std::uint64_t version_ = 0;

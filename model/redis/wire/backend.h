@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "model/protocol.h"
 #include "model/redis/server/snapshot.h"
 #include "model/redis/wire/frames.h"
+#include "model/server.h"
 
 namespace redeliver::model::redis::wire {
 
@@ -28,7 +28,7 @@ public:
     virtual Response call(ConnectionId connection, const Words& words) = 0;
     /// Pub/sub messages that have arrived for a client.
     virtual Response pushed(ConnectionId connection) = 0;
-    virtual std::vector<Protocol::Socket> sockets() const = 0;
+    virtual std::vector<model::Server::Socket> sockets() const = 0;
 
     /// Executes a command of redeliver's own.
     virtual std::string ask(std::uint32_t database, const Words& words) = 0;

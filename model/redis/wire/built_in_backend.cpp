@@ -35,7 +35,7 @@ public:
     }
 
     Response pushed(ConnectionId /*connection*/) override { return {}; }
-    std::vector<Protocol::Socket> sockets() const override { return {}; }
+    std::vector<model::Server::Socket> sockets() const override { return {}; }
 
     std::string ask(std::uint32_t number, const Words& words) override {
         return send(database(number), own_session, words).bytes;

@@ -8,7 +8,7 @@
 
 #include "model/redis/resp/request_reader.h"
 
-/// Redis for real workers: the `Protocol` of the trial loop, in front of the model or a real
+/// Redis for real workers: the `Server` of the trial loop, in front of the model or a real
 /// server.
 namespace redeliver::model::redis::wire {
 

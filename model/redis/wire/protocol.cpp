@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "model/redis/part/tables.h"
+#include "model/redis/wire/faults.h"
 #include "model/redis/wire/step_names.h"
 
 namespace redeliver::model::redis::wire {
@@ -57,7 +58,7 @@ std::map<std::string, std::string> RedisProtocol::placeholders(std::uint16_t por
     return {{"{host}", "127.0.0.1"}, {"{port}", std::to_string(port)}};
 }
 
-void RedisProtocol::open(ConnectionId connection) {
+void RedisProtocol::open(ConnectionId connection, std::uint16_t /*port*/) {
     backend_->open(connection);
     clients_.emplace(connection,
                      Client{.reader = resp::RequestReader({.word_bytes = max_input_bytes})});
@@ -198,14 +199,14 @@ std::optional<Response> RedisProtocol::reply(ConnectionId connection) {
     return std::exchange(clients_.at(connection).reply, std::nullopt);
 }
 
-void RedisProtocol::inject(ServerFault fault, ConnectionId /*connection*/) {
-    if (fault != ServerFault::memory_full) return;
+void RedisProtocol::inject(std::string_view fault, ConnectionId /*connection*/) {
+    if (fault != faults::memory_full.name) return;
     for (const std::uint32_t database : databases_)
         backend_->ask(database, {"CONFIG", "SET", "maxmemory", "1"});
 }
 
-void RedisProtocol::heal(ServerFault fault) {
-    if (fault != ServerFault::memory_full) return;
+void RedisProtocol::heal(std::string_view fault) {
+    if (fault != faults::memory_full.name) return;
     for (const std::uint32_t database : databases_)
         backend_->ask(database, {"CONFIG", "SET", "maxmemory", "0"});
 }
@@ -275,7 +276,7 @@ std::string RedisProtocol::why_cannot_publish() const {
            "pass the command that fills it, as in --publish 'node publish.js {keys}'";
 }
 
-Item RedisProtocol::publish(const Fields& fields) {
+Item RedisProtocol::publish(const MessageFields& fields) {
     Words words = {"XADD", source_->stream, "*"};
     for (const auto& [name, value] : fields) words.insert(words.end(), {name, value});
     const std::string reply = backend_->ask(source_->database, words);
@@ -329,7 +330,7 @@ void RedisProtocol::clear(const std::vector<Place>& places) {
     data_changed();
 }
 
-void RedisProtocol::clear_all() {
+void RedisProtocol::reset() {
     for (const std::uint32_t database : databases_) backend_->ask(database, {"FLUSHALL"});
     if (backend_->is_real()) backend_->ask(0, {"SCRIPT", "FLUSH"});
     scripts_.clear();

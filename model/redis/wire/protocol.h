@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "model/protocol.h"
 #include "model/redis/wire/backend.h"
 #include "model/redis/wire/places.h"
 #include "model/redis/wire/reads.h"
+#include "model/server.h"
 
 namespace redeliver::model::redis::wire {
 
@@ -20,7 +20,7 @@ namespace redeliver::model::redis::wire {
 /// No command blocks in the backend. A blocking read stays a waiting request until it has something
 /// to return, so the loop decides which worker gets a message, and no timeout depends on the
 /// broker's stopped clock.
-class RedisProtocol final : public Broker {
+class RedisProtocol final : public model::Server, public Inbox {
 public:
     struct Options {
         /// Where `publish` puts messages. By default, the first stream that a worker reads.
@@ -37,7 +37,7 @@ public:
     std::map<std::string, std::string> environment(std::uint16_t port) const override;
     std::map<std::string, std::string> placeholders(std::uint16_t port) const override;
 
-    void open(ConnectionId connection) override;
+    void open(ConnectionId connection, std::uint16_t port) override;
     void feed(ConnectionId connection, std::string_view bytes) override;
     std::size_t buffered(ConnectionId connection) const override;
     const Request* request(ConnectionId connection) override;
@@ -47,18 +47,20 @@ public:
     void close(ConnectionId connection) override;
     std::vector<Socket> sockets() const override { return backend_->sockets(); }
 
-    void inject(ServerFault fault, ConnectionId connection) override;
-    void heal(ServerFault fault) override;
+    void inject(std::string_view fault, ConnectionId connection) override;
+    void heal(std::string_view fault) override;
     const std::vector<Place>& places() override;
     std::vector<Table> tables() override;
     void next_trial() override { trial_began_ = now_; }
     std::vector<std::string> notes() const override { return {notes_.begin(), notes_.end()}; }
     std::vector<std::string> refusals() const override;
 
+    Inbox* inbox() override { return this; }
+    DeliveryStyle style() const override { return {.has_bodies = false}; }
     bool can_publish() const override { return source_.has_value(); }
     std::string why_cannot_publish() const override;
     std::vector<std::string> inputs() const override;
-    Item publish(const Fields& fields) override;
+    Item publish(const MessageFields& fields) override;
     bool has_own_clock() override { return backend_->has_own_clock(); }
     void set_time(sim::WallTime now) override;
     void rewind(sim::WallTime now) override;
@@ -66,7 +68,7 @@ public:
     void roll_back() override;
     bool can_undo() const override { return backend_->is_real(); }
     void clear(const std::vector<Place>& places) override;
-    void clear_all() override;
+    void reset() override;
 
 private:
     /// The commands between MULTI and EXEC.

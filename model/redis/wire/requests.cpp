@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "model/redis/wire/faults.h"
 #include "model/redis/wire/protocol.h"
 #include "model/redis/wire/step_names.h"
 
@@ -48,10 +49,10 @@ void RedisProtocol::describe(Client& client) {
                .former_names = {command},
                .shape = words,
                .texts = Words(words.begin() + 1, words.end()),
-               .faults = {ServerFault::forgotten},
+               .faults = {faults::forgotten.name},
                .line = line_of_words(words)};
     if (request.name == command && words.size() > 1) request.target = words[1];
-    if (needs_memory(command)) request.faults.insert(ServerFault::memory_full);
+    if (needs_memory(command)) request.faults.insert(faults::memory_full.name);
     client.read = parse_stream_read(words);
     client.pop = parse_blocking_pop(words);
     describe_script(words, request);

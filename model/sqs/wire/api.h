@@ -24,7 +24,7 @@ struct Call {
     /// The host and port for queue URLs.
     std::string host = {};
     std::uint16_t port = 0;
-    std::optional<ServerFault> fault = {};
+    std::optional<std::string_view> fault = {};
 };
 
 /// The actions of SQS, from the JSON of a request to the JSON of its response. Members that take a

@@ -9,6 +9,7 @@
 
 #include "model/sqs/wire/api.h"
 #include "model/sqs/wire/encoding.h"
+#include "model/sqs/wire/faults.h"
 
 namespace redeliver::model::sqs::wire {
 namespace {
@@ -94,7 +95,7 @@ Json Api::execute_batch(const Call& call, const std::string& queue, const Json& 
 
     Json response = {{"Successful", Json::array()}, {"Failed", Json::array()}};
     for (const Json& entry : entries) try {
-            if (call.fault == ServerFault::failed_in_part && &entry == &entries.front())
+            if (call.fault == faults::failed_in_part.name && &entry == &entries.front())
                 throw ApiError("InternalError", "redeliver has injected this error.");
             Json result = execute_entry(call, queue, entry);
             result["Id"] = text_in(entry, "Id");
@@ -119,7 +120,7 @@ Json Api::execute_entry(const Call& call, const std::string& queue, const Json& 
         throw ApiError(
             "ReceiptHandleIsInvalid",
             fmt::format("{} is no receipt handle of the queue {}.", quote(handle), quote(queue)));
-    if (call.fault == ServerFault::ignored || owed_duplicates_.contains(receipt->id))
+    if (call.fault == faults::ignored.name || owed_duplicates_.contains(receipt->id))
         return Json::object();
     if (call.action.starts_with("Delete"))
         service.delete_message(queue, *receipt);
@@ -210,7 +211,7 @@ std::map<std::string, std::string> Api::system_attributes(const std::string& que
 Json Api::receive_messages(const Call& call, const std::string& queue, const Json& request) {
     Receive command = poll_in(request, queue).command;
     command.consumer = call.port;
-    const bool duplicates = call.fault == ServerFault::delivered_twice;
+    const bool duplicates = call.fault == faults::delivered_twice.name;
     if (duplicates) command.visibility_timeout = sim::Duration{};
     const std::vector<std::string> names = texts_in(request, "MessageAttributeNames");
     const std::vector<std::string> system_names = texts_in(request, "MessageSystemAttributeNames");

@@ -9,6 +9,7 @@
 
 #include "model/sqs/wire/api.h"
 #include "model/sqs/wire/encoding.h"
+#include "model/sqs/wire/faults.h"
 
 namespace redeliver::model::sqs::wire {
 namespace {
@@ -307,7 +308,7 @@ Json Api::list_queues(const Call& call, const Json& request) const {
 
 Json Api::execute(const Call& call, const Json& request) {
     const std::string& action = call.action;
-    if (call.fault == ServerFault::failed)
+    if (call.fault == faults::failed.name)
         throw ApiError("InternalError", "redeliver has injected this error.");
     if (action == "ReceiveMessage") return receive_messages(call, queue_in(request), request);
     for (const std::string single : {"SendMessage", "DeleteMessage", "ChangeMessageVisibility"}) {

@@ -11,6 +11,7 @@
 #include "model/http/response.h"
 #include "model/sqs/wire/api.h"
 #include "model/sqs/wire/encoding.h"
+#include "model/sqs/wire/faults.h"
 
 namespace redeliver::model::sqs::wire {
 namespace {
@@ -58,7 +59,7 @@ std::string text_of(const Message& message) {
     return text;
 }
 
-Message message_of(const Broker::Fields& fields, bool is_fifo) {
+Message message_of(const MessageFields& fields, bool is_fifo) {
     Message message = {.group = is_fifo ? "default" : ""};
     std::optional<std::string> body;
     std::string members;
@@ -78,7 +79,7 @@ Message message_of(const Broker::Fields& fields, bool is_fifo) {
     return message;
 }
 
-class SqsProtocol final : public Broker {
+class SqsProtocol final : public model::Server, public Inbox {
 public:
     explicit SqsProtocol(const Options& options)
         : api_(options), is_test_(options.is_test), has_chosen_queue_(!options.queues.empty()) {}
@@ -116,8 +117,7 @@ public:
                 {"{queue}", queue_url(host, api_.first_queue())}};
     }
 
-    void open(ConnectionId connection) override { open_on(connection, 0); }
-    void open_on(ConnectionId connection, std::uint16_t port) override {
+    void open(ConnectionId connection, std::uint16_t port) override {
         clients_[connection].call.port = port;
     }
     void close(ConnectionId connection) override { clients_.erase(connection); }
@@ -173,7 +173,7 @@ public:
         return {.bytes = "HTTP/1.1 100 Continue\r\n\r\n"};
     }
 
-    void inject(ServerFault fault, ConnectionId connection) override {
+    void inject(std::string_view fault, ConnectionId connection) override {
         Client& client = clients_.at(connection);
         if (client.request.faults.contains(fault)) client.call.fault = fault;
     }
@@ -204,6 +204,8 @@ public:
         return {refusals_.begin(), refusals_.end()};
     }
 
+    Inbox* inbox() override { return this; }
+    DeliveryStyle style() const override { return {.is_tracked = true, .redelivers = true}; }
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override {
         if (read_queues_.empty())
@@ -212,7 +214,7 @@ public:
                            quote(read_queues_.front()), has_chosen_queue_ ? "the first " : "");
     }
 
-    Item publish(const Fields& fields) override {
+    Item publish(const MessageFields& fields) override {
         const std::string queue = source().value_or(api_.first_queue());
         const auto found = api_.service.queues().find(queue);
         if (found == api_.service.queues().end())
@@ -224,12 +226,10 @@ public:
         return item_of(queue, *found->second.find(id));
     }
 
-    bool tracks_deliveries() const override { return true; }
-    bool has_own_clock() override { return true; }
-    std::optional<sim::WallTime> next_deadline() override {
+    TimeLimits time_limits() override {
         const auto deadline = api_.service.next_deadline();
         if (!deadline) return {};
-        return api_.shown(*deadline);
+        return {.next_deadline = api_.shown(*deadline)};
     }
     void set_time(sim::WallTime now) override {
         api_.set_time(now);
@@ -238,10 +238,6 @@ public:
     void rewind(sim::WallTime now) override { api_.rewind(now); }
 
     std::vector<std::string> inputs() const override { return read_queues_; }
-
-    void checkpoint() override {}
-    void roll_back() override {}
-    bool can_undo() const override { return false; }
 
     void next_trial() override {
         // Otherwise a FIFO queue would drop what a worker sends in the same way in every trial.
@@ -252,7 +248,7 @@ public:
         for (const Place& place : places)
             if (api_.service.queues().contains(place.name)) api_.service.purge(place.name);
     }
-    void clear_all() override {
+    void reset() override {
         api_.reset();
         read_queues_.clear();
     }
@@ -342,11 +338,11 @@ private:
         step.target = api_.queue_in(client.body);
         step.name = action + " " + step.target;
         step.shape = {step.name};
-        step.faults = {ServerFault::failed};
-        if (is_batch) step.faults.insert(ServerFault::failed_in_part);
+        step.faults = {faults::failed.name};
+        if (is_batch) step.faults.insert(faults::failed_in_part.name);
         if (single == "DeleteMessage") {
             step.meaning = Request::Meaning::settles;
-            step.faults.insert(ServerFault::ignored);
+            step.faults.insert(faults::ignored.name);
         }
         if (action == "ReceiveMessage")
             describe_receive(client.body, step);
@@ -384,7 +380,7 @@ private:
         for (const MessageId id : preview.received) step.item_ids.push_back(item_id(queue, id));
         if (!preview.received.empty()) {
             if (!api_.service.queues().at(queue).settings.is_fifo)
-                step.faults.insert(ServerFault::delivered_twice);
+                step.faults.insert(faults::delivered_twice.name);
         } else if (poll.wait.count() > 0 && preview.dead_lettered.empty()) {
             step.role = Request::Role::waiting;
             step.timeout = poll.wait;
@@ -463,7 +459,7 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Broker> sqs_protocol(const Options& options) {
+std::unique_ptr<model::Server> sqs_protocol(const Options& options) {
     return std::make_unique<SqsProtocol>(options);
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "model/protocol.h"
+#include "model/server.h"
 
 namespace redeliver::model::sqs::wire {
 
@@ -22,6 +22,6 @@ struct Options {
 
 /// Amazon SQS over its JSON 1.0 protocol. It checks no signatures. Throws std::invalid_argument
 /// for a queue that SQS would not create.
-std::unique_ptr<Broker> sqs_protocol(const Options& options);
+std::unique_ptr<model::Server> sqs_protocol(const Options& options);
 
 }  // namespace redeliver::model::sqs::wire

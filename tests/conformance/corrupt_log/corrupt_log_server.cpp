@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <variant>
 
-#include "bridge/redis_server.h"
+#include "bridge/served_brokers.h"
 #include "tests/conformance/corrupt_log/corrupt_log.h"
 
 namespace redeliver::model::redis {
@@ -22,11 +22,10 @@ void corrupt(std::vector<Command>& commands) {
 }  // namespace redeliver::model::redis
 
 int main() {
-    using redeliver::bridge::RedisServer;
     using redeliver::model::redis::resp::Settings;
-    RedisServer::Options options{.port = 0};
-    options.settings.debug_command = Settings::DebugCommand::allowed;
-    RedisServer server(options);
+    Settings settings;
+    settings.debug_command = Settings::DebugCommand::allowed;
+    redeliver::bridge::SocketServer server(redeliver::bridge::served_redis(settings), {});
     server.stop_on_signals();
     std::printf("redeliver serve: with a log that lies, on 127.0.0.1:%d\n", server.port());
     std::fflush(stdout);

@@ -16,13 +16,15 @@ ROOT = HERE.parents[2]
 BUILD = ROOT / "build/rabbitmq/wrong"
 CORE = ROOT / "model/rabbitmq/core"
 COMPILER = ["c++", "-std=c++20", "-O0", "-w", "-ffunction-sections", f"-I{ROOT}"]
-SERVER = ["bridge/protocol_server.cpp", "model/rabbitmq/wire/*.cpp", "model/protocol.cpp", "model/table.cpp"]
+SERVER = ["bridge/socket_server.cpp", "bridge/served_server.cpp", "model/rabbitmq/wire/*.cpp"]
+SERVER += ["model/protocol.cpp", "model/table.cpp"]
 SERVER += ["model/queue/core/*.cpp", "sim/ensure.cpp", "sim/time.cpp"]
 MAIN = """
 #include <iostream>
 int main() {
-    const auto broker = redeliver::model::rabbitmq::wire::rabbitmq_protocol({.is_test = false});
-    redeliver::bridge::ProtocolServer server(*broker, {});
+    auto broker = redeliver::model::rabbitmq::wire::rabbitmq_protocol({.is_test = false});
+    redeliver::bridge::SocketServer server(redeliver::bridge::served(std::move(broker), [](auto) {}), {});
+    server.stop_on_signals();
     std::cout << "127.0.0.1:" << server.port() << std::endl;
     server.run();
 }

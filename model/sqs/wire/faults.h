@@ -1,0 +1,33 @@
+#pragma once
+
+#include <array>
+
+#include "model/worker_fault.h"
+
+/// The faults that `redeliver test` can inject with SQS.
+namespace redeliver::model::sqs::wire::faults {
+
+inline constexpr WorkerFault failed = {.name = "failed",
+                                       .sentence = "the broker refuses {} with an error",
+                                       .before = inject_and_disturb};
+
+inline constexpr WorkerFault failed_in_part = {
+    .name = "failed in part",
+    .sentence = "{} succeeds, but one of its entries fails",
+    .before = inject_and_disturb,
+    .needs = WorkerFault::Needs::messages};
+
+inline constexpr WorkerFault ignored = {.name = "ignored",
+                                        .sentence = "{} succeeds, but deletes nothing",
+                                        .before = inject_and_disturb,
+                                        .needs = WorkerFault::Needs::messages};
+
+inline constexpr WorkerFault delivered_twice = {
+    .name = "delivered twice",
+    .sentence = "the broker delivers it once more after {}, without any cause",
+    .before = inject_and_disturb,
+    .needs = WorkerFault::Needs::messages};
+
+inline constexpr std::array table = {failed, failed_in_part, ignored, delivered_twice};
+
+}  // namespace redeliver::model::sqs::wire::faults

@@ -1,0 +1,102 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+/// The faults of `redeliver test`. Each is a row in a table. The tester has the table of those that
+/// fit any server, and each server may have one of its own.
+namespace redeliver::model {
+
+class Server;
+
+/// What a fault can do to the worker and the request at which it fires.
+class FaultControls {
+public:
+    virtual ~FaultControls() = default;
+
+    /// The server whose table has the fault, or else the one that got the request.
+    virtual Server& server() = 0;
+    /// The port by which that server knows the worker.
+    virtual std::uint16_t port() const = 0;
+
+    /// Executes the request, unless that has been done.
+    virtual void execute() = 0;
+    /// Calls `Server::inject` with the name of the fault.
+    virtual void inject() = 0;
+    /// The same, and calls `Server::heal` after this real time, or after so many further steps.
+    virtual void inject_for(std::chrono::milliseconds time, std::size_t steps) = 0;
+    /// The worker will see an error. It may back off, so the trial checks that it reads again.
+    virtual void disturb() = 0;
+    virtual void disturb_all() = 0;
+
+    /// SIGKILL. Another process takes the worker's place.
+    virtual void kill() = 0;
+    virtual void kill_and_rename() = 0;
+    /// SIGTERM. Another process takes the worker's place when it has exited.
+    virtual void terminate() = 0;
+    /// SIGSTOP, until the other workers have had the chance to take over.
+    virtual void pause() = 0;
+    /// Starts one more process of the worker's service. The service must use consumer groups.
+    virtual void add_replica() = 0;
+
+    /// Resets the connection.
+    virtual void cut() = 0;
+    /// Closes all connections to the server, and refuses new ones for this long.
+    virtual void take_down(std::chrono::milliseconds time) = 0;
+    /// Sends the reply, closes all connections to the server, and takes the request back.
+    virtual void fail_over() = 0;
+    /// Executes the request only after this long. Time is skipped meanwhile.
+    virtual void hold_request(std::chrono::milliseconds time) = 0;
+    /// Holds the request until a timer has had the chance to commit its message, and then kills.
+    virtual void hold_request_and_kill() = 0;
+    /// Sends the reply only when others may have claimed the message, and then heals the server.
+    virtual void hold_reply() = 0;
+};
+
+struct WorkerFault {
+    /// The steps at which it can be injected.
+    enum class Site : std::uint8_t {
+        any_step,
+        /// Those whose `Request::faults` name it.
+        own_request,
+        /// Any step of a worker that consumes from the server, whichever server gets the request.
+        consumer_step,
+        /// The same, except for fetches and commits.
+        consumer_work,
+        /// It is planned only for moments that are no request.
+        none
+    };
+    /// Some requests are known to be steps only by their result, when they have been executed.
+    enum class IfExecuted : std::uint8_t { fires, needs_undo, too_late };
+    /// What the server must be to the workers.
+    enum class Needs : std::uint8_t { nothing, messages, consumers };
+
+    /// As tables, options and cases have it. Several servers may have a fault of the same name.
+    std::string_view name;
+    /// What happens, where `{}` is the step: `its worker is killed before {}`.
+    std::string_view sentence;
+    /// What it does in place of executing the request. Null just executes it.
+    void (*before)(FaultControls&) = nullptr;
+    /// What it does in place of sending the reply. Null just sends it.
+    void (*after)(FaultControls&) = nullptr;
+    Site site = Site::own_request;
+    IfExecuted if_executed = IfExecuted::too_late;
+    Needs needs = Needs::nothing;
+    /// It changes the whole server, so a case may name it at any request of that server.
+    bool fires_anywhere = false;
+    /// It lasts for minutes, which is too long for workers that run in real time.
+    bool needs_clock = false;
+    /// A correct, ordinarily configured worker survives it, so it needs no --with.
+    bool is_default = true;
+};
+
+/// For `WorkerFault::before`: the server gets the request wrong, and its worker may notice.
+inline void inject_and_disturb(FaultControls& controls) {
+    controls.inject();
+    controls.disturb();
+    controls.execute();
+}
+
+}  // namespace redeliver::model

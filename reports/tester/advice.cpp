@@ -1,0 +1,169 @@
+#include "reports/tester/advice.h"
+
+#include <algorithm>
+#include <initializer_list>
+
+namespace redeliver::reports {
+namespace {
+
+using tester::Fault;
+
+/// The faults of a finding, and the step at which the last one fired.
+struct Window {
+    std::vector<tester::PlannedFault> faults;
+    tester::StepTraits step;
+    bool is_about_poison = false;
+    bool is_on_kafka = false;
+    bool is_of_producer = false;
+    bool broker_redelivers = false;
+    bool is_about_registry = false;
+
+    bool has(std::initializer_list<Fault> kinds) const {
+        return std::ranges::any_of(faults, [&](const tester::PlannedFault& each) {
+            return std::ranges::count(kinds, each.fault) > 0;
+        });
+    }
+};
+
+std::string_view advice_on_duplicate(const Window& window) {
+    if (window.has({Fault::published_twice}))
+        return "Deduplicate by a key that the producer puts in the message, because each copy "
+               "gets its own id in the broker. Use that key in a unique constraint or as an "
+               "idempotency key.";
+    if (window.faults.empty())
+        return "Check that the timeout for redelivery is longer than the work, and that the "
+               "worker does not retry an effect that has succeeded. Make the effect idempotent "
+               "as well.";
+    if (window.has({Fault::paused, Fault{"slow"}, Fault{"expelled"}, Fault{"joined"}}))
+        return "A slow worker goes on after another one has taken over its message. Make the "
+               "effect idempotent with a unique constraint or an idempotency key. A longer "
+               "timeout only makes this rarer.";
+    if (!window.step.is_for_broker && window.has({Fault::killed_after, Fault::answer_lost}))
+        return "The worker cannot know whether this request succeeded, so it is sent again. Give"
+               " every attempt the same idempotency key, taken from the message, or add a unique"
+               " constraint.";
+    return "If a worker fails between the effect and the acknowledgement, the message comes "
+           "again. Make the effect idempotent with a unique constraint or an idempotency "
+           "key, or commit the effect and the acknowledgement in one transaction.";
+}
+
+std::string_view advice_on_loss(const Window& window) {
+    if (window.has({Fault{"forgotten"}, Fault::empty_restart}))
+        return "The broker lost data that it had confirmed. Turn on persistence and wait for "
+               "replicas, or keep each message in an outbox and publish it again until it is "
+               "done.";
+    if (window.is_of_producer)
+        return "Mark a row as sent only after the broker has acknowledged it. Ask for "
+               "acknowledgements from all replicas, and check the result of every send.";
+    if (window.is_about_poison)
+        return "Produce the record to a dead-letter topic, and wait for the acknowledgement "
+               "before you commit its offset. If you drop such records on purpose, use --accept.";
+    if (window.is_about_registry)
+        return "Tell a registry that cannot be reached from a record that cannot be decoded. Retry "
+               "the first, and set only the second aside.";
+    if (window.faults.empty())
+        return "Check that the worker does not acknowledge a message that it has skipped or "
+               "failed on, and that the effect is counted in the right place.";
+    if (window.is_on_kafka && !window.has({Fault{"failed"}}))
+        return "Commit an offset only when that record and all records before it are done, and "
+               "everything produced for them is acknowledged. Turn auto-commit off, or store "
+               "offsets only after the work.";
+    if (window.has({Fault::terminated}))
+        return "On SIGTERM, stop fetching and finish the messages in progress. Leave the others "
+               "unacknowledged, and do not delete a consumer that still has pending messages.";
+    if (window.step.is_fetch)
+        return "Fetch in a way that keeps the message in the broker until you acknowledge it, "
+               "and acknowledge only after the effect.";
+    if (window.has({Fault{"failed"}, Fault{"memory full"}}))
+        return "Do not acknowledge a message after an error. Leave it for redelivery, or move it"
+               " to a dead-letter queue.";
+    return "Acknowledge a message only after its effect has succeeded, and never after an "
+           "error. If you mark messages as done to skip duplicates, write the mark together "
+           "with the effect, not before it.";
+}
+
+std::string_view advice_on_stuck_message(const Window& window) {
+    if (window.is_about_poison && window.is_on_kafka)
+        return "Retry a record in place only briefly. Then forward it to a retry topic or a "
+               "dead-letter topic, and commit it.";
+    if (window.is_about_poison)
+        return "Limit the number of deliveries. After the last one, move the message to a dead-"
+               "letter queue and acknowledge it.";
+    if (window.is_on_kafka)
+        return "Retry a record that has failed, or forward it to a retry topic and commit it. A "
+               "running consumer never gets it again by itself.";
+    if (window.broker_redelivers)
+        return "Acknowledge or delete every message that is done, including duplicates that you "
+               "skip. After an error, reject the message, so that it comes again.";
+    if (window.has({Fault::renamed}))
+        return "A worker with a new name does not get the messages of its old name. Have every "
+               "worker claim messages that have been idle for too long, or keep names stable "
+               "across restarts.";
+    return "Have every worker regularly claim messages that have been idle for too long, or "
+           "turn on your library's recovery of stalled jobs. Also acknowledge duplicates "
+           "that you skip.";
+}
+
+std::string_view advice_on_deafness(const Window& window) {
+    if (window.has({Fault::empty_restart}))
+        return "Create the queue or the consumer group again when the broker reports that it is "
+               "missing, and not only at start-up.";
+    if (window.faults.empty())
+        return "Catch errors for each message inside the consumer loop. Move a message that "
+               "always fails to a dead-letter queue.";
+    if (window.has({Fault{"timed out"}, Fault{"cancelled"}}))
+        return "The connection stays open when the broker closes a channel or cancels a consumer. "
+               "Watch for both, and consume again or exit.";
+    return "Catch connection errors inside the consumer loop, reconnect, and subscribe "
+           "again. If the loop ends, exit the process so that a supervisor restarts it. If a"
+           " library runs the loop, try its latest version.";
+}
+
+}  // namespace
+
+std::string_view advice_for(const tester::Finding& finding) {
+    using tester::Promise;
+    const tester::Record& record = finding.record;
+    Window window = {.faults = faults_of(finding.plan),
+                     .step = {},
+                     .is_about_poison = finding.breach.message == record.poison,
+                     .is_on_kafka = record.broker == "Kafka",
+                     .is_of_producer = record.is_of_producer,
+                     .broker_redelivers = record.broker_redelivers};
+    for (const std::string& server : record.cached_servers)
+        for (const tester::PlannedFault& each : window.faults)
+            window.is_about_registry |= each.at.command == tester::idle_step_of(server);
+    if (!window.faults.empty() && record.traits.contains(window.faults.back().at))
+        window.step = record.traits.at(window.faults.back().at);
+    const Promise promise = finding.breach.promise;
+    if (record.outlasts_heartbeats && promise == Promise::none_stuck)
+        return "Keep the connection's heartbeats going while the work runs, for example by working "
+               "in another thread. Or set a heartbeat timeout that is longer than the work.";
+    if (record.has_new_group && (promise == Promise::none_lost || promise == Promise::none_twice))
+        return "Give all workers the same fixed group.id. A new group has no offsets, so it starts "
+               "where auto.offset.reset says.";
+    if (promise == Promise::none_lost && record.in_unread_topic.contains(finding.breach.message))
+        return "Retry after an error that can pass, and set aside only records that can never "
+               "succeed. If another program reads that topic, start it in the same command, or use "
+               "--accept.";
+    switch (promise) {
+    case Promise::none_twice: return advice_on_duplicate(window);
+    case Promise::none_lost: return advice_on_loss(window);
+    case Promise::none_stuck: return advice_on_stuck_message(window);
+    case Promise::none_deaf: return advice_on_deafness(window);
+    case Promise::none_taken:
+        return "Set the idle threshold above the longest time that a worker holds a message, "
+               "including the wait behind the rest of its batch. Or renew the claim while the "
+               "work runs.";
+    case Promise::all_at_work:
+        return "Catch the error and retry with a backoff. If a supervisor restarts your workers "
+               "in production, pass --restart.";
+    case Promise::none_overtaken:
+        return "Give all messages with the same key to one worker, and finish redelivered "
+               "messages before new ones. Or store a version with the effect, and ignore older "
+               "messages.";
+    }
+    return {};
+}
+
+}  // namespace redeliver::reports

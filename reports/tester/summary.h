@@ -1,0 +1,60 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/text/look.h"
+#include "tester/campaign/run.h"
+
+/// The text that `redeliver test` prints.
+namespace redeliver::reports {
+
+struct CampaignWords : tester::Summary {
+    /// The path of the index page, if it was written.
+    std::string index_page = {};
+};
+
+/// A finding with its files.
+struct ToldFinding {
+    const tester::Finding* finding = nullptr;
+    std::string key = {};  ///< Empty if it is about no message.
+    std::vector<std::string> other_keys = {};
+    std::string case_file = {};
+    std::string page = {};
+    std::string replay = {};
+    std::vector<std::string> logs = {};
+};
+
+/// A paragraph with a label in the margin.
+std::string labelled(std::string_view label, const std::string& text, const Look& look);
+
+std::string baseline_line(const tester::Record& first, const tester::Summary& words,
+                          const Look& look);
+/// Lists the steps that only trials with a single message have. Empty if there are none.
+std::string inferred_line(const tester::Baseline& baseline, const Look& look);
+
+/// The tables of faults, what was not tested, the notes, the findings and the result.
+std::string summary(const tester::CampaignResult& result, const CampaignWords& words,
+                    const std::vector<ToldFinding>& findings, const Look& look);
+
+/// Why the run passed, or why it is incomplete. Empty if the findings say it all.
+std::string result_text(const tester::CampaignResult& result, const CampaignWords& words);
+
+/// `o-1 in 3 trials: its worker is killed before XACK; it is processed again; 5 of 5 times …`
+std::string finding_text(const ToldFinding& told);
+
+/// The lines of a failed worker's output that name the cause.
+std::string output_lines(const tester::WorkerLog& log);
+
+/// The faults of a finding, and what follows from them.
+std::string sentence(const tester::Finding& finding);
+
+/// The name of a finding's files: `twice-o-2`, `twice-o-2-by-2` for two faults, or
+/// `twice-o-2-at-start`.
+std::string file_name(const tester::Finding& finding, const std::string& key);
+
+/// One line for each event of a trial.
+std::string timeline(const tester::Record& record, const Look& look);
+
+}  // namespace redeliver::reports

@@ -1,0 +1,117 @@
+#include "reports/tester/worker_document.h"
+
+#include <array>
+
+#include "reports/tester/advice.h"
+#include "reports/text/json_text.h"
+
+namespace redeliver::reports {
+namespace {
+
+using tester::Breach;
+using tester::PlannedFault;
+using tester::Tried;
+
+Json json_of(const PlannedFault& fault) {
+    Json json = {{"kind", fault.fault.name},
+                 {"command", fault.at.command},
+                 {"message", fault.at.message},
+                 {"occurrence", fault.at.occurrence}};
+    if (fault.at.is_inferred) json.add("inferred", true);
+    return json;
+}
+
+Json json_of(const std::vector<PlannedFault>& faults) {
+    return json_list(faults, [](const PlannedFault& fault) { return json_of(fault); });
+}
+
+std::string_view name_of(Tried::Outcome outcome) {
+    switch (outcome) {
+    case Tried::Outcome::as_promised: return "as_promised";
+    case Tried::Outcome::broken: return "broken";
+    case Tried::Outcome::known: return "known";
+    case Tried::Outcome::not_reached: return "not_reached";
+    case Tried::Outcome::undecided: return "undecided";
+    }
+    return "";
+}
+
+Json json_of(const Tried& tried) {
+    Json json = {{"fault", json_of(tried.fault)}, {"outcome", name_of(tried.outcome)}};
+    if (!tried.then.empty()) json.add("then", json_of(tried.then));
+    if (!tried.breaches.empty())
+        json.add(
+            "breaches", json_list(tried.breaches, [](const Breach& breach) {
+                return Json{{"what", info_of(breach.promise).breach}, {"message", breach.message}};
+            }));
+    if (!tried.why.empty()) json.add("why", tried.why);
+    return json;
+}
+
+Json json_of(const tester::Gap& gap) {
+    constexpr std::array<std::string_view, 9> kinds = {"requests", "faults",     "effects",
+                                                       "option",   "settlement", "database",
+                                                       "baseline", "inputs",     "servers"};
+    return {{"kind", kinds.at(static_cast<std::size_t>(gap.kind))},
+            {"text", gap.text},
+            {"prevents_pass", gap.prevents_pass}};
+}
+
+Json json_of(const ToldFinding& told) {
+    const tester::Finding& finding = *told.finding;
+    Json json = {{"what", info_of(finding.breach.promise).breach},
+                 {"sentence", sentence(finding)},
+                 {"extent", finding.extent},
+                 {"tries", finding.tries},
+                 {"hits", finding.hits},
+                 {"confirmed", finding.is_confirmed()},
+                 {"untested_advice", advice_for(finding)}};
+    if (!told.key.empty()) json.add("message", told.key);
+    if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
+    if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));
+    if (!finding.plan.then.empty()) json.add("then", json_of(finding.plan.then));
+    if (!told.case_file.empty()) {
+        json.add("case", told.case_file);
+        json.add("page", told.page);
+        json.add("replay", told.replay);
+        json.add("logs", told.logs);
+    }
+    return json;
+}
+
+}  // namespace
+
+std::string worker_document(const tester::CampaignResult& result, const CampaignWords& words,
+                            const std::vector<std::string>& command,
+                            const std::vector<ToldFinding>& findings) {
+    std::uint64_t effects = 0;
+    for (const auto& [message, times] : result.calm.effects) effects += times;
+    const auto json_of_any = [](const auto& item) { return json_of(item); };
+    Json json = {{"as_expected", words.passes},
+                 {"command", command},
+                 {"calm",
+                  {{"steps", result.calm.steps.size()},
+                   {"effects", effects},
+                   {"effects_in", words.effects_from}}},
+                 {"planned", result.planned},
+                 {"tried", json_list(result.tried, json_of_any)},
+                 {"findings", json_list(findings, json_of_any)},
+                 {"not_tested", json_list(words.gaps, json_of_any)},
+                 {"notes", words.notes},
+                 {"seconds", words.seconds}};
+    if (!words.stopped.empty()) json.add("stopped", words.stopped);
+    if (result.starts.planned > 0)
+        json.add("starts", {{"planned", result.starts.planned},
+                            {"tried", json_list(result.starts.tried, json_of_any)}});
+    const tester::Further& pairs = result.pairs;
+    if (pairs.planned > 0 || pairs.left_out > 0)
+        json.add("pairs", {{"planned", pairs.planned},
+                           {"left_out", pairs.left_out},
+                           {"tried", json_list(pairs.tried, json_of_any)}});
+    if (result.random.planned > 0)
+        json.add("random", {{"planned", result.random.planned},
+                            {"tried", json_list(result.random.tried, json_of_any)}});
+    return json_text(json);
+}
+
+}  // namespace redeliver::reports

@@ -1,0 +1,284 @@
+#include "reports/tester/worker_reports.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "reports/campaign/overview.h"
+#include "reports/exports/github_text.h"
+#include "reports/exports/junit_xml.h"
+#include "reports/tester/advice.h"
+#include "reports/text/markup.h"
+#include "reports/text/words.h"
+#include "tester/campaign/findings.h"
+
+namespace redeliver::reports {
+namespace {
+
+using tester::TableCell;
+using TrialOutcome = tester::Tried::Outcome;
+
+/// One table of faults and steps.
+struct FaultGrid {
+    TableCell::Table table;
+    std::string_view title;
+    /// In the order in which they were first tried.
+    std::vector<std::string> steps = {};
+    std::set<tester::Fault> faults = {};
+    std::map<TableCell, std::multiset<TrialOutcome>> cells = {};
+};
+
+std::vector<FaultGrid> grids_of(const tester::CampaignResult& result) {
+    std::vector<FaultGrid> grids;
+    const auto add = [&](TableCell::Table table, std::string_view title, const auto& trials) {
+        if (trials.empty()) return;
+        FaultGrid& grid = grids.emplace_back(FaultGrid{table, title});
+        for (const tester::Tried& tried : trials) {
+            const TableCell cell = tester::cell_of(plan_of(tried));
+            if (std::ranges::count(grid.steps, cell.step) == 0) grid.steps.push_back(cell.step);
+            grid.faults.insert(cell.fault);
+            grid.cells[cell].insert(tried.outcome);
+        }
+    };
+    add(TableCell::Table::singles, "Single faults", result.tried);
+    add(TableCell::Table::starts, "Faults at start-up", result.starts.tried);
+    add(TableCell::Table::pairs, "Pairs of faults", result.pairs.tried);
+    return grids;
+}
+
+std::string step_heading(TableCell::Table table, const std::string& step) {
+    return fmt::format("{}{}", table == TableCell::Table::pairs ? "then " : "", step);
+}
+
+/// The worst outcome in a cell.
+struct CellVerdict {
+    TrialOutcome outcome;
+    std::string text;
+};
+
+CellVerdict verdict_of_cell(const std::multiset<TrialOutcome>& outcomes) {
+    for (const auto& [outcome, word] :
+         {std::pair(TrialOutcome::broken, "break"), std::pair(TrialOutcome::undecided, "undecided"),
+          std::pair(TrialOutcome::not_reached, "missed"),
+          std::pair(TrialOutcome::known, "accepted")})
+        if (outcomes.contains(outcome))
+            return {outcome,
+                    fmt::format("{} of {} {}", outcomes.count(outcome), outcomes.size(), word)};
+    return {TrialOutcome::as_promised, fmt::format("{} passed", outcomes.size())};
+}
+
+std::vector<const ToldFinding*> examples_in(const WorkerRun& run, const TableCell& cell) {
+    std::vector<const ToldFinding*> examples;
+    for (const ToldFinding& each : run.examples)
+        if (tester::cell_of(each.finding->plan) == cell) examples.push_back(&each);
+    return examples;
+}
+
+std::string_view violation_word(const ToldFinding& told) {
+    return info_of(told.finding->breach.promise).breach;
+}
+
+bool has_failed(const WorkerRun& run) {
+    return std::ranges::any_of(run.result.findings, &tester::Finding::is_confirmed);
+}
+
+/// `failed: TWICE, LOST`, `passed: …` or `inconclusive: …`
+std::string run_headline(const WorkerRun& run) {
+    if (!has_failed(run)) return result_text(run.result, run.words);
+    std::vector<std::string_view> words;
+    for (const ToldFinding& told : run.findings)
+        if (told.finding->is_confirmed() && std::ranges::count(words, violation_word(told)) == 0)
+            words.push_back(violation_word(told));
+    return fmt::format("failed: {}{}{}", fmt::join(words, ", "),
+                       run.words.stopped.empty() ? "" : "; incomplete: ", run.words.stopped);
+}
+
+std::string advice_line(const ToldFinding& told) {
+    return fmt::format("Advice (not tested): {}", advice_for(*told.finding));
+}
+
+// ------------------------------------------------------------------ the index page
+
+/// The names of redeliver's own files need no escapes in a URL.
+std::string page_link(const WorkerRun& run, const ToldFinding& told) {
+    namespace fs = std::filesystem;
+    const fs::path folder = (fs::path(run.folder) / "").lexically_normal();
+    return markup_text(fs::path(told.page).lexically_normal().lexically_relative(folder).string());
+}
+
+std::string finding_card(const WorkerRun& run, const ToldFinding& told) {
+    const bool is_confirmed = told.finding->is_confirmed();
+    std::string html = fmt::format(
+        "<div class=\"found {0}\"><span class=\"badge {0}\">{1}</span>"
+        "<span class=\"sentence\">{2}</span>\n",
+        is_confirmed ? "wrong" : "inconclusive", violation_word(told),
+        markup_text(finding_text(told)));
+    if (!told.page.empty())
+        html += fmt::format(
+            "<p class=\"way\"><a class=\"button\" href=\"{}\">Open the trial</a></p>\n<p>{}</p>\n",
+            page_link(run, told), command_html(told.replay));
+    return html + fmt::format("<p>{}</p></div>\n", markup_text(advice_line(told)));
+}
+
+std::string grid_cell_html(const WorkerRun& run, const FaultGrid& grid, const TableCell& cell) {
+    const auto found = grid.cells.find(cell);
+    if (found == grid.cells.end()) return "<td></td>";
+    const CellVerdict verdict = verdict_of_cell(found->second);
+    std::string links;
+    for (const ToldFinding* const told : examples_in(run, cell))
+        links += fmt::format(" <a href=\"{}\" title=\"{}\">{}</a>", page_link(run, *told),
+                             markup_text(sentence(*told->finding)), violation_word(*told));
+    return fmt::format("<td class=\"{}\">{}{}</td>",
+                       verdict.outcome == TrialOutcome::broken        ? "bad"
+                       : verdict.outcome == TrialOutcome::as_promised ? "good"
+                                                                      : "uncertain",
+                       verdict.text, links);
+}
+
+/// Steps are rows, because their names are long and a library has dozens of them.
+std::string grid_html(const WorkerRun& run, const FaultGrid& grid) {
+    std::string html = fmt::format(
+        "<h2>{}</h2>\n<div class=\"wide_table\" tabindex=\"0\"><table class=\"plain grid\">\n"
+        "<thead><tr><th>step</th>",
+        grid.title);
+    for (const tester::Fault fault : grid.faults) html += fmt::format("<th>{}</th>", fault.name);
+    html += "</tr></thead>\n<tbody>\n";
+    for (const std::string& step : grid.steps) {
+        html += fmt::format("<tr><th scope=\"row\">{}</th>",
+                            markup_text(step_heading(grid.table, step)));
+        for (const tester::Fault fault : grid.faults)
+            html += grid_cell_html(run, grid, {grid.table, fault, step});
+        html += "</tr>\n";
+    }
+    return html + "</tbody></table></div>\n";
+}
+
+std::string items_html(const std::vector<std::string>& texts) {
+    std::string html = "<ul class=\"also\">\n";
+    for (const std::string& text : texts) html += fmt::format("<li>{}</li>\n", markup_text(text));
+    return html + "</ul>\n";
+}
+
+// ------------------------------------------------------------------ JUnit
+
+JunitCase case_of_finding(const ToldFinding& told) {
+    using Outcome = JunitCase::Outcome;
+    JunitCase test = {.name = file_name(*told.finding, told.key),
+                      .outcome = told.finding->is_confirmed() ? Outcome::failure : Outcome::error,
+                      .type = std::string(violation_word(told)),
+                      .message = fmt::format("{} {}", violation_word(told), finding_text(told))};
+    if (!told.replay.empty()) test.body = {{"replay", told.replay}, {"page", told.page}};
+    test.body.emplace_back("advice", fmt::format("(not tested) {}", advice_for(*told.finding)));
+    return test;
+}
+
+JunitCase case_of_cell(const WorkerRun& run, const TableCell& cell, const CellVerdict& verdict) {
+    using Outcome = JunitCase::Outcome;
+    JunitCase test = {
+        .name = fmt::format("{}: {}", cell.fault.name, step_heading(cell.table, cell.step))};
+    if (verdict.outcome == TrialOutcome::as_promised) return test;
+    const bool is_failure = verdict.outcome == TrialOutcome::broken && has_failed(run);
+    test.outcome = verdict.outcome == TrialOutcome::known ? Outcome::skipped
+                   : is_failure                           ? Outcome::failure
+                                                          : Outcome::error;
+    test.type = is_failure ? "violation" : "inconclusive";
+    test.message = verdict.text;
+    for (const ToldFinding* const told : examples_in(run, cell))
+        test.body.insert(test.body.end(),
+                         {{std::string(violation_word(*told)), sentence(*told->finding)},
+                          {"replay", told->replay},
+                          {"page", told->page}});
+    return test;
+}
+
+}  // namespace
+
+std::string worker_index(const WorkerRun& run) {
+    using Outcome = Judgement::Outcome;
+    std::vector<Part> parts;
+    std::string html;
+    const auto add = [&](const std::string& id, const std::string& name, const std::string& body) {
+        parts.push_back({id, name});
+        html += fmt::format("<section id=\"{}\">\n{}</section>\n", id, body);
+    };
+    std::string cards;
+    for (const ToldFinding& told : run.findings) cards += finding_card(run, told);
+    if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
+    std::string grids;
+    for (const FaultGrid& grid : grids_of(run.result)) grids += grid_html(run, grid);
+    if (!run.examples.empty())
+        grids += fmt::format(
+            "<p class=\"cut\">Each link opens the first trial of its cell with that violation.{}"
+            "</p>\n",
+            run.examples.size() < tester::most_examples
+                ? ""
+                : fmt::format(" Only the first {} have a page.", tester::most_examples));
+    if (!grids.empty()) add("faults", "faults", grids);
+    std::vector<std::string> gaps;
+    std::vector<std::string> notes = run.words.notes;
+    for (const tester::Gap& gap : run.words.gaps)
+        (gap.kind == tester::Gap::Kind::option ? notes : gaps).push_back(gap.text);
+    if (!gaps.empty()) add("not_tested", "not tested", "<h2>Not tested</h2>\n" + items_html(gaps));
+    if (!notes.empty()) add("notes", "notes", "<h2>Notes</h2>\n" + items_html(notes));
+    Headline headline = {.outcome = has_failed(run)    ? Outcome::wrong
+                                    : run.words.passes ? Outcome::as_expected
+                                                       : Outcome::inconclusive,
+                         .sentence = run_headline(run),
+                         .about = run.worker,
+                         .facts = {{"trials with faults", grouped(every_trial(run.result).size())}},
+                         .command = run.command};
+    if (!run.words.effects_from.empty())
+        headline.facts.emplace_back("effects in", run.words.effects_from);
+    return overview_page("redeliver test", headline_html(headline, parts) + html);
+}
+
+std::string worker_junit(const WorkerRun& run) {
+    const std::vector<std::pair<std::string, std::string>> properties = {{"worker", run.worker}};
+    JunitSuite whole = {"redeliver test", properties, {}};
+    for (const ToldFinding& told : run.findings) whole.cases.push_back(case_of_finding(told));
+    if (run.words.passes)
+        whole.cases.push_back({.name = "result"});
+    else if (const std::string why = result_text(run.result, run.words); !why.empty())
+        whole.cases.push_back({.name = "result",
+                               .outcome = JunitCase::Outcome::error,
+                               .type = "inconclusive",
+                               .message = why});
+    std::vector<JunitSuite> suites = {whole};
+    for (const FaultGrid& grid : grids_of(run.result)) {
+        suites.push_back({std::string(grid.title), properties, {}});
+        for (const auto& [cell, outcomes] : grid.cells)
+            suites.back().cases.push_back(case_of_cell(run, cell, verdict_of_cell(outcomes)));
+    }
+    return junit_xml(suites);
+}
+
+std::string worker_summary(const WorkerRun& run) {
+    std::string text = fmt::format("## {}\n", markdown_text(run_headline(run)));
+    for (const ToldFinding& told : run.findings) {
+        text += fmt::format("\n### {}\n\n{}\n\n", violation_word(told),
+                            markdown_text(finding_text(told)));
+        if (!told.replay.empty()) text += markdown_code({told.replay});
+        text += fmt::format("\n{}\n", markdown_text(advice_line(told)));
+    }
+    if (!run.words.gaps.empty()) text += "\n### Not tested\n\n";
+    for (const tester::Gap& gap : run.words.gaps)
+        text += fmt::format("- {}\n", markdown_text(gap.text));
+    return text + "\n### Run it again\n\n" + markdown_code({run.command});
+}
+
+std::string worker_annotations(const WorkerRun& run) {
+    std::string text;
+    for (const ToldFinding& told : run.findings)
+        text += workflow_command(told.finding->is_confirmed() ? "error" : "warning",
+                                 fmt::format("redeliver test: {}", violation_word(told)),
+                                 {finding_text(told), told.replay, advice_line(told)});
+    if (const std::string result = result_text(run.result, run.words); !result.empty())
+        text +=
+            workflow_command(run.words.passes ? "notice" : "warning", "redeliver test", {result});
+    return text;
+}
+
+}  // namespace redeliver::reports

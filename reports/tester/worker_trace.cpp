@@ -1,0 +1,386 @@
+#include "reports/tester/worker_trace.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "reports/tester/advice.h"
+#include "reports/tester/summary.h"
+#include "reports/trace/table_changes.h"
+#include "scenarios/build_info.h"
+#include "scenarios/json/printable.h"
+
+namespace redeliver::reports {
+namespace {
+
+using tester::Breach;
+using tester::Event;
+using tester::Promise;
+using tester::Record;
+
+struct TraceWords {
+    std::string_view kind;
+    std::string_view mark = {};
+    std::string_view meaning = {};
+};
+
+bool is_outage(const Event& event) {
+    using tester::Fault;
+    return event.fault == Fault::short_outage || event.fault == Fault::long_outage ||
+           event.fault == Fault::empty_restart;
+}
+
+TraceWords words_of(const Event& event) {
+    using Kind = Event::Kind;
+    if (is_outage(event)) return {"Crashed", "crash"};
+    switch (event.kind) {
+    case Kind::published: return {"Added", "", "published"};
+    case Kind::delivered: return {"Delivered", "", "delivered"};
+    case Kind::claimed: return {"Claimed", "claim", "delivered"};
+    case Kind::acknowledged: return {"Acknowledged", "", "settled"};
+    case Kind::asked: return {"Requested"};
+    case Kind::took_effect: return {"TookEffect", "stored"};
+    case Kind::crashed:
+    case Kind::ended: return {"Crashed", "crash"};
+    case Kind::paused: return {"Paused", "pause"};
+    case Kind::resumed: return {"Resumed", "resume"};
+    case Kind::cut: return {"Dropped", "lost"};
+    case Kind::started:
+    case Kind::server_back: return {"Restarted", "restart"};
+    case Kind::time_passed: return {"TimeSkipped"};
+    case Kind::other_fault: return {"Disturbed", "partition"};
+    case Kind::stopped: return {"Stopped"};
+    case Kind::deaf: return {"Deaf", "pause"};
+    }
+    return {};
+}
+
+/// The event of a fault reads `killed before: XACK`.
+std::string step_of_fault(const Event& event) {
+    return event.what.substr(event.fault->name.size() + 2);
+}
+
+std::string fault_sentence(const Event& event, const std::string& key) {
+    const std::string step = step_of_fault(event);
+    const bool is_request = tester::is_request({.command = step});
+    std::string moment = is_request ? step : "";
+    if (is_request && !key.empty()) moment += fmt::format(" for {}", key);
+    if (is_request && is_new_kind(*event.fault)) moment = fmt::format("at {}", moment);
+    std::string text = fmt::format(fmt::runtime(event.sentence), moment);
+    for (const auto& [pronoun, name] :
+         {std::pair<std::string_view, std::string_view>("its worker", event.who),
+          {"it ", key},
+          {"the server", event.server}})
+        if (text.starts_with(pronoun))
+            text = fmt::format("{}{}", name, text.substr(pronoun == "it " ? 2 : pronoun.size()));
+    if (text.ends_with(' ')) text.pop_back();
+    return text += '.';
+}
+
+std::string told(const Event& event, const std::string& key) {
+    using Kind = Event::Kind;
+    if (event.fault) return fault_sentence(event, key);
+    switch (event.kind) {
+    case Kind::published: return fmt::format("{} is published.", key);
+    case Kind::delivered:
+        if (event.deliveries == 0)
+            return fmt::format("{} gets {} with {}.", event.who, key, event.what);
+        return fmt::format("{} gets {} (delivery {}).", event.who, key, event.deliveries);
+    case Kind::claimed:
+        return fmt::format("{} claims {}{} (delivery {}).", event.who, key,
+                           event.from.empty() ? "" : " from " + event.from, event.deliveries);
+    case Kind::acknowledged: return fmt::format("{} acknowledges {}.", event.who, key);
+    case Kind::asked: return fmt::format("{} sends {} for {}.", event.who, event.what, key);
+    case Kind::took_effect: return fmt::format("{} {}.", key, event.what);
+    default: return fmt::format("{}{}{}.", event.who, event.who.empty() ? "" : " ", event.what);
+    }
+}
+
+std::string_view sentence_of(Promise promise) {
+    switch (promise) {
+    case Promise::none_lost: return "Every message is processed.";
+    case Promise::none_twice: return "No message is processed twice.";
+    case Promise::none_stuck: return "No message stays pending.";
+    case Promise::none_taken:
+        return "No message is claimed from a worker that is still processing it.";
+    case Promise::all_at_work: return "No worker exits.";
+    case Promise::none_overtaken: return "Messages that belong together take effect in order.";
+    case Promise::none_deaf: return "Every worker goes on taking messages.";
+    }
+    return "";
+}
+
+std::string_view evidence_of(Promise promise) {
+    switch (promise) {
+    case Promise::none_lost: return "is never processed";
+    case Promise::none_twice: return "is processed twice";
+    case Promise::none_stuck: return "stays pending";
+    case Promise::none_taken: return "is claimed while a worker is processing it";
+    case Promise::all_at_work: return "A worker exits";
+    case Promise::none_overtaken: return "takes effect after a later one";
+    case Promise::none_deaf: return "A worker is alive and takes no messages";
+    }
+    return "";
+}
+
+std::string_view name_of(Promise promise) {
+    switch (promise) {
+    case Promise::none_lost: return "every_message_is_done";
+    case Promise::none_twice: return "none_is_done_twice";
+    case Promise::none_stuck: return "none_stays_pending";
+    case Promise::none_taken: return "none_is_claimed_too_early";
+    case Promise::all_at_work: return "no_worker_ends";
+    case Promise::none_overtaken: return "none_is_overtaken";
+    case Promise::none_deaf: return "no_worker_goes_deaf";
+    }
+    return "";
+}
+
+/// The last thing that befell the message, or any worker where it is about none.
+const Event* last_about(const Record& record, const Breach& breach) {
+    const Event* last = nullptr;
+    for (const Event& event : record.events) {
+        const Event::Kind about_worker =
+            breach.promise == Promise::none_deaf ? Event::Kind::deaf : Event::Kind::ended;
+        const bool is_about =
+            breach.message == 0 ? event.kind == about_worker : event.message == breach.message;
+        const bool is_about_effects =
+            breach.promise == Promise::none_twice || breach.promise == Promise::none_overtaken;
+        const bool counts = !is_about_effects || event.kind == Event::Kind::took_effect;
+        if (is_about && counts) last = &event;
+    }
+    return last;
+}
+
+/// Builds the steps of a trace from the events and the output of a record, in order of time.
+class WorkerSteps {
+public:
+    WorkerSteps(const Record& record, const std::vector<std::string>& shown_keys, Trace& trace)
+        : record_(record), shown_keys_(shown_keys), trace_(trace) {
+        auto line = record.output.begin();
+        for (const Event& event : record.events) {
+            for (; line != record.output.end() && line->at <= event.at; ++line) add_output(*line);
+            add_event(event);
+        }
+        for (; line != record.output.end(); ++line) add_output(*line);
+    }
+
+    sim::StepNumber number_of(const Event& event) const {
+        return numbers_.at(static_cast<std::size_t>(&event - record_.events.data()));
+    }
+    std::string key_of(std::uint32_t message) const {
+        return message == 0 ? "" : shown_keys_.at(message - 1);
+    }
+
+private:
+    TraceStep& add(std::chrono::microseconds at, std::string_view kind, const std::string& actor) {
+        TraceStep& step = trace_.steps.emplace_back();
+        step.number = static_cast<sim::StepNumber>(trace_.steps.size());
+        step.at_us = at.count();
+        step.kind = kind;
+        step.actor = actor;
+        step.is_shown = true;
+        // The broker's clock stands still or jumps, so it is set at every step.
+        trace_.broker_clock.push_back(
+            {.from = step.number, .ahead_us = (broker_time_ - at).count(), .node = record_.broker});
+        return step;
+    }
+
+    void add_output(const tester::OutputLine& line) {
+        TraceStep& step = add(line.at, "Printed", line.who);
+        step.what = "prints";
+        step.how = shown(line.text);
+    }
+
+    void add_event(const Event& event) {
+        const TraceWords words = words_of(event);
+        const bool is_of_server = is_outage(event) || event.kind == Event::Kind::server_back;
+        broker_time_ = event.broker_time;
+        TraceStep& step = add(event.at, words.kind, is_of_server ? event.server : event.who);
+        numbers_.push_back(step.number);
+        step.mark = words.mark;
+        step.meaning = words.meaning;
+        step.what = event.what;
+        step.about = key_of(event.message);
+        step.subject = step.about.empty() ? step.actor : step.about;
+        step.how = shown(event.request);
+        if (!event.reply.empty()) step.how += fmt::format(" => {}", shown(event.reply));
+        if (event.deliveries > 0)
+            step.delivery = {.entry = {},
+                             .consumer = event.who,
+                             .from = event.kind == Event::Kind::claimed ? event.from : "",
+                             .count = event.deliveries,
+                             .idle_ms = 0};
+        if (event.kind == Event::Kind::published)
+            step.node = record_.broker;
+        else if (event.fault)
+            add_fault(event, step);
+        else if (!is_of_server)
+            step.node = event.server;
+        step.served = true;
+        if (event.tables) add_tables(*event.tables, step);
+    }
+
+    void add_fault(const Event& event, TraceStep& step) {
+        step.what = event.fault->name;
+        for (const TraceFault& fault : trace_.faults)
+            if (step.fault == 0 && fault.text.starts_with(event.what + " ") &&
+                std::ranges::count(trace_.steps, fault.number, &TraceStep::fault) == 0)
+                step.fault = fault.number;
+        if (event.kind != Event::Kind::cut) return;
+        step.peer = event.server;
+        if (event.fault == tester::Fault::answer_lost) std::swap(step.actor, step.peer);
+    }
+
+    void add_tables(std::vector<model::Table> tables, TraceStep& step) {
+        for (model::Table& table : tables) {
+            table.title = shown(table.title);
+            table.node = record_.broker;
+            for (auto& row : table.rows)
+                for (std::string& cell : row) cell = shown(cell);
+        }
+        step.tables = table_changes(tables_, tables);
+        tables_ = std::move(tables);
+    }
+
+    /// The text with the keys that reports show, and with escapes for binary data.
+    std::string shown(std::string_view text) const {
+        const auto is_digit = [&](std::size_t at) {
+            return at < text.size() && std::isdigit(static_cast<unsigned char>(text[at])) != 0;
+        };
+        std::string result;
+        for (std::size_t at = 0; at < text.size();) {
+            const auto starts_here = [&](const std::string& key) {
+                return !key.empty() && text.substr(at).starts_with(key) &&
+                       !is_digit(at + key.size()) && !(at > 0 && is_digit(at) && is_digit(at - 1));
+            };
+            const auto key = std::ranges::find_if(record_.keys, starts_here);
+            if (key == record_.keys.end()) {
+                result += text[at++];
+            } else {
+                result += shown_keys_.at(static_cast<std::size_t>(key - record_.keys.begin()));
+                at += key->size();
+            }
+        }
+        return scenarios::printable(result);
+    }
+
+    const Record& record_;
+    const std::vector<std::string>& shown_keys_;
+    Trace& trace_;
+    /// The step of each event.
+    std::vector<sim::StepNumber> numbers_;
+    std::vector<model::Table> tables_;
+    std::chrono::microseconds broker_time_{0};
+};
+
+TracePromise broken_promise(const tester::Finding& finding, const WorkerSteps& steps) {
+    const Record& record = finding.record;
+    const Breach& breach = finding.breach;
+    TracePromise promise;
+    promise.name = name_of(breach.promise);
+    promise.sentence = sentence_of(breach.promise);
+    promise.expected = "holds";
+    promise.verdict = "violated";
+    promise.is_accused = true;
+    promise.subject = steps.key_of(breach.message);
+    promise.evidence = evidence_of(breach.promise);
+    promise.advice = advice_for(finding);
+    const Event* const last = last_about(record, breach);
+    if (!last) return promise;
+    promise.step = steps.number_of(*last);
+    promise.at_us = last->at.count();
+    for (const Event& event : record.events) {
+        const bool overtakes =
+            breach.promise == Promise::none_overtaken && event.kind == Event::Kind::took_effect;
+        const bool matters = event.message == breach.message || event.message == 0 || event.fault ||
+                             overtakes || breach.promise == Promise::none_deaf;
+        if (!matters || &event > last) continue;
+        promise.why.push_back({.step = steps.number_of(event),
+                               .at_us = event.at.count(),
+                               .text = told(event, steps.key_of(event.message))});
+    }
+    return promise;
+}
+
+/// `of o-1`
+std::string whose(const tester::Step& step, const std::vector<std::string>& keys) {
+    if (step.message > 0) return "of " + keys.at(step.message - 1);
+    return is_request(step) ? "at start-up" : "workers";
+}
+
+std::vector<TraceNode> nodes_of(const Record& record) {
+    std::vector<TraceNode> nodes = {{"producer", "gateway"}, {record.broker, "broker"}};
+    const auto add = [&](const std::string& name, const char* role) {
+        if (!name.empty() && std::ranges::count(nodes, name, &TraceNode::name) == 0)
+            nodes.push_back({name, role});
+    };
+    for (const auto& log : record.logs) add(log->worker(), "worker");
+    for (const Event& event : record.events) {
+        add(event.who, "worker");
+        add(event.server, "service");
+    }
+    return nodes;
+}
+
+std::vector<TraceRun> runs_of(const Record& record, const std::vector<std::string>& keys) {
+    std::vector<TraceRun> runs;
+    for (std::uint32_t i = 1; i <= record.keys.size(); ++i) {
+        if (record.unpublished.contains(i)) continue;
+        TraceRun run;
+        run.run = keys.at(i - 1);
+        const auto effects = record.effects.find(i);
+        run.counts["effects"] = effects == record.effects.end() ? 0 : effects->second;
+        run.counts["deliveries"] = 0;
+        for (const Event& event : record.events)
+            if (event.message == i &&
+                (event.kind == Event::Kind::delivered || event.kind == Event::Kind::claimed))
+                ++run.counts["deliveries"];
+        run.status = std::ranges::count(record.left, i) > 0 ? "pending"
+                     : run.counts["effects"] > 0            ? "done"
+                                                            : "without an effect";
+        run.accepted = true;
+        runs.push_back(std::move(run));
+    }
+    return runs;
+}
+
+}  // namespace
+
+Trace worker_trace(const tester::Finding& finding, const WorkerTrial& trial) {
+    const Record& record = finding.record;
+    Trace trace;
+    trace.is_real = true;
+    trace.story = trial.command;
+    trace.sentence = fmt::format("Real workers on {}: {}.", trial.broker, sentence(finding));
+    if (!finding.is_confirmed())
+        trace.sentence += finding.tries == 0
+                              ? " This trial was not repeated."
+                              : " The violation did not occur again with fresh processes.";
+    if (record.keys != trial.shown_keys)
+        trace.sentence +=
+            fmt::format(" This page numbers the messages from 1: {} is {} in the logs.",
+                        trial.shown_keys.front(), record.keys.front());
+    trace.build = scenarios::build_info().version;
+    trace.outcome = "wrong";
+    trace.ending = record.ending == Record::Ending::settled ? "settled" : "unfinished";
+    trace.nodes = nodes_of(record);
+    trace.runs = runs_of(record, trial.shown_keys);
+    trace.commands = {trial.replay};
+    trace.rows_left_out = record.items_left_out;
+    for (const auto& [at, fault, former_names] : faults_of(finding.plan))
+        trace.faults.push_back(
+            {.number = static_cast<std::uint32_t>(trace.faults.size()) + 1,
+             .text = fmt::format("{}: {} {}", fault.name, at.command, whose(at, trial.shown_keys)),
+             .fired = true,
+             .need = {},
+             .command = {}});
+    const WorkerSteps steps(record, trial.shown_keys, trace);
+    trace.promises.push_back(broken_promise(finding, steps));
+    trace.step_count = static_cast<std::uint32_t>(trace.steps.size());
+    trace.end_us = trace.steps.empty() ? 0 : trace.steps.back().at_us;
+    return trace;
+}
+
+}  // namespace redeliver::reports

@@ -1,0 +1,117 @@
+add_folder_library(tester
+    COLD
+        campaign/baseline.cpp
+        campaign/campaign.cpp
+        campaign/coverage.cpp
+        campaign/findings.cpp
+        campaign/parallel_runner.cpp
+        campaign/plans.cpp
+        campaign/process_runner.cpp
+        campaign/run.cpp
+        checks/checks.cpp
+        checks/known.cpp
+        decide/calibration.cpp
+        decide/conclude.cpp
+        decide/decide.cpp
+        decide/decider.cpp
+        decide/groups.cpp
+        decide/listening.cpp
+        decide/real_time.cpp
+        decide/recovery.cpp
+        decide/snapshot.cpp
+        decide/work.cpp
+        decide/worker_state.cpp
+        effects/effect_choice.cpp
+        effects/effect_counter.cpp
+        effects/effects.cpp
+        history/fault.cpp
+        history/plan.cpp
+        history/record.cpp
+        messages/decoding.cpp
+        messages/message_numbers.cpp
+        messages/message_template.cpp
+        messages/message_tracker.cpp
+        messages/request_history.cpp
+        messages/statements.cpp
+        process/child.cpp
+        process/go_clock.cpp
+        process/keeper.cpp
+        process/memory_file.cpp
+        process/network_fence.cpp
+        process/peers.cpp
+        process/process_tree.cpp
+        process/server_socket.cpp
+        process/shell_command.cpp
+        process/worker_clock.cpp
+        process/worker_log.cpp
+        servers/database_address.cpp
+        servers/http_stub.cpp
+        servers/postgres_answers.cpp
+        servers/postgres_proxy.cpp
+        servers/postgres_reader.cpp
+        servers/real_redis.cpp
+        servers/real_redis_snapshot.cpp
+        servers/schema_registry.cpp
+        servers/server_clock.cpp
+        topology/built_in.cpp
+        topology/case.cpp
+        topology/fault_choice.cpp
+        topology/option_table.cpp
+        topology/option_values.cpp
+        topology/options.cpp
+        topology/setup.cpp
+        topology/topology.cpp
+        topology/worker_file.cpp
+        trial/commit_watch.cpp
+        trial/fault_controls.cpp
+        trial/gate.cpp
+        trial/heartbeats.cpp
+        trial/injector.cpp
+        trial/ledger.cpp
+        trial/observer.cpp
+        trial/page_recorder.cpp
+        trial/publish_command.cpp
+        trial/publisher.cpp
+        trial/requests.cpp
+        trial/server_set.cpp
+        trial/steps.cpp
+        trial/supervisor.cpp
+        trial/timekeeper.cpp
+        trial/timeline.cpp
+        trial/trial.cpp
+        trial/trial_state.cpp
+        trial/worker_pool.cpp
+        trial/write_trap.cpp
+    USES json redis http kafka_wire sqs_wire rabbitmq_wire
+        Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB)
+
+# The clocks that are preloaded into redis-server and into workers. The program holds them within
+# itself, so that there is nothing more to install and nothing to look for.
+function(embed_preloaded name source)
+    add_library(redeliver_${name} MODULE ${source})
+    target_compile_features(redeliver_${name} PRIVATE cxx_std_20)
+    target_include_directories(redeliver_${name} PRIVATE ${PROJECT_SOURCE_DIR})
+    target_compile_options(redeliver_${name} PRIVATE
+        -O2 -fno-exceptions -fno-rtti -fno-sanitize=all -fvisibility-inlines-hidden
+        -U_FORTIFY_SOURCE -U_GLIBCXX_ASSERTIONS)
+    # By default, atomics on aarch64 call helpers in libgcc, which a worker does not export.
+    if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+        target_compile_options(redeliver_${name} PRIVATE -mno-outline-atomics)
+    endif()
+    target_link_options(redeliver_${name} PRIVATE -nostdlib -s -fno-sanitize=all ${ARGN})
+    set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
+    add_custom_command(
+        OUTPUT ${output}
+        COMMAND ${CMAKE_COMMAND} -D OUTPUT=${output} -D FUNCTION=${name}
+                -D FILE=$<TARGET_FILE:redeliver_${name}>
+                -P ${PROJECT_SOURCE_DIR}/cmake/write_embedded_bytes.cmake
+        DEPENDS redeliver_${name} ${PROJECT_SOURCE_DIR}/cmake/write_embedded_bytes.cmake
+        COMMENT "Embedding ${name}"
+        VERBATIM)
+    target_sources(redeliver_tester PRIVATE ${output})
+    set_source_files_properties(${output} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+endfunction()
+embed_preloaded(server_clock_library servers/server_clock_preloaded.cpp)
+# Before glibc 2.34, dlsym is in a library that not every program loads.
+embed_preloaded(worker_clock_library process/worker_clock_preloaded.cpp
+                -Wl,--no-as-needed -l:libdl.so.2)

@@ -1,0 +1,349 @@
+#include "tester/campaign/campaign.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "sim/choices.h"
+#include "tester/campaign/findings.h"
+#include "tester/campaign/plans.h"
+
+namespace redeliver::tester {
+namespace {
+
+using Outcome = Tried::Outcome;
+
+constexpr std::size_t most_faults = 3;
+
+class Campaign {
+public:
+    Campaign(const RunTrial& run, CampaignPlan plan, CampaignResult& result)
+        : run_(run), plan_(std::move(plan)), result_(result), findings_(run, plan_) {}
+
+    void try_everything(const std::function<void(Record& first)>& inspect);
+
+private:
+    /// Each group of trials has its own finding for a promise.
+    enum class Group : std::uint8_t { no_fault, singles, starts, combined };
+    struct Slot {
+        /// Its place in the result's findings.
+        std::size_t index = 0;
+        std::uint32_t confirmations_tried = 0;
+    };
+
+    /// Returns whether a confirmed violation ends the campaign.
+    bool check_without_faults(const TrialPlan& trial, const Record& record);
+    void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried);
+    void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried);
+    void try_pairs();
+    void try_random();
+    void confirm_all();
+    /// Runs a trial and records its outcome. Returns whether there are enough findings.
+    bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
+    void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
+                     const Record& record);
+    void add_example(const TrialPlan& trial, const Breach& breach, const Record& record);
+    bool has_enough() const;
+    bool has_time();
+
+    Tried outcome_of(const TrialPlan& trial, const Record& record) const;
+    /// Removes the faults that could show nothing new.
+    void narrow(Sequel& sequel) const;
+
+    const RunTrial& run_;
+    CampaignPlan plan_;
+    CampaignResult& result_;
+    Findings findings_;
+    /// Faults that break a promise alone, with the names of their steps.
+    std::set<std::pair<Fault, std::string>> guilty_;
+    std::vector<Sequel> sequels_;
+    std::map<std::pair<Group, Promise>, Slot> slots_;
+    bool is_out_of_time_ = false;
+};
+
+void Campaign::try_everything(const std::function<void(Record& first)>& inspect) {
+    result_.calm = run_({.processes = Processes::fresh});
+    inspect(result_.calm);
+    if (check_without_faults({}, result_.calm)) return;
+    std::vector<std::pair<TrialPlan, Record>> others;
+    const auto run_and_keep = [&](const TrialPlan& trial) {
+        return others.emplace_back(trial, run_(trial)).second;
+    };
+    result_.baseline = find_injection_points(run_and_keep, result_.calm);
+    for (const auto& [trial, record] : others)
+        if (trial.idle_for.count() == 0 && check_without_faults(trial, record)) return;
+    if (plan_.is_hasty()) {
+        const TrialPlan hasty = {.clock = Clock::runs};
+        check_without_faults(hasty, run_(hasty));
+        if (has_enough()) return;
+    }
+    auto singles = plan_singles(result_.baseline.points, plan_.faults, plan_.expected);
+    if (plan_.limits_long_outages())
+        result_.skips_long_outages =
+            std::erase_if(singles, [](const PlannedFault& each) {
+                return each.fault == Fault::long_outage && is_request(each.at);
+            }) > 0;
+    const auto starts = plan_starts(result_.calm, plan_.faults);
+    result_.planned = singles.size();
+    result_.is_planned = true;
+    plan_.on_planned();
+    try_each(singles, result_.tried);
+    if (!has_enough() && plan_.has_starts) {
+        result_.starts.planned = starts.size();
+        try_each(starts, result_.starts.tried);
+    }
+    if (!has_enough() && plan_.has_pairs) try_pairs();
+    if (!has_enough() && plan_.random > 0) try_random();
+    confirm_all();
+    result_.is_finished = !is_out_of_time_;
+}
+
+bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record) {
+    std::vector<std::size_t> added;
+    for (const Breach& breach : judge(record, plan_.expected)) {
+        result_.without_faults.insert(breach);
+        const Slot slot = {.index = result_.findings.size()};
+        if (plan_.known.has(breach, trial) ||
+            !slots_.emplace(std::pair(Group::no_fault, breach.promise), slot).second)
+            continue;
+        result_.findings.push_back({.breach = breach, .plan = trial, .record = record});
+        added.push_back(slot.index);
+    }
+    bool ends = false;
+    for (const std::size_t index : added) {
+        Finding& finding = result_.findings[index];
+        findings_.repeat(finding, plan_.tries_of_a_finding);
+        if (!finding.is_confirmed()) continue;
+        if (plan_.lists_everything && KnownBreaches::can_accept(finding.breach, trial))
+            plan_.known.add(finding.breach, trial);
+        else
+            ends = true;
+    }
+    return ends;
+}
+
+void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried) {
+    std::vector<TrialPlan> trials;
+    trials.reserve(faults.size());
+    for (const PlannedFault& fault : faults) trials.push_back({.fault = fault});
+    try_each(trials, tried);
+}
+
+void Campaign::try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried) {
+    plan_.on_queued(trials);
+    for (const TrialPlan& trial : trials)
+        if (!has_time() || try_out(trial, tried, trials.size())) break;
+    plan_.on_queued({});
+}
+
+void Campaign::confirm_all() {
+    std::vector<Tried> combined = result_.pairs.tried;
+    combined.insert(combined.end(), result_.random.tried.begin(), result_.random.tried.end());
+    for (const auto& [key, slot] : slots_) {
+        const auto [group, promise] = key;
+        Finding& finding = result_.findings[slot.index];
+        if (group == Group::no_fault || (is_out_of_time_ && finding.is_confirmed())) continue;
+        findings_.simplify(group == Group::singles  ? result_.tried
+                           : group == Group::starts ? result_.starts.tried
+                                                    : combined,
+                           finding);
+    }
+}
+
+bool Campaign::has_enough() const {
+    std::set<Promise> broken;
+    for (const Finding& finding : result_.findings) broken.insert(finding.breach.promise);
+    return plan_.enough_findings > 0 && broken.size() >= plan_.enough_findings &&
+           std::ranges::any_of(result_.findings, &Finding::is_confirmed);
+}
+
+bool Campaign::has_time() {
+    is_out_of_time_ = is_out_of_time_ || !plan_.has_time();
+    return !is_out_of_time_;
+}
+
+/// Every kind of pair comes once before anything else, as it is with single ones.
+void Campaign::try_pairs() {
+    std::vector<TrialPlan> all;
+    std::vector<TrialPlan> others;
+    std::set<std::tuple<Fault, std::string, Fault, std::string>> begun;
+    for (Sequel& sequel : sequels_) {
+        narrow(sequel);
+        result_.pairs.left_out += sequel.left_out;
+        for (const PlannedFault& next : sequel.next) {
+            const PlannedFault& first = *sequel.plan.fault;
+            const bool is_new =
+                begun.emplace(first.fault, first.at.name(), next.fault, next.at.name()).second;
+            (is_new ? all : others).push_back({.fault = first, .then = {next}});
+        }
+    }
+    all.insert(all.end(), others.begin(), others.end());
+    result_.pairs.planned = all.size();
+    try_each(all, result_.pairs.tried);
+}
+
+/// Each adds a fault to a trial that has been seen, so that its step is known to come.
+void Campaign::try_random() {
+    for (Sequel& sequel : sequels_) narrow(sequel);
+    result_.random.planned = plan_.random;
+    std::set<std::vector<PlannedFault>> begun;
+    for (const Tried& pair : result_.pairs.tried) begun.insert(faults_of(plan_of(pair)));
+    const sim::Choices choices(plan_.seed);
+    // Where few trials are left to be drawn, most draws come again.
+    const std::uint32_t enough_draws = 20 * plan_.random;
+    for (std::uint32_t draw = 0; draw < enough_draws && !sequels_.empty(); ++draw) {
+        if (result_.random.tried.size() == plan_.random || !has_time()) return;
+        const auto drawn = [&](sim::Label label, std::size_t size) {
+            return sim::below(size, choices.bits(label, sim::SubjectKey{0}, draw));
+        };
+        const Sequel& sequel = sequels_[drawn(sim::Label("trial"), sequels_.size())];
+        if (sequel.next.empty()) continue;
+        TrialPlan trial = sequel.plan;
+        trial.then.push_back(sequel.next[drawn(sim::Label("fault"), sequel.next.size())]);
+        if (!begun.insert(faults_of(trial)).second) continue;
+        if (try_out(trial, result_.random.tried, plan_.random)) return;
+    }
+    result_.random.planned = result_.random.tried.size();
+}
+
+bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned) {
+    const Record record = run_(trial);
+    tried.push_back(outcome_of(trial, record));
+    for (const Step& step : record.steps)
+        if (step.message > 0) result_.recovery_steps.insert(step.name());
+    const Outcome outcome = tried.back().outcome;
+    // Its only fault never fired, so it was a trial without faults.
+    if (outcome == Outcome::not_reached && trial.then.empty()) check_without_faults({}, record);
+    const bool can_go_on = outcome == Outcome::as_promised || outcome == Outcome::known;
+    const std::size_t faults = trial.then.size() + 1;
+    const std::size_t most = plan_.random > 0 ? most_faults : plan_.has_pairs ? 2 : 1;
+    const bool is_start = strikes_at_start(trial);
+    if (can_go_on && !is_start && faults < most) {
+        sequels_.push_back(sequel_of(trial, record, result_.calm, plan_.faults));
+        narrow(sequels_.back());
+    }
+    const Group group = is_start ? Group::starts : faults == 1 ? Group::singles : Group::combined;
+    if (outcome == Outcome::broken && group == Group::singles)
+        guilty_.emplace(trial.fault->fault, trial.fault->at.name());
+    std::set<Promise> broken;
+    for (const Breach& breach : tried.back().breaches)
+        if (!plan_.known.has(breach, trial) && broken.insert(breach.promise).second) {
+            add_finding(group, trial, breach, record);
+            // Random trials are in no table.
+            if (&tried != &result_.random.tried) add_example(trial, breach, record);
+        }
+    // Confirming now means that a campaign that is cut short still has a result.
+    for (const Promise promise : broken) {
+        Slot& slot = slots_.at({group, promise});
+        Finding& finding = result_.findings[slot.index];
+        if (!finding.is_confirmed() && slot.confirmations_tried++ < Findings::most_culprits)
+            findings_.repeat(finding, 1);
+    }
+    plan_.on_trial(tried.size(), planned);
+    return has_enough();
+}
+
+void Campaign::add_finding(Group group, const TrialPlan& trial, const Breach& breach,
+                           const Record& record) {
+    const auto [slot, is_new] =
+        slots_.emplace(std::pair(group, breach.promise), Slot{.index = result_.findings.size()});
+    if (is_new) result_.findings.emplace_back();
+    Finding& finding = result_.findings[slot->second.index];
+    ++finding.extent;
+    if (finding.is_confirmed()) return;
+    finding = {.breach = breach, .plan = trial, .extent = finding.extent, .record = record};
+}
+
+void Campaign::add_example(const TrialPlan& trial, const Breach& breach, const Record& record) {
+    const auto is_same = [&](const Finding& each) {
+        return each.breach.promise == breach.promise && cell_of(each.plan) == cell_of(trial);
+    };
+    if (result_.examples.size() == most_examples || std::ranges::any_of(result_.examples, is_same))
+        return;
+    result_.examples.push_back({.breach = breach, .plan = trial, .record = record});
+}
+
+Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
+    Tried tried{.fault = *trial.fault, .then = trial.then};
+    if (record.ending == Record::Ending::undecided) {
+        tried.outcome = Outcome::undecided;
+        tried.why = record.why;
+    } else if (!record.was_struck) {
+        tried.outcome = Outcome::not_reached;
+    } else {
+        tried.breaches = judge(record, plan_.expected);
+        const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
+        if (!tried.breaches.empty())
+            tried.outcome =
+                std::ranges::all_of(tried.breaches, is_known) ? Outcome::known : Outcome::broken;
+        if (tried.outcome == Outcome::known && record.is_cut_short) {
+            tried.outcome = Outcome::undecided;
+            tried.why = "an accepted message came again and again, which ended the trial early";
+        }
+    }
+    return tried;
+}
+
+void Campaign::narrow(Sequel& sequel) const {
+    const auto is_guilty = [&](const PlannedFault& fault) {
+        return guilty_.contains({fault.fault, fault.at.name()});
+    };
+    if (result_.skips_long_outages) {
+        const auto is_long = [](const auto& each) { return each.fault == Fault::long_outage; };
+        std::erase_if(sequel.next, is_long);
+        if (std::ranges::any_of(faults_of(sequel.plan), is_long)) sequel.next.clear();
+    }
+    const std::size_t before = sequel.next.size();
+    if (std::ranges::any_of(faults_of(sequel.plan), is_guilty))
+        sequel.next.clear();
+    else
+        std::erase_if(sequel.next, is_guilty);
+    sequel.left_out += before - sequel.next.size();
+}
+
+}  // namespace
+
+TableCell cell_of(const TrialPlan& trial) {
+    using Table = TableCell::Table;
+    if (!trial.then.empty())
+        return {Table::pairs, trial.fault->fault, trial.then.front().at.name()};
+    return {strikes_at_start(trial) ? Table::starts : Table::singles, trial.fault->fault,
+            trial.fault->at.name()};
+}
+
+std::vector<Tried> every_trial(const CampaignResult& result) {
+    std::vector<Tried> all = result.tried;
+    for (const Further* const further : {&result.starts, &result.pairs, &result.random})
+        all.insert(all.end(), further->tried.begin(), further->tried.end());
+    return all;
+}
+
+std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& result) {
+    std::vector<std::pair<Breach, TrialPlan>> all;
+    all.reserve(result.without_faults.size());
+    for (const Breach& breach : result.without_faults) all.emplace_back(breach, TrialPlan());
+    for (const Tried& tried : every_trial(result))
+        for (const Breach& breach : tried.breaches) all.emplace_back(breach, plan_of(tried));
+    return all;
+}
+
+KnownBreaches accepting_everything(const CampaignResult& result) {
+    // A violation without faults that did not recur must not accept itself under every fault.
+    KnownBreaches all;
+    for (const Finding& finding : result.findings)
+        if (!finding.plan.fault && finding.is_confirmed() &&
+            KnownBreaches::can_accept(finding.breach, finding.plan))
+            all.add(finding.breach, finding.plan);
+    for (const auto& [breach, trial] : every_breach(result))
+        if (trial.fault && !all.has(breach, trial)) all.add(breach, trial);
+    return all;
+}
+
+void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
+                     const std::function<void(Record& first)>& inspect, CampaignResult& result) {
+    Campaign(run, plan, result).try_everything(inspect);
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,149 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tester/campaign/baseline.h"
+#include "tester/checks/checks.h"
+#include "tester/checks/known.h"
+#include "tester/history/plan.h"
+#include "tester/history/record.h"
+
+namespace redeliver::tester {
+
+/// The outcome of one trial with faults.
+struct Tried {
+    enum class Outcome : std::uint8_t {
+        as_promised,
+        broken,
+        known,        ///< broken in a way that --accept allows
+        not_reached,  ///< a planned fault never fired
+        undecided
+    };
+    PlannedFault fault;
+    Outcome outcome = Outcome::as_promised;
+    std::vector<Breach> breaches = {};
+    std::string why = {};  ///< Why it is undecided.
+    /// Further faults in the same trial.
+    std::vector<PlannedFault> then = {};
+};
+
+/// Trials that need an option: with several faults, or with faults at start-up.
+struct Further {
+    std::size_t planned = 0;
+    /// Trials that could show nothing new: one of the faults breaks a promise alone, or it would
+    /// hit a message that the other faults have not disturbed.
+    std::size_t left_out = 0;
+    std::vector<Tried> tried = {};
+};
+
+/// A broken promise, with the simplest trial that breaks it.
+struct Finding {
+    Breach breach;
+    /// It may have no fault.
+    TrialPlan plan;
+    /// How many trials broke this promise.
+    std::uint32_t extent = 0;
+    /// How often the trial was repeated with fresh processes, and how often it broke again.
+    std::uint32_t tries = 0;
+    std::uint32_t hits = 0;
+    /// A trial that shows the violation.
+    Record record;
+    /// Other messages that the same fault harmed in the same way.
+    std::vector<std::uint32_t> others = {};
+
+    bool is_confirmed() const { return hits > 0; }
+};
+
+struct CampaignPlan {
+    std::vector<Fault> faults = {};
+    /// What may break without being a finding.
+    KnownBreaches known = {};
+    /// Go on after a violation without faults, so that a new --accept file gets all the others too.
+    bool lists_everything = false;
+    /// Stop when this many promises are broken and one finding is confirmed. 0 never stops.
+    std::uint32_t enough_findings = 0;
+    /// A finding whose trials are slow is repeated less often.
+    std::uint32_t tries_of_a_finding = 5;
+    bool has_starts = false;
+    bool has_pairs = false;
+    /// How many random trials with up to three faults to run, and their seed.
+    std::uint32_t random = 0;
+    std::uint64_t seed = 1;
+    /// How often each message must take effect.
+    Effects expected = {};
+    std::uint32_t workers = 1;
+    /// Asked before each trial with faults.
+    std::function<bool()> has_time = [] { return true; };
+    /// Called once the injection points are known.
+    std::function<void()> on_planned = [] {};
+    /// Called with trials that will be run in this order, so that they can be run ahead.
+    std::function<void(const std::vector<TrialPlan>& trials)> on_queued = [](const auto&) {};
+    /// Whether a long outage takes a real minute. It is then injected only while workers are idle.
+    std::function<bool()> limits_long_outages = [] { return false; };
+    /// Called after each trial with faults.
+    std::function<void(std::size_t done, std::size_t of)> on_trial = [](std::size_t, std::size_t) {
+    };
+    /// Called whenever a finding is confirmed, which is long before the campaign ends.
+    std::function<void(const Finding& finding)> on_confirmed = [](const Finding&) {};
+    /// Whether work takes longer than the idle threshold. A trial with a running clock then shows
+    /// what follows.
+    std::function<bool()> is_hasty = [] { return false; };
+};
+
+struct CampaignResult {
+    /// The first trial without faults.
+    Record calm;
+    Baseline baseline;
+    /// Every violation in a trial without faults, also those that --accept allows.
+    std::set<Breach> without_faults;
+    /// Names of steps in trials with faults.
+    std::set<std::string> recovery_steps;
+    bool is_planned = false;
+    /// Whether long outages at steps were left out, because of the time that they take.
+    bool skips_long_outages = false;
+    /// Whether it was stopped neither by time nor by an exception.
+    bool is_finished = false;
+    std::size_t planned = 0;
+    std::vector<Tried> tried;
+    Further starts;
+    Further pairs;
+    Further random;
+    std::vector<Finding> findings;
+    /// For each cell of the tables of faults, the first trial that broke each promise there. They
+    /// are not repeated. There are at most `most_examples`.
+    std::vector<Finding> examples;
+};
+
+inline constexpr std::size_t most_examples = 100;
+
+/// Where a trial with faults is counted in the tables of faults.
+struct TableCell {
+    enum class Table : std::uint8_t { singles, starts, pairs };
+    Table table = Table::singles;
+    Fault fault = Fault::killed_before;
+    /// The name of the step. For a pair, that of the second fault.
+    std::string step = {};
+    friend auto operator<=>(const TableCell&, const TableCell&) = default;
+};
+TableCell cell_of(const TrialPlan& trial);
+
+std::vector<Tried> every_trial(const CampaignResult& result);
+/// Each with its trial, and first those without faults. Accepted ones are included.
+std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& result);
+/// The lines of an --accept file with which this campaign would have passed.
+KnownBreaches accepting_everything(const CampaignResult& result);
+
+/// Runs trials without faults, then every fault at every step, then the further trials that the
+/// plan asks for, and then confirms each finding. A promise that breaks without any fault ends the
+/// campaign. `inspect` sees the first trial, and throws if the workers cannot be tested.
+///
+/// If anything throws, `result` has all trials and findings so far, confirmed or not.
+void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
+                     const std::function<void(Record& first)>& inspect, CampaignResult& result);
+
+}  // namespace redeliver::tester

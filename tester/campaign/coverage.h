@@ -1,0 +1,62 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "tester/campaign/campaign.h"
+#include "tester/effects/effects.h"
+#include "tester/messages/request_history.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester {
+
+/// Something that a campaign saw, or was asked for, and did not test.
+struct Gap {
+    enum class Kind : std::uint8_t {
+        requests,
+        faults,
+        effects,
+        option,
+        settlement,
+        database,
+        baseline,
+        inputs,
+        servers
+    };
+    Kind kind = Kind::requests;
+    std::string text;
+    /// A pass would be untrue, so the result is inconclusive.
+    bool prevents_pass = false;
+};
+
+/// What the workers did over all trials, besides their steps.
+struct Usage {
+    std::map<std::string, RequestHistory::Skipped> skipped = {};
+    /// The servers that any worker connected to: `Redis`, `HTTP`, `PostgreSQL`.
+    std::set<std::string> servers = {};
+    /// The addresses of servers that they reach directly.
+    std::set<std::string> other_servers = {};
+    /// Streams, topics and queues that they read, and that no message has reached. Each says
+    /// whether it is in the tested broker.
+    std::map<std::string, bool> untested_inputs = {};
+    /// Places where only the name said that a message may stay.
+    std::set<std::string> taken_for_dead_letters = {};
+    /// Places that were not chosen for effects because of their name, and showed a violation.
+    std::set<EffectPlace> disputed_effects = {};
+    bool was_restarted = false;
+    /// Places that may show effects and are not checked, each with the reason.
+    std::vector<std::string> unchecked_effects = {};
+    /// Offsets are committed some time after the work, and not as part of it.
+    bool commits_by_timer = false;
+};
+
+/// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.
+std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
+                         const Usage& usage, const std::string& left_out);
+
+/// Whether every planned fault fired and broke nothing, and no gap prevents a pass.
+bool passes(const CampaignResult& result, const std::vector<Gap>& gaps);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,185 @@
+#include "tester/campaign/parallel_runner.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+namespace {
+
+/// Thrown into the trial of a job that must end.
+struct JobStopped : std::exception {};
+
+}  // namespace
+
+ParallelRunner::ParallelRunner(ProcessRunner::Options options, std::uint32_t jobs)
+    : options_(std::move(options)), jobs_(jobs), alone_(options_) {}
+
+ParallelRunner::~ParallelRunner() { stop_jobs(); }
+
+void ParallelRunner::queue(std::vector<TrialPlan> plans) {
+    stop_jobs();
+    plans_ = std::move(plans);
+    records_.assign(plans_.size(), std::nullopt);
+    next_ = 0;
+}
+
+Record ParallelRunner::run(const TrialPlan& plan) {
+    const bool is_queued = plans_.size() > 1 && next_ < plans_.size() && plan == plans_[next_];
+    if (is_queued && jobs_ > 1) {
+        std::optional<Record> record = await_next();
+        if (record) return verified(plan, std::move(*record));
+        stop_jobs();
+        fall_back(*failure_);
+    }
+    stop_jobs();
+    if (is_queued) {
+        // A job may have run this trial before the jobs were given up.
+        std::optional<Record>& early = records_[next_++];
+        if (early && is_violation(plan, *early)) return std::move(*early);
+    }
+    return alone_.run(plan);
+}
+
+std::optional<Record> ParallelRunner::await_next() {
+    if (threads_.empty() && !records_[next_]) {
+        alone_.stop();
+        // Every job starts workers of its own. Sixteen JVMs at once would miss their start timeout.
+        constexpr int heavy_seconds = 8;
+        if (::rusage used{}; std::exchange(adapts_to_load_, false) &&
+                             ::getrusage(RUSAGE_CHILDREN, &used) == 0 &&
+                             used.ru_utime.tv_sec + used.ru_stime.tv_sec >= heavy_seconds)
+            jobs_ = std::min(jobs_, std::max(std::thread::hardware_concurrency(), 1U));
+        next_to_start_ = next_;
+        const auto open = std::count_if(records_.begin() + static_cast<std::ptrdiff_t>(next_),
+                                        records_.end(), [](const auto& each) { return !each; });
+        const auto count = static_cast<std::uint32_t>(std::min<std::ptrdiff_t>(jobs_, open));
+        const bool must_meet = count > most_jobs_met_;
+        jobs_to_meet_ = must_meet ? count : 0;
+        while (threads_.size() < count)
+            threads_.emplace_back([this, must_meet, count] { run_job(must_meet ? count : 0); });
+    }
+    std::unique_lock lock(mutex_);
+    while (!records_[next_] && !failure_) {
+        changed_.wait_for(lock, timing::job_poll);
+        const std::string waiting_for = waiting_for_;
+        lock.unlock();
+        options_.attend(waiting_for);
+        lock.lock();
+    }
+    waiting_for_.clear();
+    if (failure_) return {};
+    return std::move(records_[next_++]);
+}
+
+void ParallelRunner::run_job(std::uint32_t meeting) try {
+    std::size_t index = 0;
+    const auto attend = [&](std::string_view waiting_for) {
+        if (is_stopping_) throw JobStopped();
+        const std::lock_guard lock(mutex_);
+        if (index == next_) waiting_for_ = waiting_for;
+    };
+    ProcessRunner::Options options = options_;
+    options.attend = attend;
+    ProcessRunner runner(std::move(options));
+    std::unique_lock lock(mutex_);
+    runner.copy_baseline(alone_);
+    if (meeting > 0) {
+        // Without this wait, a slow job could take a fixed port just while a fault has freed it.
+        // The worker that restarts would then fail, and be blamed.
+        runner.learn_from(alone_);
+        lock.unlock();
+        runner.start();
+        lock.lock();
+        if (--jobs_to_meet_ == 0) most_jobs_met_ = meeting;
+        changed_.notify_all();
+        while (jobs_to_meet_ > 0) {
+            if (is_stopping_) return;
+            changed_.wait_for(lock, timing::job_poll);
+        }
+    }
+    while (true) {
+        while (next_to_start_ < plans_.size() && records_[next_to_start_]) ++next_to_start_;
+        if (next_to_start_ == plans_.size()) return;
+        index = next_to_start_++;
+        runner.learn_from(alone_);
+        lock.unlock();
+        Record record = runner.run(plans_[index]);
+        lock.lock();
+        alone_.learn_from(runner);
+        records_[index] = std::move(record);
+        changed_.notify_all();
+    }
+} catch (const JobStopped&) {
+    return;
+} catch (const std::exception& error) {
+    // If it has nothing to do with the other jobs, the trial fails again when it runs alone.
+    const std::lock_guard lock(mutex_);
+    failure_ = failure_.value_or(error.what());
+}
+
+std::set<std::string> ParallelRunner::troubles_of(const TrialPlan& plan,
+                                                  const Record& record) const {
+    if (record.ending == Record::Ending::undecided) return {record.why};
+    if (!record.was_struck) return {"a planned fault never fired"};
+    std::set<std::string> troubles;
+    for (const Breach& breach : judge(record, alone_.expected()))
+        if (!known_.has(breach, plan)) troubles.emplace(info_of(breach.promise).breach);
+    return troubles;
+}
+
+bool ParallelRunner::is_violation(const TrialPlan& plan, const Record& record) const {
+    // If only some of several faults fired, the trials of those alone decide.
+    if (!record.was_struck && !plan.then.empty()) return false;
+    const TrialPlan fired = record.was_struck ? plan : TrialPlan();
+    return std::ranges::any_of(judge(record, alone_.expected()),
+                               [&](const auto& breach) { return !known_.has(breach, fired); });
+}
+
+Record ParallelRunner::verified(const TrialPlan& plan, Record record) {
+    const std::set<std::string> troubles = troubles_of(plan, record);
+    if (std::ranges::includes(seen_alone_, troubles)) return record;
+    stop_jobs();
+    const bool keeps_record = is_violation(plan, record);
+    // A race between the workers does not show every time.
+    const int attempts = keeps_record ? 3 : 1;
+    for (int i = 0; i < attempts; ++i) {
+        Record again = alone_.run(plan);
+        seen_alone_.merge(troubles_of(plan, again));
+        if (!keeps_record) record = std::move(again);
+        if (std::ranges::includes(seen_alone_, troubles)) return record;
+    }
+    // A busy machine alone can leave a trial undecided now and then.
+    constexpr std::uint32_t max_disturbed = 3;
+    if (keeps_record || ++disturbed_trials_ > max_disturbed)
+        fall_back(fmt::format("a result did not recur when its trial ran alone: {}",
+                              fmt::join(troubles, ", ")));
+    return record;
+}
+
+void ParallelRunner::fall_back(std::string why) {
+    jobs_ = 1;
+    why_serial_ = std::move(why);
+}
+
+void ParallelRunner::stop_jobs() {
+    is_stopping_ = true;
+    for (std::thread& thread : threads_) thread.join();
+    threads_.clear();
+    is_stopping_ = false;
+}
+
+void ParallelRunner::stop() {
+    stop_jobs();
+    alone_.stop();
+}
+
+const ProcessRunner& ParallelRunner::alone() {
+    stop_jobs();
+    return alone_;
+}
+
+}  // namespace redeliver::tester

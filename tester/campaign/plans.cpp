@@ -1,0 +1,120 @@
+#include "tester/campaign/plans.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+
+namespace redeliver::tester {
+namespace {
+
+/// The fault at this step, if it can be injected there.
+std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Record& record) {
+    const auto found = record.traits.find(step);
+    const StepTraits traits = found == record.traits.end() ? StepTraits() : found->second;
+    const WorkerFault* const row = traits.row_of(fault);
+    if (!row || traits.is_incidental) return {};
+    using IfExecuted = WorkerFault::IfExecuted;
+    if (traits.is_late && row->if_executed != IfExecuted::fires &&
+        !(row->if_executed == IfExecuted::needs_undo && traits.can_undo))
+        return {};
+    return PlannedFault{step, fault, traits.former_names};
+}
+
+/// The moments that are no request at which this fault can be injected.
+std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& expected) {
+    if (calm.steps.empty() || expected.empty() || !is_new_kind(fault)) return {};
+    if (fault == Fault::published_twice) {
+        std::vector<Step> steps = {{std::string(idle_step), expected.begin()->first}};
+        for (const auto& [message, times] : expected)
+            if (!calm.unpublished.contains(message))
+                steps.push_back({std::string(publish_step), message});
+        return steps;
+    }
+    std::set<Step> steps = {{std::string(idle_step)}};
+    if (fault != Fault::empty_restart) {
+        for (const auto& [step, traits] : calm.traits)
+            if (!traits.is_for_broker || (!calm.broker.empty() && traits.server != calm.broker))
+                steps.insert({idle_step_of(traits.server)});
+        for (const std::string& server : calm.cached_servers) steps.insert({idle_step_of(server)});
+    }
+    return {steps.begin(), steps.end()};
+}
+
+/// What was done about a message, and how often it was delivered. A fault that changes nothing of
+/// that has come too early or too late to matter.
+using Course = std::vector<std::pair<std::string, std::uint32_t>>;
+
+Course course_of(std::uint32_t message, const Record& record) {
+    using Kind = Event::Kind;
+    static const std::set<Kind> done = {Kind::delivered, Kind::claimed, Kind::acknowledged,
+                                        Kind::asked};
+    Course course;
+    for (const Event& event : record.events)
+        if (event.message == message && done.contains(event.kind))
+            course.emplace_back(event.what, event.deliveries);
+    return course;
+}
+
+}  // namespace
+
+std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fault>& faults,
+                                       const Effects& expected) {
+    std::vector<PlannedFault> all;
+    std::vector<PlannedFault> others;
+    std::set<std::pair<Fault, std::string>> begun;
+    const auto add = [&](const PlannedFault& planned) {
+        const bool counts = planned.at.message == 0 || expected.contains(planned.at.message);
+        const bool is_new = counts && begun.emplace(planned.fault, planned.at.name()).second;
+        (is_new ? all : others).push_back(planned);
+    };
+    for (const Fault fault : faults) {
+        for (const Step& step : other_moments(fault, calm, expected)) add({step, fault});
+        for (const Step& step : calm.steps)
+            if (const auto planned = planned_at(step, fault, calm)) add(*planned);
+    }
+    all.insert(all.end(), others.begin(), others.end());
+    return all;
+}
+
+std::vector<PlannedFault> plan_starts(const Record& calm, const std::vector<Fault>& faults) {
+    // Others leave time to those who have messages, and there are none.
+    const std::set<Fault> fitting = {Fault::killed_before, Fault::killed_after, Fault::request_lost,
+                                     Fault::answer_lost};
+    std::vector<PlannedFault> all;
+    for (const Fault fault : faults)
+        for (const Step& step : calm.start)
+            if (fitting.contains(fault) && step.occurrence == 1) all.push_back({step, fault});
+    return all;
+}
+
+Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm,
+                 const std::vector<Fault>& faults) {
+    Sequel sequel{.plan = plan};
+    const std::vector<PlannedFault> struck = faults_of(plan);
+    auto first = record.steps.begin();
+    if (is_request(struck.back().at)) {
+        first = std::ranges::find(record.steps, struck.back().at);
+        if (first == record.steps.end()) return sequel;
+        ++first;
+    }
+    std::map<std::uint32_t, bool> goes_its_way;
+    for (auto step = first; step != record.steps.end(); ++step) {
+        const auto [known, is_new] = goes_its_way.emplace(step->message, false);
+        if (is_new)
+            known->second = course_of(step->message, record) == course_of(step->message, calm);
+        for (const Fault fault : faults) {
+            const auto planned = planned_at(*step, fault, record);
+            if (!planned) continue;
+            if (known->second)
+                ++sequel.left_out;
+            else
+                sequel.next.push_back(*planned);
+        }
+    }
+    return sequel;
+}
+
+}  // namespace redeliver::tester

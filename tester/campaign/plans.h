@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "tester/history/plan.h"
+#include "tester/history/record.h"
+
+/// Which trials are worth running, by what others have come to.
+namespace redeliver::tester {
+
+/// What can be tried at the steps of a trial without faults, in the order in which it is tried:
+/// first every kind of fault at every command once. Most mistakes show by then. `expected` are the
+/// messages that count.
+std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fault>& faults,
+                                       const Effects& expected);
+
+/// What can strike workers that start: once at each command.
+std::vector<PlannedFault> plan_starts(const Record& calm, const std::vector<Fault>& faults);
+
+/// What can strike a trial in which something has struck already.
+struct Sequel {
+    TrialPlan plan;
+    std::vector<PlannedFault> next = {};
+    /// How much of it cannot matter: the steps of a message that goes its way as it does without
+    /// any fault. Whatever strikes there does what it does alone.
+    std::size_t left_out = 0;
+};
+
+/// `record` is what the plan came to.
+Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm,
+                 const std::vector<Fault>& faults);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,398 @@
+#include "tester/campaign/process_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/messages/statements.h"
+#include "tester/process/not_testable.h"
+#include "tester/servers/postgres_proxy.h"
+#include "tester/trial/trial.h"
+
+namespace redeliver::tester {
+namespace {
+
+std::optional<ShellCommand> effects_command(const Setup& setup) {
+    if (!setup.effects) return {};
+    ShellCommand command = {.text = *setup.effects};
+    if (setup.postgres) {
+        const DatabaseAddress database(*setup.postgres);
+        command.environment = database.environment();
+        if (is_query(command.text)) command = command_of_query(command.text, database);
+    }
+    command.name = "the --effects command";
+    return command;
+}
+
+/// Nothing if the workers share the machine's network.
+std::optional<std::vector<std::uint16_t>> allowed_ports(const Setup& setup) {
+    if (!setup.is_isolated.value_or(false)) return {};
+    std::vector<std::uint16_t> ports;
+    ports.reserve(setup.allowed_ports.size() + 1);
+    for (const std::string& port : setup.allowed_ports)
+        ports.push_back(static_cast<std::uint16_t>(std::stoul(port)));
+    // The --publish command of a producer writes to the database itself.
+    if (setup.postgres && setup.is_producer)
+        ports.push_back(DatabaseAddress(*setup.postgres).port());
+    return ports;
+}
+
+/// The log that is most likely to explain a failed trial.
+std::shared_ptr<const WorkerLog> telling_log(const Record& record) {
+    for (const auto& log : record.logs)
+        if (record.why.starts_with(log->worker() + " ") && !log->text().empty()) return log;
+    for (const auto& log : record.logs)
+        if (!log->text().empty()) return log;
+    return {};
+}
+
+}  // namespace
+
+ProcessRunner::ProcessRunner(Options options)
+    : options_(std::move(options)),
+      message_(options_.setup.message),
+      poison_(options_.setup.poison),
+      servers_(options_.topology, options_.setup, [this] { options_.attend("the broker"); }),
+      effects_(options_.setup, effects_command(options_.setup), servers_.all()),
+      pool_(gate_, options_.topology, servers_,
+            {.on_line = options_.setup.effects_output
+                            ? [this](std::string_view line) { effects_.add_output_line(line); }
+                            : std::function<void(std::string_view)>(),
+             .why_real_time = options_.setup.is_real_time ? "--real-time is given" : "",
+             .allowed_ports = allowed_ports(options_.setup)}),
+      numbers_(message_, options_.folder) {
+    for (model::Server* const broker : servers_.brokers()) {
+        if (broker->has_own_clock()) continue;
+        const std::string description = broker->inbox()->description();
+        if (servers_.style_of(*broker).is_tracked)
+            throw NotTestable(fmt::format(
+                "{} ignores the clock that redeliver preloads, probably because it is linked "
+                "statically: install a dynamically linked one, or use the built-in broker",
+                description));
+        if (pool_.has_clock()) pool_.use_real_time(description + " ignores the preloaded clock");
+    }
+}
+
+void ProcessRunner::copy_baseline(const ProcessRunner& other) {
+    calibration_ = other.calibration_;
+    shortcuts_ = other.shortcuts_;
+    recoveries_ = other.recoveries_;
+    seen_ = other.seen_;
+    effects_.copy_choice(other.effects_);
+    numbers_.start_after(other.numbers_);
+    has_checked_clock_ = true;
+}
+
+void ProcessRunner::learn_from(const ProcessRunner& other) {
+    const Observations& theirs = other.seen_;
+    seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
+    seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
+    seen_.other_servers.insert(theirs.other_servers.begin(), theirs.other_servers.end());
+    seen_.inputs.insert(theirs.inputs.begin(), theirs.inputs.end());
+    seen_.reached.insert(theirs.reached.begin(), theirs.reached.end());
+    seen_.taken_for_dead_letters.insert(theirs.taken_for_dead_letters.begin(),
+                                        theirs.taken_for_dead_letters.end());
+    seen_.disputed_effects.insert(theirs.disputed_effects.begin(), theirs.disputed_effects.end());
+    for (const auto& [topic, delay] : theirs.retry_delays) {
+        auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
+        shortest = std::min(shortest, delay);
+    }
+    seen_.has_resent |= theirs.has_resent;
+    seen_.was_restarted |= theirs.was_restarted;
+    calibration_.has_claims |= other.calibration_.has_claims;
+    calibration_.longest_threshold =
+        std::max(calibration_.longest_threshold, other.calibration_.longest_threshold);
+    const Shortcuts& shortcuts = other.shortcuts_;
+    shortcuts_.futile_waits.insert(shortcuts.futile_waits.begin(), shortcuts.futile_waits.end());
+    shortcuts_.ignores_sigterm |= shortcuts.ignores_sigterm;
+    if (shortcuts.jump_limits > shortcuts_.jump_limits) {
+        shortcuts_.jump_limits = shortcuts.jump_limits;
+        shortcuts_.longest_jump = shortcuts.longest_jump;
+    }
+    for (const auto& [name, reason] : theirs.requests.skipped())
+        seen_.requests.add_skipped(name, reason);
+    for (std::string& refusal : other.refusals()) other_refusals_.insert(std::move(refusal));
+    if (pool_.has_clock() && !other.pool_.has_clock()) {
+        pool_.use_real_time(other.pool_.why_real_time());
+        can_keep_ = false;
+    }
+}
+
+Record ProcessRunner::run(const TrialPlan& plan) {
+    while (true) {
+        must_repeat_ = false;
+        Record record = run_once(plan);
+        if (!must_repeat_) return record;
+    }
+}
+
+Record ProcessRunner::run_once(const TrialPlan& plan) {
+    if (plan.idle_for.count() > 0) {
+        prepare(Processes::kept);
+        return run_trial(plan, 0);
+    }
+    std::uint32_t messages = options_.setup.messages + (poison_ ? 1 : 0);
+    if (plan.messages > 0) messages = std::min(messages, plan.messages);
+    if (std::exchange(crew_, plan.workers) != plan.workers) can_keep_ = false;
+    if (!calibration_.has_baseline) return run_first(plan, messages);
+    if (strikes_at_start(plan)) return run_with_faults_at_start(plan, messages);
+    const bool needs_empty_caches = std::ranges::any_of(servers_.all(), [&](const auto* server) {
+        return plan.fault && server->is_cached_by_clients() &&
+               plan.fault->at.command == idle_step_of(server->name());
+    });
+    prepare(needs_empty_caches ? Processes::fresh : plan.processes);
+    Record record = run_trial(plan, messages);
+    // Timers and races can keep a step away, and some steps come only in a new process.
+    for (const Processes which : {plan.processes, Processes::kept, Processes::fresh}) {
+        if (!plan.fault || must_repeat_ || record.was_struck ||
+            record.ending == Record::Ending::undecided)
+            break;
+        // Another attempt would hide a violation that needed no fault.
+        if (plan.then.empty() && plan.messages == 0 && !judge(record, expected()).empty()) break;
+        prepare(which);
+        record = run_trial(plan, messages, true);
+    }
+    return record;
+}
+
+Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
+    numbers_.start_after(
+        effects_.existing_effects([&] { options_.attend("the --effects command"); }));
+    if (has_checked_clock_)
+        prepare(Processes::fresh);
+    else
+        start_and_check_clock();
+    Record record = run_trial(plan, messages);
+    if (must_repeat_) return record;
+    calibration_.needs_single_messages |= effects_.needs_single_messages();
+    if (calibration_.needs_single_messages && record.unpublished.empty() && messages > 1) {
+        prepare(Processes::fresh);
+        record = run_trial(plan, messages);
+    }
+    if (!record.ended.empty()) {
+        const EndedWorker& ended = record.ended.front();
+        throw NotTestable(
+            fmt::format("{} exited with {} in a trial without faults", ended.name, ended.how),
+            ended.log);
+    }
+    if (record.ending == Record::Ending::undecided)
+        throw NotTestable("in a trial without faults, " + record.why, telling_log(record));
+    // The poison message may keep the workers from ever showing an effect.
+    if (must_repeat_ || (poison_ && !record.deaf.empty() && record.effects.empty())) return record;
+    try {
+        effects_.choose(record);
+    } catch (const NotTestable& error) {
+        const bool is_silence = std::string_view(error.what()).starts_with("no effect");
+        throw NotTestable(error.what(), is_silence ? telling_log(record) : nullptr);
+    }
+    if (!message_.is_ordered()) record.order.clear();
+    calibration_.has_baseline = true;
+    return record;
+}
+
+void ProcessRunner::start_and_check_clock() {
+    has_checked_clock_ = true;
+    try {
+        prepare(Processes::fresh);
+    } catch (const NotTestable& error) {
+        // Programs that are built with a sanitizer refuse to run behind a preloaded library.
+        const auto& log = error.log();
+        const auto mentions = [&](const char* word) {
+            return log && log->text().find(word) != std::string::npos;
+        };
+        if (!pool_.has_clock() || (!mentions("LD_PRELOAD") && !mentions("Error relocating"))) throw;
+        pool_.use_real_time("the worker does not start with the preloaded clock");
+        return prepare(Processes::fresh);
+    }
+    pool_.check_clock();
+}
+
+/// The messages come when all workers have started as well as they can.
+Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint32_t messages) {
+    start_all();
+    Record before = run_trial(plan, 0);
+    if (before.ending == Record::Ending::undecided) return before;
+    // The fault cannot fire again, but it keeps this trial from counting as a baseline.
+    Record record = run_trial(
+        {.fault = plan.fault, .processes = plan.processes, .clock = plan.clock}, messages);
+    can_keep_ = false;
+    record.was_struck = before.was_struck;
+    record.ended.insert(record.ended.begin(), before.ended.begin(), before.ended.end());
+    record.logs = std::move(before.logs);
+    for (Event& event : record.events) event.at += before.took;
+    record.events.insert(record.events.begin(), before.events.begin(), before.events.end());
+    for (OutputLine& line : record.output) line.at += before.took;
+    record.output.insert(record.output.begin(), before.output.begin(), before.output.end());
+    record.took += before.took;
+    return record;
+}
+
+Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
+                                bool matches_batches) {
+    Trial trial(
+        {options_.setup, options_.topology, message_, poison_, servers_, gate_, pool_, effects_,
+         numbers_, calibration_, shortcuts_, *recoveries_, seen_, options_.attend},
+        plan, messages);
+    if (matches_batches) trial.match_batches();
+    Record record = trial.run();
+    must_repeat_ |= trial.must_be_repeated();
+    describe_servers(record);
+    if (!message_.is_ordered()) record.order.clear();
+    if (messages == 0) return record;
+    record.start = start_;
+    if (has_outrun_a_timer(record, messages)) {
+        must_repeat_ = true;
+        can_keep_ = false;
+    } else if (record.ending != Record::Ending::undecided) {
+        seen_.disputed_effects.insert(effects_.disputed().begin(), effects_.disputed().end());
+    }
+    used_places_ = trial.used_places();
+    if (trial.has_marked_workers()) can_keep_ = false;
+    return record;
+}
+
+void ProcessRunner::describe_servers(Record& record) {
+    seen_.other_servers.insert(pool_.other_servers().begin(), pool_.other_servers().end());
+    record.broker = servers_.entry().name();
+    record.broker_redelivers = servers_.style_of(servers_.entry()).redelivers;
+    record.is_of_producer = options_.setup.is_producer;
+    for (model::Server* const server : servers_.all()) {
+        if (server->is_cached_by_clients() && seen_.servers.contains(std::string(server->name())))
+            record.cached_servers.emplace(server->name());
+        if (const model::Inbox* const inbox = server->inbox())
+            for (std::string& input : inbox->inputs())
+                seen_.inputs.emplace(std::move(input), server == &servers_.entry());
+    }
+}
+
+/// A worker may begin a wait that the clock does not know only after a fault. Skipping past that
+/// wait makes a right worker look wrong, so the workers get the machine's clock from then on.
+bool ProcessRunner::has_outrun_a_timer(const Record& record, std::uint32_t messages) {
+    Effects published = expected();
+    published.erase(published.upper_bound(messages), published.end());
+    if (!pool_.has_clock() || record.skipped.count() == 0 || judge(record, published).empty())
+        return false;
+    pool_.check_waits();
+    return !pool_.has_clock();
+}
+
+void ProcessRunner::start_all() {
+    stop();
+    pool_.restore_names();
+    pool_.set_ahead({});
+    // Message numbers never repeat, and no message needs this many ids.
+    constexpr std::uint64_t ids_per_message = 100;
+    for (model::Server* const broker : servers_.brokers())
+        broker->inbox()->start_ids_at(ids_per_message * numbers_.next());
+    for (model::Server* const server : servers_.all()) server->reset();
+    used_places_.clear();
+    start_missing();
+}
+
+void ProcessRunner::start_missing() {
+    for (Worker& worker : pool_.workers())
+        if (!worker.child && !worker.is_spare && (crew_ == 0 || worker.replica < crew_))
+            pool_.start(worker);
+}
+
+/// Returns when no broker holds a message and every worker waits for one.
+void ProcessRunner::prepare(Processes which) {
+    if (which == Processes::kept && can_keep_) {
+        for (model::Server* const broker : servers_.brokers()) {
+            std::vector<model::Place>& used = used_places_[servers_.index_of(*broker)];
+            // A library's own records must stay, because its workers rely on them. So must locks.
+            if (!options_.setup.publish || broker != &servers_.entry())
+                for (const model::Place& place : broker->places())
+                    if (!place.expires_in && !start_places_.contains(place.name))
+                        used.push_back(place);
+            broker->clear(std::exchange(used, {}));
+        }
+        start_missing();
+        // What ends a worker here may have come from the last trial, so a fresh start decides.
+        const Record record = run_trial({}, 0);
+        if (record.ended.empty() && record.ending != Record::Ending::undecided) return;
+    }
+    start_all();
+    const Record record = run_trial({}, 0);
+    if (!record.ended.empty()) {
+        const EndedWorker& ended = record.ended.front();
+        throw NotTestable(
+            fmt::format("{} exited with {} before it got a message", ended.name, ended.how),
+            ended.log);
+    }
+    if (record.ending == Record::Ending::undecided)
+        throw NotTestable(record.why, telling_log(record));
+    start_ = record.steps;
+    start_places_.clear();
+    for (model::Server* const broker : servers_.brokers())
+        for (const model::Place& place : broker->places()) start_places_.insert(place.name);
+    can_keep_ = true;
+}
+
+void ProcessRunner::stop() {
+    can_keep_ = false;
+    for (Worker& worker : pool_.workers()) pool_.stop(worker);
+}
+
+Effects ProcessRunner::expected() const {
+    Effects all;
+    for (std::uint32_t i = 1; i <= options_.setup.messages; ++i) all[i + (poison_ ? 1 : 0)] = 1;
+    return all;
+}
+
+bool ProcessRunner::is_hasty() const {
+    return !options_.setup.publish && !servers_.style_of(servers_.entry()).has_groups &&
+           calibration_.shortest_threshold && calibration_.hold >= *calibration_.shortest_threshold;
+}
+
+Usage ProcessRunner::usage() const {
+    std::map<std::string, bool> untested = seen_.inputs;
+    std::erase_if(untested, [&](const auto& input) { return seen_.reached.contains(input.first); });
+    return {.skipped = seen_.requests.skipped(),
+            .servers = seen_.servers,
+            .other_servers = seen_.other_servers,
+            .untested_inputs = std::move(untested),
+            .taken_for_dead_letters = seen_.taken_for_dead_letters,
+            .disputed_effects = seen_.disputed_effects,
+            .was_restarted = seen_.was_restarted,
+            .unchecked_effects = effects_.unchecked(),
+            .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer};
+}
+
+std::vector<std::string> ProcessRunner::notes() const {
+    std::vector<std::string> notes = refusals();
+    for (const model::Server* const server : servers_.all())
+        for (std::string& note : server->notes()) notes.push_back(std::move(note));
+    if (calibration_.needs_single_messages)
+        notes.emplace_back(
+            "the keys of the messages are hidden from redeliver, so every trial has a single "
+            "message");
+    if (!pool_.has_clock())
+        notes.push_back(fmt::format(
+            "workers run in real time, because {}: trials wait out every timer and outage, and a "
+            "timer of more than {} s (--patience) is not tested",
+            pool_.why_real_time(), options_.setup.patience.count()));
+    for (const std::string& server : seen_.fatal_outages)
+        notes.push_back(fmt::format(
+            "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",
+            server));
+    for (const auto& [topic, delay] : seen_.retry_delays)
+        notes.push_back(
+            fmt::format("a message in '{}' is retried after about {}", topic, time_text(delay)));
+    if (seen_.has_resent)
+        notes.emplace_back(
+            "after some faults a message reached the broker twice, so consumers must deduplicate");
+    if (shortcuts_.ignores_sigterm)
+        notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
+    return notes;
+}
+
+std::vector<std::string> ProcessRunner::refusals() const {
+    std::set<std::string> refusals = other_refusals_;
+    for (const model::Server* const server : servers_.all())
+        for (std::string& refusal : server->refusals()) refusals.insert(std::move(refusal));
+    return {refusals.begin(), refusals.end()};
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,99 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tester/campaign/coverage.h"
+#include "tester/history/record.h"
+#include "tester/trial/trial_context.h"
+
+namespace redeliver::tester {
+
+/// Runs trials of real worker processes, one after the other. It keeps the processes between trials
+/// unless a plan asks for fresh ones. Every member may throw NotTestable.
+class ProcessRunner {
+public:
+    struct Options {
+        Topology topology;
+        Setup setup = {};
+        /// Where the next message number is kept between runs.
+        std::filesystem::path folder = {};
+        /// Called all the time, with what the runner is waiting for. It may throw.
+        std::function<void(std::string_view waiting_for)> attend = [](std::string_view) {};
+    };
+
+    explicit ProcessRunner(Options options);
+    ProcessRunner(const ProcessRunner&) = delete;
+    ProcessRunner& operator=(const ProcessRunner&) = delete;
+
+    /// Takes the place of the trials without faults, which another runner has run.
+    void copy_baseline(const ProcessRunner& other);
+    /// Adds what another runner of the same workers has observed since.
+    void learn_from(const ProcessRunner& other);
+
+    /// The first trial must have no fault. It throws unless that trial shows the workers at work.
+    Record run(const TrialPlan& plan);
+    /// Starts the workers for the next trial, and returns when they wait for a message.
+    void start() { prepare(Processes::kept); }
+    /// Kills the workers, and throws if one survives.
+    void stop();
+
+    /// How often each message of a full trial must take effect.
+    Effects expected() const;
+
+    /// `the built-in Redis`
+    std::string entry_description() const { return servers_.entry().inbox()->description(); }
+    const EffectCounter& effects() const { return effects_; }
+    const Calibration& calibration() const { return calibration_; }
+    bool has_worker_clock() const { return pool_.has_clock(); }
+    /// Whether work takes longer than the idle threshold of the workers' claims.
+    bool is_hasty() const;
+    Usage usage() const;
+    std::vector<std::string> notes() const;
+    /// Requests that a server refused. They often explain why a worker fails.
+    std::vector<std::string> refusals() const;
+
+private:
+    Record run_once(const TrialPlan& plan);
+    void start_and_check_clock();
+    Record run_trial(const TrialPlan& plan, std::uint32_t messages, bool matches_batches = false);
+    Record run_first(const TrialPlan& plan, std::uint32_t messages);
+    Record run_with_faults_at_start(const TrialPlan& plan, std::uint32_t messages);
+    void describe_servers(Record& record);
+    bool has_outrun_a_timer(const Record& record, std::uint32_t messages);
+    void prepare(Processes which);
+    void start_all();
+    void start_missing();
+
+    Options options_;
+    MessageTemplate message_;
+    std::optional<MessageTemplate> poison_;
+    ServerSet servers_;
+    Gate gate_;
+    EffectCounter effects_;
+    WorkerPool pool_;
+    MessageNumbers numbers_;
+    Calibration calibration_;
+    Shortcuts shortcuts_;
+    std::shared_ptr<RecoveryHistory> recoveries_ = std::make_shared<RecoveryHistory>();
+    Observations seen_;
+
+    std::set<std::string> other_refusals_;
+    bool has_checked_clock_ = false;
+    bool must_repeat_ = false;
+    /// How many workers of each service take part, or 0 for all.
+    std::uint32_t crew_ = 0;
+    /// Whether the next trial can use the processes that are running.
+    bool can_keep_ = false;
+    /// The requests of the last start-up, and the places that it made.
+    std::vector<Step> start_;
+    std::set<std::string> start_places_;
+    /// Where the last trial has left something, in each server.
+    std::map<std::size_t, std::vector<model::Place>> used_places_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,247 @@
+#include "tester/campaign/run.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <filesystem>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/campaign/parallel_runner.h"
+#include "tester/topology/built_in.h"
+#include "tester/topology/fault_choice.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// Thrown into a running trial when --seconds and a short grace period have passed.
+struct OutOfTime : std::exception {};
+
+std::uint32_t jobs_for(const Options& options) {
+    if (options.jobs) return *options.jobs;
+    // Where trials share a database or a file, one could repair what another has lost.
+    if (options.setup.postgres || options.setup.effects) return 1;
+    // Trials mostly wait, but starting their workers takes a core.
+    constexpr std::uint32_t most = 8;
+    return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
+}
+
+/// How clients word the error UNKNOWN_TOPIC_OR_PARTITION.
+bool lacks_a_topic(std::string_view log) {
+    return std::ranges::any_of(
+        std::array{"Unknown Topic", "Unknown topic", "UnknownTopic", "UNKNOWN_TOPIC"},
+        [&](const char* words) { return log.find(words) != std::string_view::npos; });
+}
+
+class Run {
+public:
+    Run(const Options& options, const Topology& topology, Listener& listener)
+        : options_(options), topology_(topology), listener_(listener) {}
+
+    Result finish() && {
+        try {
+            runner_.emplace(ProcessRunner::Options{.topology = topology_,
+                                                   .setup = options_.setup,
+                                                   .folder = options_.folder,
+                                                   .attend = [this](auto what) { attend(what); }},
+                            jobs_for(options_));
+            if (!options_.jobs) runner_->adapt_to_load();
+            runner_->accept(options_.known);
+            options_.replayed ? replay(*options_.replayed) : try_everything();
+        } catch (const NotTestable& error) {
+            fail(error);
+        } catch (const OutOfTime&) {
+            summary_.stopped = "--seconds ran out before the first trial";
+        } catch (const Interrupted&) {
+            result_.is_interrupted = true;
+        }
+        return std::move(result_);
+    }
+
+private:
+    double seconds() const {
+        return std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
+    }
+
+    bool is_past_deadline(Milliseconds grace = {}) const {
+        return options_.seconds && std::chrono::steady_clock::now() - began_ >=
+                                       std::chrono::seconds(*options_.seconds) + grace;
+    }
+
+    void attend(std::string_view waiting_for) {
+        listener_.attend(waiting_for);
+        if (is_past_deadline(timing::deadline_grace)) throw OutOfTime();
+        if (!waiting_for.empty()) last_wait_ = waiting_for;
+    }
+
+    void fail(const NotTestable& error) {
+        std::string why = summary_.stopped = error.what();
+        if (runner_)
+            for (const std::string& refusal : runner_->alone().refusals()) why += "; " + refusal;
+        if (options_.setup.is_kafka() && error.log() && lacks_a_topic(error.log()->text()))
+            why +=
+                "; if it produces to a topic that it does not ask for by name, create all its "
+                "topics with --topic";
+        result_.failure.emplace(why, error.log());
+    }
+
+    void replay(const Case& recorded) {
+        // The trials without faults show what an idle worker and a finished message look like.
+        const auto run = [this](const TrialPlan& plan) { return runner_->run(plan); };
+        const TrialPlan plan = {.fault = recorded.fault,
+                                .then = recorded.then,
+                                .processes = Processes::fresh,
+                                .clock = recorded.clock};
+        Record record = run({.processes = Processes::fresh});
+        if (has_single_message(plan)) find_injection_points(run, record);
+        if (plan.fault || plan.clock == Clock::runs) record = run(plan);
+        runner_->stop();
+        result_.replay = {plan, record, judge(record, runner_->alone().expected())};
+    }
+
+    void try_everything() {
+        CampaignResult campaign;
+        const CampaignPlan plan = campaign_plan(campaign);
+        try {
+            try_every_fault([this](const TrialPlan& trial) { return run_trial(trial); }, plan,
+                            [this](const Record& first) { inspect(first); }, campaign);
+            runner_->stop();
+            if (!campaign.is_finished && is_past_deadline()) summary_.stopped = "--seconds ran out";
+        } catch (const OutOfTime&) {
+            summary_.stopped = "--seconds ran out";
+            if (!campaign.is_planned && !last_wait_.empty())
+                summary_.stopped += " while waiting for " + last_wait_;
+        } catch (const Interrupted&) {
+            summary_.stopped = "the run was interrupted";
+            result_.is_interrupted = true;
+        } catch (const NotTestable& error) {
+            if (campaign.tried.empty() && campaign.findings.empty()) throw;
+            campaign.is_finished = false;
+            fail(error);
+        }
+        summarize(campaign, plan);
+        result_.campaign = std::move(campaign);
+    }
+
+    CampaignPlan campaign_plan(const CampaignResult& campaign) {
+        const auto names_long_outages = [](const std::vector<Fault>& faults) {
+            return std::ranges::count(faults, Fault::long_outage) > 0;
+        };
+        return {
+            .faults = faults_.faults,
+            .known = options_.known,
+            .lists_everything = options_.accepted && !std::filesystem::exists(*options_.accepted),
+            .enough_findings = options_.enough_findings,
+            .has_starts = options_.has_starts,
+            .has_pairs = options_.faults_at_a_time > 1,
+            .random = options_.random,
+            .seed = options_.seed,
+            .expected = runner_->alone().expected(),
+            .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
+            .has_time = [this] { return !is_past_deadline(); },
+            .on_planned = [this, &campaign] { listener_.on_planned(campaign); },
+            .on_queued = [this](const auto& trials) { runner_->queue(trials); },
+            .limits_long_outages =
+                [this, names_long_outages] {
+                    return !runner_->alone().has_worker_clock() &&
+                           !names_long_outages(options_.only) && !names_long_outages(options_.with);
+                },
+            .on_trial =
+                [this, &campaign](std::size_t done, std::size_t of) {
+                    account_time(campaign);
+                    listener_.on_trial(done, of);
+                },
+            .on_confirmed =
+                [this](const Finding& finding) { listener_.on_confirmed(finding, seconds()); },
+            .is_hasty = [this] { return runner_->alone().is_hasty(); }};
+    }
+
+    Record run_trial(const TrialPlan& plan) {
+        Record record = runner_->run(plan);
+        if (record.ending == Record::Ending::undecided && result_.undecided_logs.empty())
+            result_.undecided_logs = record.logs;
+        return record;
+    }
+
+    void inspect(const Record& first) {
+        result_.broker = runner_->alone().entry_description();
+        summary_.effects_from = runner_->alone().effects().source();
+        const auto repeats = [](const auto& each) { return each.second > 1; };
+        if (std::ranges::all_of(first.effects, repeats))
+            summary_.notes.push_back(fmt::format(
+                "without any fault, every message shows more than once in {}: if that is intended, "
+                "choose an effect that shows once",
+                summary_.effects_from));
+        listener_.on_first_trial(first, result_);
+    }
+
+    /// The group of trials that ran last gets the time since the others.
+    void account_time(const CampaignResult& campaign) {
+        double& latest = !campaign.random.tried.empty()   ? summary_.on_random
+                         : !campaign.pairs.tried.empty()  ? summary_.on_pairs
+                         : !campaign.starts.tried.empty() ? summary_.on_starts
+                                                          : summary_.on_singles;
+        latest = 0;
+        latest = seconds() - summary_.on_singles - summary_.on_starts - summary_.on_pairs -
+                 summary_.on_random;
+    }
+
+    void summarize(const CampaignResult& campaign, const CampaignPlan& plan) {
+        summary_.seconds = seconds();
+        account_time(campaign);
+        const ProcessRunner& runner = runner_->alone();
+        result_.broker = runner.entry_description();
+        result_.effect_places = runner.effects().chosen();
+        summary_.gaps = gaps_of(campaign, plan, options_.setup, runner.usage(), faults_.left_out);
+        summary_.passes = passes(campaign, summary_.gaps);
+        for (std::string& note : runner.notes()) summary_.notes.push_back(std::move(note));
+        if (!runner_->why_serial().empty())
+            summary_.notes.push_back(
+                "trials ran one at a time, as with --jobs 1, in case the workers of different "
+                "trials disturb each other: " +
+                runner_->why_serial());
+    }
+
+    const Options& options_;
+    const Topology& topology_;
+    Listener& listener_;
+    Moment began_ = std::chrono::steady_clock::now();
+    FaultChoice faults_ = choose_faults(options_, topology_);
+    Result result_ = {.setup = options_.setup};
+    Summary& summary_ = result_.summary;
+    std::string last_wait_;
+    std::optional<ParallelRunner> runner_;
+};
+
+}  // namespace
+
+Case case_of(const Finding& finding, const Result& result) {
+    const TrialPlan& plan = finding.plan;
+    Setup setup = result.setup;
+    // With fewer messages, a replay might choose another place.
+    const std::string place = place_of(finding.breach, finding.record);
+    for (const EffectPlace& each : result.effect_places)
+        if (!setup.effects_in && (result.effect_places.size() == 1 || text(each) == place))
+            setup.effects_in = each.name;
+    if (plan.messages > 0) setup.messages = plan.messages - (setup.poison ? 1 : 0);
+    if (has_single_message(plan)) setup.messages = 1;
+    if (plan.workers > 0) setup.workers = plan.workers;
+    return {setup, plan.fault, plan.then, plan.clock, finding.breach};
+}
+
+Result run(const Options& options, const Topology& topology, Listener& listener) {
+    Options again = options;
+    try {
+        return Run(options, topology, listener).finish();
+    } catch (const WrongGuess& guess) {
+        again.setup.broker = guess.server;
+    }
+    // The workers must start again, because their variables and placeholders depend on the broker.
+    for (char& letter : *again.setup.broker)
+        letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    return Run(again, topology_of(again), listener).finish();
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,84 @@
+#pragma once
+
+#include <exception>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tester/campaign/coverage.h"
+#include "tester/process/not_testable.h"
+#include "tester/topology/options.h"
+#include "tester/topology/topology.h"
+
+/// The one entry to the tester.
+namespace redeliver::tester {
+
+/// What is known about a campaign besides its trials.
+struct Summary {
+    std::string effects_from;  ///< `the stream 'done'`, or the command that shows the effects.
+    double seconds = 0;
+    /// The shares of single faults, faults at start-up, pairs and random trials.
+    double on_singles = 0;
+    double on_starts = 0;
+    double on_pairs = 0;
+    double on_random = 0;
+    std::vector<std::string> notes;
+    std::vector<Gap> gaps;
+    bool passes = false;
+    /// Why it ended early, if it did.
+    std::string stopped;
+};
+
+struct Result {
+    /// The one trial of --case.
+    struct Replay {
+        TrialPlan plan;
+        Record record;
+        std::vector<Breach> breaches;
+    };
+
+    /// With the broker that the workers turned out to use.
+    Setup setup = {};
+    /// `the built-in Redis`
+    std::string broker = {};
+    /// Nothing with --case, and if the run ended before it had anything to show.
+    std::optional<CampaignResult> campaign = {};
+    std::optional<Replay> replay = {};
+    Summary summary = {};
+    /// The places in which effects were counted, unless a command or a pattern counts them.
+    std::vector<EffectPlace> effect_places = {};
+    /// The workers' output in the first undecided trial.
+    std::vector<std::shared_ptr<const WorkerLog>> undecided_logs = {};
+
+    bool is_interrupted = false;
+    /// Why the workers could not be tested, or not to the end.
+    std::optional<NotTestable> failure = {};
+};
+
+/// The case that replays a finding.
+Case case_of(const Finding& finding, const Result& result);
+
+/// A listener throws this to end the run with the results so far.
+struct Interrupted : std::exception {};
+
+/// Hears what happens while a run goes on.
+class Listener {
+public:
+    virtual ~Listener() = default;
+
+    /// Called all the time.
+    virtual void attend(std::string_view /*waiting_for*/) {}
+    /// After the first trial. The result has its setup, its broker and the source of effects.
+    virtual void on_first_trial(const Record& /*first*/, const Result& /*so_far*/) {}
+    virtual void on_planned(const CampaignResult& /*campaign*/) {}
+    virtual void on_trial(std::size_t /*done*/, std::size_t /*of*/) {}
+    /// A finding is confirmed long before the campaign ends.
+    virtual void on_confirmed(const Finding& /*finding*/, double /*seconds*/) {}
+};
+
+/// Tests the services of the topology, or replays the case of the options. No worker outlives it.
+Result run(const Options& options, const Topology& topology, Listener& listener);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,151 @@
+#include "tester/checks/checks.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+namespace redeliver::tester {
+namespace {
+
+using Violations = std::vector<std::uint32_t>;
+
+std::uint32_t count_of(const Effects& effects, std::uint32_t message) {
+    const auto found = effects.find(message);
+    return found == effects.end() ? 0 : found->second;
+}
+
+Violations lost(const History& history) {
+    const Record& record = history.record;
+    Violations messages;
+    for (const auto& [message, times] : history.expected) {
+        std::uint32_t fewest = count_of(record.effects, message);
+        for (const auto& [place, effects] : record.effects_by_place)
+            fewest = std::min(fewest, count_of(effects, message));
+        // A message that the broker still holds is not lost.
+        if (fewest < times && !record.unpublished.contains(message) &&
+            std::ranges::count(record.left, message) == 0)
+            messages.push_back(message);
+    }
+    if (record.is_poison_dropped) messages.push_back(record.poison);
+    return messages;
+}
+
+Violations repeated(const History& history) {
+    Violations messages;
+    for (const auto& [message, times] : history.expected)
+        if (count_of(history.record.effects, message) > times &&
+            !history.record.unpublished.contains(message))
+            messages.push_back(message);
+    return messages;
+}
+
+Violations stuck(const History& history) {
+    const Record& record = history.record;
+    Violations messages;
+    if (record.held_up.count() > 0) messages.push_back(record.poison);
+    // If no worker is there to take a message, the finding is about the workers.
+    const bool are_all_deaf = !record.deaf.empty() && !record.is_deafness_hidden;
+    for (const std::uint32_t message : record.left)
+        if (record.ended.empty() && (!are_all_deaf || message == record.poison))
+            messages.push_back(message);
+    return messages;
+}
+
+Violations taken(const History& history) {
+    Violations messages;
+    for (const TakenMessage& each : history.record.taken) messages.push_back(each.message);
+    return messages;
+}
+
+Violations exits(const History& history) {
+    return history.record.ended.empty() ? Violations() : Violations{0};
+}
+
+/// Those that take effect after a later one, for the first time or again.
+Violations overtaken(const History& history) {
+    std::set<std::uint32_t> all;
+    std::uint32_t latest = 0;
+    for (const std::uint32_t message : history.record.order) {
+        if (!history.expected.contains(message)) continue;
+        if (message < latest) all.insert(message);
+        latest = std::max(latest, message);
+    }
+    return {all.begin(), all.end()};
+}
+
+Violations deafness(const History& history) {
+    return history.record.deaf.empty() ? Violations() : Violations{0};
+}
+
+bool is_delivery_of(const Event& event, std::uint32_t message) {
+    return event.message == message &&
+           (event.kind == Event::Kind::delivered || event.kind == Event::Kind::claimed);
+}
+
+/// The last service that the message has reached. An earlier one may get it again afterwards.
+std::string furthest_service(const Record& record, std::uint32_t message) {
+    std::vector<std::string> reached;
+    for (const Event& event : record.events)
+        if (is_delivery_of(event, message) && std::ranges::count(reached, event.service) == 0)
+            reached.push_back(event.service);
+    return reached.empty() ? "" : reached.back();
+}
+
+std::string owed_service(const Record& record, std::uint32_t message) {
+    return record.owed_to.contains(message) ? record.owed_to.at(message) : "";
+}
+
+/// The only service that works on the message outside the brokers, if it has done so twice. A
+/// service that passes a message on again is not to blame: that is at-least-once delivery.
+std::string repeating_service(const Record& record, std::uint32_t message) {
+    std::map<std::string, bool> repeats;
+    for (const auto& [step, traits] : record.traits)
+        if (step.message == message && !traits.is_for_broker)
+            repeats[step.service] |= step.occurrence > 1;
+    return repeats.size() == 1 && repeats.begin()->second ? repeats.begin()->first : "";
+}
+
+constexpr std::array promises = {
+    PromiseInfo{Promise::none_lost, "LOST", "it is never processed", lost, furthest_service},
+    PromiseInfo{Promise::none_twice, "TWICE", "it is processed again", repeated, repeating_service},
+    PromiseInfo{Promise::none_stuck, "STUCK", "it stays unfinished in the broker", stuck,
+                owed_service},
+    PromiseInfo{Promise::none_taken, "TAKEN",
+                "it is claimed from a worker that is still processing it", taken},
+    PromiseInfo{Promise::all_at_work, "ENDED", "the worker exits", exits},
+    PromiseInfo{Promise::none_overtaken, "OVERTAKEN", "it takes effect after a later message",
+                overtaken},
+    PromiseInfo{Promise::none_deaf, "DEAF", "the worker stays alive and takes no more messages",
+                deafness},
+};
+
+}  // namespace
+
+std::span<const PromiseInfo> every_promise() { return promises; }
+
+const PromiseInfo& info_of(Promise promise) {
+    return promises.at(static_cast<std::size_t>(promise));
+}
+
+std::string place_of(const Breach& breach, const Record& record) {
+    for (const auto& [place, effects] : record.effects_by_place) {
+        const std::uint32_t count = count_of(effects, breach.message);
+        if (breach.promise == (count == 0 ? Promise::none_lost : Promise::none_twice) && count != 1)
+            return place;
+    }
+    return {};
+}
+
+std::vector<Breach> judge(const Record& record, const Effects& expected) {
+    std::vector<Breach> breaches;
+    if (record.ending == Record::Ending::undecided) return breaches;
+    for (const PromiseInfo& check : promises)
+        for (const std::uint32_t message : check.violations({record, expected}))
+            breaches.push_back({.promise = check.promise,
+                                .message = message,
+                                .is_about_poison = record.poison != 0 && message == record.poison,
+                                .service = check.service ? check.service(record, message) : ""});
+    return breaches;
+}
+
+}  // namespace redeliver::tester

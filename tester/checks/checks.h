@@ -1,0 +1,63 @@
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "tester/history/record.h"
+
+namespace redeliver::tester {
+
+/// What is expected of workers under every fault.
+enum class Promise : std::uint8_t {
+    none_lost,
+    none_twice,
+    none_stuck,
+    none_taken,
+    all_at_work,
+    none_overtaken,
+    none_deaf
+};
+
+/// What a trial did, and how often each message was to take effect.
+struct History {
+    const Record& record;
+    const Effects& expected;
+};
+
+/// A row in the table of checks.
+struct PromiseInfo {
+    Promise promise;
+    /// What its violation is called: `TWICE`.
+    std::string_view breach;
+    /// What happens to the message or the worker: `it is processed again`.
+    std::string_view consequence;
+    /// The messages for which the promise is broken, or 0 if it is about a worker.
+    std::vector<std::uint32_t> (*violations)(const History& history);
+    /// The service in which that happened to a message. Empty if the history does not show that.
+    std::string (*service)(const Record& record, std::uint32_t message) = nullptr;
+};
+
+std::span<const PromiseInfo> every_promise();
+const PromiseInfo& info_of(Promise promise);
+
+struct Breach {
+    Promise promise = Promise::none_lost;
+    /// 0 where it is about no message.
+    std::uint32_t message = 0;
+    bool is_about_poison = false;
+    /// See `PromiseInfo::service`.
+    std::string service = {};
+    friend auto operator<=>(const Breach&, const Breach&) = default;
+};
+
+/// The place that shows a lost or repeated effect, if several are checked. Otherwise empty.
+std::string place_of(const Breach& breach, const Record& record);
+
+/// The violations of all promises, or none if the trial is undecided.
+std::vector<Breach> judge(const Record& record, const Effects& expected);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,69 @@
+#pragma once
+
+#include <compare>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "scenarios/json/bad_input.h"
+#include "tester/checks/checks.h"
+#include "tester/history/plan.h"
+
+namespace redeliver::tester {
+
+/// The violations that --accept allows, such as the duplicates of at-least-once delivery. A file
+/// has one on each line:
+///
+///     TWICE  killed before  XACK
+///     LOST   answer lost  XACK, then paused  POST /charges
+///     LOST   poison message
+///     TAKEN  no fault
+///
+/// A line also covers trials with further faults, so the last two cover every trial.
+class KnownBreaches {
+public:
+    KnownBreaches() = default;
+    /// Throws scenarios::BadInput.
+    KnownBreaches(std::string_view text, const std::string& file);
+    /// Adds one line, or throws the same.
+    void read(std::string_view line, const scenarios::Place& place);
+
+    bool has(const Breach& breach, const TrialPlan& plan) const;
+    /// Whether a line can accept this violation. Workers that end or go deaf without any fault
+    /// leave nothing to test.
+    static bool can_accept(const Breach& breach, const TrialPlan& plan);
+    void add(const Breach& breach, const TrialPlan& plan);
+    /// Whether the file has version 2 or later. An older file knows nothing of newer kinds of
+    /// fault, so they are not injected unless an option names them.
+    bool knows_new_kinds() const { return knows_new_kinds_; }
+    bool empty() const { return all_.empty(); }
+    std::size_t size() const { return all_.size(); }
+
+    /// The lines that match none of these violations.
+    std::vector<std::string> unmatched(const std::vector<std::pair<Breach, TrialPlan>>& seen) const;
+    /// The promises that no trial can break any more, because a line accepts them without a fault.
+    std::vector<Promise> given_up() const;
+    std::string text(bool covers_new_kinds = true) const;
+
+private:
+    struct Rule {
+        Promise promise = Promise::none_lost;
+        bool is_for_poison = false;
+        /// Each with the name of its step, whichever message that is about.
+        std::vector<std::pair<Fault, std::string>> faults = {};
+
+        bool matches(const Breach& breach, const TrialPlan& plan) const;
+        std::string text() const;
+        friend auto operator<=>(const Rule&, const Rule&) = default;
+    };
+
+    static Rule parse(std::string_view line, const scenarios::Place& place);
+
+    /// Each with the line that it comes from.
+    std::map<Rule, std::string> all_;
+    bool knows_new_kinds_ = false;
+};
+
+}  // namespace redeliver::tester

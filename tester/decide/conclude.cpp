@@ -1,0 +1,218 @@
+#include "tester/decide/conclude.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/decide/decider.h"
+#include "tester/messages/request_history.h"
+
+namespace redeliver::tester {
+namespace {
+
+class Concluder {
+public:
+    Concluder(const Snapshot& snapshot, const Calibration& calibration, Record& record)
+        : trial_(snapshot),
+          backlog_(snapshot.backlog.value()),
+          known_(calibration),
+          record_(record) {}
+
+    Conclusion conclude(Messages left) && {
+        const Memory& memory = trial_.memory;
+        record_.waited = memory.waited;
+        record_.waited_on_broker = memory.waited_on_servers;
+        record_.last_seen_in = memory.last_seen_in;
+        find_deaf_workers();
+        for (const auto& [number, each] : backlog_.messages)
+            if (each.role == Role::probe || each.role == Role::group_probe)
+                record_.effects.erase(number);
+
+        const Messages uncommitted = backlog_.groups.empty() ? Messages() : follow_logs();
+        const bool blames_workers = trial_.has_exits || !conclusion_.deaf.empty();
+        if (!trial_.has_clock && !uncommitted.empty() && !blames_workers) {
+            give_up(
+                fmt::format("a message was not processed within {} s: if it is retried later, "
+                            "shorten that delay for the test or raise --patience",
+                            trial_.plan.patience.count()));
+            return std::move(conclusion_);
+        }
+        if (!trial_.has_clock)
+            record_.waited = std::chrono::ceil<Milliseconds>(trial_.now - trial_.progress.moved);
+        left.insert(left.end(), uncommitted.begin(), uncommitted.end());
+        for (const std::uint32_t number : left) leave_unfinished(number);
+        if (!trial_.has_clock && !record_.left.empty() && !blames_workers) doubt_in_real_time();
+        find_stranded_records();
+        if (!record_.left.empty() && record_.ending == Record::Ending::settled)
+            record_.ending = Record::Ending::unfinished;
+        return std::move(conclusion_);
+    }
+
+private:
+    using Role = MessageState::Role;
+    using State = model::Item::State;
+
+    void give_up(std::string why) {
+        record_.ending = Record::Ending::undecided;
+        record_.why = std::move(why);
+    }
+
+    void find_deaf_workers() {
+        conclusion_.deaf = trial_.memory.deaf;
+        record_.is_deafness_hidden =
+            !conclusion_.deaf.empty() && trial_.memory.has_stopped_listeners;
+        if (!trial_.memory.has_given_up_on_members) return;
+        // If all are members, then none of them takes the messages.
+        const std::vector<const WorkerView*> outside = strangers(trial_, backlog_);
+        for (const WorkerView& worker : trial_.workers) {
+            if (!worker.is_served() || !worker.style.has_groups) continue;
+            if (outside.empty() || std::ranges::count(outside, &worker) > 0)
+                conclusion_.deaf.push_back(worker.index);
+            else
+                record_.is_deafness_hidden = true;
+        }
+    }
+
+    /// Returns the messages that are stuck in a log. One that is done needs no commit.
+    Messages follow_logs() {
+        bool has_deserted_group = false;
+        for (const auto& [server, groups] : backlog_.groups)
+            for (const auto& [name, has_members] : groups.subscribers) {
+                const bool is_new = !backlog_.first_groups.contains(name);
+                record_.has_new_group |= is_new && trial_.plan.has_fault;
+                has_deserted_group |= !is_new && !has_members;
+            }
+        const auto is_uncommitted = [&](const Location& location) {
+            return location.is_in_log && known_.is_unfinished(location);
+        };
+        Messages stuck;
+        for (const auto& [number, each] : backlog_.messages) {
+            if (each.is_missing) follow_missing(number, each);
+            if (std::ranges::none_of(each.locations, is_uncommitted)) continue;
+            // A worker may take another group at each start. What only a group without members has
+            // not committed is lost, because nobody will read it.
+            const bool is_skipped =
+                record_.has_new_group && has_deserted_group && each.holders.empty();
+            if (each.role == Role::poison ? !is_set_aside(each) : each.is_missing && !is_skipped)
+                stuck.push_back(number);
+        }
+        if (stuck.empty()) check_poison();
+        return stuck;
+    }
+
+    /// Whether it is in a topic that no worker reads, and that healthy messages do not reach. A
+    /// worker may also read its dead-letter topic, and then only the name tells that from a retry
+    /// topic.
+    bool is_set_aside(const MessageState& message) {
+        return std::ranges::any_of(message.locations, [&](const Location& location) {
+            if (known_.resting.contains(location.pattern)) return false;
+            if (location.state == State::untracked) return true;
+            if (!known_.is_named_for_failures(location)) return false;
+            conclusion_.taken_for_dead_letters.insert(location.place);
+            return true;
+        });
+    }
+
+    /// Finds out where a message without an effect has gone.
+    void follow_missing(std::uint32_t number, const MessageState& message) {
+        for (const Location& location : message.locations) {
+            if (known_.resting.contains(location.pattern)) continue;
+            const bool is_unread = location.state == State::untracked;
+            if (is_unread) record_.in_unread_topic.insert(number);
+            if (is_unread || (known_.is_named_for_failures(location) &&
+                              !record_.in_unread_topic.contains(number)))
+                record_.last_seen_in[number] = location.place;
+        }
+    }
+
+    /// The poison message must reach another topic, and must not keep the others waiting meanwhile.
+    void check_poison() {
+        const auto is_kept = [](const Location& each) { return each.state != State::settled; };
+        for (const auto& [number, each] : backlog_.messages) {
+            if (each.role != Role::poison) continue;
+            record_.is_poison_dropped = !each.has_effect && !trial_.faults.has_lost_data &&
+                                        std::ranges::none_of(each.locations, is_kept) &&
+                                        !is_set_aside(each);
+            // Messages that must keep their order have to wait, and so do all after a fault.
+            if (trial_.plan.is_baseline && !trial_.plan.is_ordered &&
+                trial_.count.first_effect > timing::longest_hold_up)
+                record_.held_up = *trial_.count.first_effect;
+        }
+    }
+
+    void leave_unfinished(std::uint32_t number) {
+        const MessageState& message = backlog_.messages.at(number);
+        for (const Location& location : message.locations) {
+            if (!known_.is_unfinished(location)) continue;
+            const bool is_aside = !location.is_tracked && known_.is_named_for_failures(location);
+            if (is_aside && message.has_effect)
+                conclusion_.taken_for_dead_letters.insert(location.pattern);
+            if (!is_aside || !record_.last_seen_in.contains(number))
+                record_.last_seen_in[number] = location.place;
+            if (is_aside) continue;
+            if (std::ranges::count(record_.left, number) == 0) record_.left.push_back(number);
+            for (const WorkerView& worker : trial_.workers)
+                if (worker.broker == location.server) record_.owed_to[number] = worker.service;
+        }
+    }
+
+    /// A worker may recover the message later, by a timer on the machine's clock.
+    void doubt_in_real_time() {
+        if (trial_.plan.entry.is_tracked) {
+            if (trial_.progress.has_onlooker)
+                give_up(
+                    "a worker keeps looking at a pending message and leaves it, however far the "
+                    "broker's clock advances: in real time, timers on the worker's own clock are "
+                    "not tested");
+            return;
+        }
+        const auto may_have_timers = [](const WorkerView& worker) {
+            return worker.is_served() && worker.activity.value().threads > 1 &&
+                   !worker.blocks_for_ever();
+        };
+        if (trial_.progress.has_background || std::ranges::any_of(trial_.workers, may_have_timers))
+            give_up(
+                fmt::format("a message stayed in '{}' for {} s: if the library recovers it "
+                            "later, shorten that timer for the test or raise --patience",
+                            masked(record_.last_seen_in.at(record_.left.front())),
+                            trial_.plan.patience.count()));
+    }
+
+    /// A job that is in no queue any more is stuck, and not lost, if the library has its record.
+    void find_stranded_records() {
+        if (!known_.has_baseline) return;
+        const auto is_record = [&](const Location& location) {
+            return !location.is_tracked && location.is_own && !location.expires &&
+                   backlog_.queues.contains(location.pattern) &&
+                   !known_.lasting_records.contains(location.pattern);
+        };
+        const auto has_failed = [&](const Location& location) {
+            return known_.is_named_for_failures(location);
+        };
+        for (const auto& [number, each] : backlog_.messages) {
+            const auto found = std::ranges::find_if(each.locations, is_record);
+            if (each.role != Role::expected || found == each.locations.end() || each.has_effect ||
+                std::ranges::count(record_.left, number) > 0 ||
+                std::ranges::any_of(each.locations, has_failed))
+                continue;
+            record_.left.push_back(number);
+            record_.last_seen_in[number] = found->place;
+        }
+    }
+
+    const Snapshot& trial_;
+    const Backlog& backlog_;
+    const Calibration& known_;
+    Record& record_;
+    Conclusion conclusion_;
+};
+
+}  // namespace
+
+Conclusion conclude(const Snapshot& snapshot, const Calibration& calibration, const Messages& left,
+                    Record& record) {
+    return Concluder(snapshot, calibration, record).conclude(left);
+}
+
+}  // namespace redeliver::tester

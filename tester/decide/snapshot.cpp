@@ -1,0 +1,27 @@
+#include "tester/decide/snapshot.h"
+
+namespace redeliver::tester {
+
+Milliseconds Progress::clock_time(Moment now, bool has_clock) const {
+    return has_clock ? skipped : skipped + std::chrono::floor<Milliseconds>(now - began);
+}
+
+Milliseconds ActiveFaults::Outage::left(const Progress& progress, Moment now) const {
+    // Workers that retry through another server without a pause would never let time be skipped.
+    constexpr std::size_t max_steps = 40;
+    if (progress.steps > steps + max_steps) return Milliseconds::zero();
+    return length - (progress.skipped - skipped) - std::chrono::floor<Milliseconds>(now - began);
+}
+
+void Memory::restart_waits(Recovery result) {
+    end_stretch(result);
+    group_wait.reset();
+}
+
+void Memory::end_stretch(Recovery result) {
+    if (stretch && stretch->earlier == Recovery::unknown)
+        recoveries.emplace_back(stretch->situation, result);
+    stretch.reset();
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,280 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/decide/calibration.h"
+#include "tester/decide/worker_state.h"
+#include "tester/process/activity.h"
+
+/// Everything that `decide` looks at, as a value.
+namespace redeliver::tester {
+
+/// When things last happened, and how much time has been skipped.
+struct Progress {
+    /// After so many `rounds`, workers are taken to retry without end.
+    static constexpr std::uint32_t max_rounds = 20;
+
+    Moment began = {};
+    /// When a worker last made progress, and when the last step was.
+    Moment moved = {};
+    Moment last_step = {};
+    std::size_t steps = 0;
+
+    Milliseconds skipped{0};
+    std::uint32_t jumps = 0;
+    /// The value of `moved` at the last jump of all clocks, and when that jump was.
+    Moment jumped_after = {};
+    Moment last_jump = {};
+    /// How often jumps have begun again after progress.
+    std::uint32_t rounds = 0;
+    std::uint32_t jumps_in_pause = 0;
+
+    // In real time, where only the servers' clocks jump.
+
+    /// Since a step last changed anything.
+    std::uint32_t idle_jumps = 0;
+    /// A worker has looked for abandoned messages since the last jump.
+    bool has_looked = false;
+    /// A worker has seen an unfinished message since then, and has left it.
+    bool has_onlooker = false;
+    /// Workers have sent anything but plain polls since the last progress.
+    bool has_background = false;
+
+    /// Whether time has been skipped since the last progress.
+    bool is_skipping() const { return jumped_after == moved; }
+    /// The time that counts for waits: what was skipped, or in real time all of it.
+    Milliseconds clock_time(Moment now, bool has_clock) const;
+};
+
+/// Faults that last until `decide` ends them.
+struct ActiveFaults {
+    struct Pause {
+        std::size_t worker = 0;
+        WorkerState::State state_before = WorkerState::State::working;
+    };
+    struct Outage {
+        std::size_t server = 0;
+        std::string server_name = {};
+        Milliseconds length{0};
+        Moment began = {};
+        /// The trial's progress at that moment.
+        Milliseconds skipped{0};
+        std::size_t steps = 0;
+        /// Workers that have ended, and start again afterwards.
+        std::vector<std::size_t> absent = {};
+
+        Milliseconds left(const Progress& progress, Moment now) const;
+    };
+    /// A step that is not executed while time passes.
+    struct HeldRequest {
+        ConnectionId connection{};
+        std::size_t worker = 0;
+        ClientId client{};
+        std::uint32_t message = 0;
+        /// On the scale of `Progress::clock_time`.
+        Milliseconds since{0};
+        /// Without a length, it is held until its message may have been committed.
+        std::optional<Milliseconds> length = {};
+    };
+
+    std::optional<Pause> pause = {};
+    std::optional<Outage> outage = {};
+    std::optional<HeldRequest> held = {};
+    bool has_had_outage = false;
+    bool has_lost_data = false;
+};
+
+/// What came of waiting thoroughly for a message to be recovered from a place.
+enum class Recovery : std::uint8_t { unknown, pending, futile, fruitful };
+
+/// What `decide` remembers from one call to the next.
+struct Memory {
+    enum class Awaited : std::uint8_t { recovery, effect, readers, probe };
+    /// A stretch of growing jumps, in which the trial waits for one thing.
+    struct Stretch {
+        Awaited awaited = Awaited::recovery;
+        std::string situation = {};
+        /// What other trials know about the situation, once this one has asked.
+        std::optional<Recovery> earlier = {};
+        /// How much time had been skipped when it began.
+        Milliseconds began{0};
+        /// How far the servers' clocks have gone beyond the workers', once that has been decided.
+        std::optional<Milliseconds> server_lead = {};
+        std::uint32_t nudges = 0;
+    };
+    /// The same with even jumps, for the timers in the members of consumer groups.
+    struct GroupWait {
+        std::string what = {};
+        /// On the scale of `Progress::clock_time`.
+        Milliseconds began{0};
+    };
+
+    std::optional<Stretch> stretch = {};
+    std::optional<GroupWait> group_wait = {};
+    /// The results of thorough waits, which the loop passes on to other trials.
+    std::vector<std::pair<std::string, Recovery>> recoveries = {};
+    Shortcuts shortcuts = {};
+
+    /// The value of `Progress::moved` when the messages had been waited for long enough.
+    Moment waited_until = {};
+    Moment next_lock_check = {};
+    /// When no server was last seen to work for a connection that has closed.
+    Moment without_orphans = {};
+    /// The service that must take the last probe, until it has or has had every chance.
+    std::optional<std::string> probed = {};
+    bool has_stopped_listeners = false;
+    bool has_given_up_on_members = false;
+    /// In real time, a message waits for a deadline on the servers' clocks.
+    bool needs_running_clock = false;
+
+    // Evidence for the record.
+    std::vector<std::size_t> deaf = {};
+    Milliseconds waited{0};
+    Milliseconds waited_on_servers{0};
+    std::map<std::uint32_t, std::string> last_seen_in = {};
+
+    /// All waits begin again. `result` counts if this trial was the first to wait thoroughly.
+    void restart_waits(Recovery result = Recovery::unknown);
+    void end_stretch(Recovery result = Recovery::unknown);
+};
+
+struct WorkerView : WorkerState {
+    /// The port by which its broker knows it.
+    std::uint16_t port = 0;
+    /// The first timeout of its `waiting` reads.
+    std::optional<Milliseconds> read_timeout = {};
+    /// It is a Go program, whose timers cannot be seen.
+    bool has_hidden_timers = false;
+    /// Only after `Fact::threads`.
+    std::optional<Activity> activity = {};
+
+    bool blocks_for_ever() const { return !waiting.empty() && !read_timeout; }
+};
+
+struct MessageState {
+    enum class Role : std::uint8_t {
+        expected,
+        poison,
+        left_out,
+        /// It shows whether a worker that does not ask for messages is deaf.
+        probe,
+        /// It shows whether a partition is held up after a fault.
+        group_probe,
+        /// It wakes workers that block for ever.
+        nudge
+    };
+
+    std::string key = {};
+    Role role = Role::expected;
+    bool has_effect = false;
+    /// It has been published, and a place that is checked lacks its effect.
+    bool is_missing = false;
+    /// No request has been about it.
+    bool is_ignored = false;
+    /// The live workers that have had it.
+    std::vector<std::size_t> holders = {};
+    std::vector<Location> locations = {};
+};
+
+/// What the servers that carry messages still owe.
+struct Backlog {
+    /// By their numbers from 1.
+    std::map<std::uint32_t, MessageState> messages = {};
+    /// By the position of the server.
+    std::map<std::size_t, model::ConsumerGroups> groups = {};
+    /// The groups that had subscribed when the trial began.
+    std::set<std::string> first_groups = {};
+    /// Records whose commit a worker has sent since it last fetched them.
+    std::set<std::string> offered = {};
+    /// The patterns of the places that carry messages to the workers.
+    std::set<std::string> queues = {};
+    /// The time until the last lock, lease or delay has expired.
+    Milliseconds latest_expiry{0};
+};
+
+struct Snapshot {
+    /// What does not change while the trial runs.
+    struct Plan {
+        std::chrono::seconds patience{0};
+        /// It publishes nothing, and only waits until the workers have started, or for `idle_for`.
+        bool is_start_up = false;
+        Milliseconds idle_for{0};
+        bool has_fault = false;
+        bool is_baseline = false;
+        bool is_fresh = false;
+        bool is_ordered = false;
+        bool has_poison = false;
+        /// The style of the server into which messages are published.
+        model::DeliveryStyle entry = {};
+    };
+    /// The first request of a worker that a real server has not answered yet.
+    struct Running {
+        ConnectionId connection{};
+        std::string server = {};
+        std::string request = {};
+        Moment asked_at = {};
+        /// Only after `Fact::lock`. The server may not know.
+        bool has_checked_lock = false;
+        std::optional<bool> waits_for_lock = {};
+    };
+    struct Sleep {
+        /// Every worker has done all that was due, and waits again.
+        bool are_all_asleep = false;
+        /// The time until the next timer of a worker or a server.
+        Milliseconds next_timer{0};
+    };
+    struct Count {
+        /// When `Fact::effects` began, if it is part of this snapshot.
+        std::optional<Moment> at = {};
+        Moment next = {};
+        /// A command has counted, and nothing has happened since.
+        bool is_reusable = false;
+        /// When the first message other than the poison took effect, on the scale of `clock_time`.
+        std::optional<Milliseconds> first_effect = {};
+    };
+
+    Moment now = {};
+    Plan plan = {};
+    Progress progress = {};
+    ActiveFaults faults = {};
+    Memory memory = {};
+    std::vector<WorkerView> workers = {};
+    /// Whether the workers' clocks can jump.
+    bool has_clock = true;
+    /// The shortest jumps and the longest horizon of all servers, or the user's horizon.
+    model::TimeLimits limits = {};
+    std::optional<std::chrono::seconds> chosen_horizon = {};
+
+    /// A process is starting, leaving or publishing, or a fault has yet to end by itself.
+    std::optional<std::string> busy_with = {};
+    std::optional<Running> running = {};
+    bool has_orphaned_requests = false;
+    bool has_exits = false;
+    bool has_fault_fired = false;
+    /// At start-up, while the workers have not shown where messages must go.
+    std::optional<std::string> why_cannot_publish = {};
+    bool measures_retry_delay = false;
+
+    /// Messages that wait for the end of an outage, for the first message to be finished, and for
+    /// all work to be done.
+    bool has_postponed = false;
+    bool has_second_round = false;
+    bool has_late_duplicate = false;
+
+    // These cost time, so they are filled in only when `decide` asks for them.
+    Count count = {};
+    std::optional<Backlog> backlog = {};
+    std::optional<Sleep> sleep = {};
+    bool has_checked_clock = false;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,189 @@
+#pragma once
+
+#include <chrono>
+
+namespace redeliver::tester {
+
+using Moment = std::chrono::steady_clock::time_point;
+/// Real time that has passed.
+using Elapsed = Moment::duration;
+using Milliseconds = std::chrono::milliseconds;
+
+/// Every duration that a trial waits for or skips, with its reason. A server's own limits and the
+/// lengths of its faults are with that server.
+namespace timing {
+
+using namespace std::chrono_literals;
+
+// The loop.
+
+/// How long a poll waits while workers are at work, and when they have been quiet for `lull`.
+inline constexpr Milliseconds busy_poll = 2ms;
+inline constexpr Milliseconds quiet_poll = 5ms;
+inline constexpr Milliseconds lull = 100ms;
+/// Between jumps. On a busy machine, looking at workers more often takes the processor from them.
+inline constexpr std::chrono::microseconds shortest_poll = 300us;
+/// While another trial waits thoroughly for all, because that one needs the processor.
+inline constexpr Milliseconds yielding_poll = 50ms;
+/// How often a thread that waits for other jobs shows progress and looks for an interruption.
+inline constexpr Milliseconds job_poll = 20ms;
+/// A trial that is running when --seconds have passed gets this long to end by itself.
+inline constexpr Milliseconds deadline_grace = 2s;
+/// Requests of one process that belong together arrive within this time.
+inline constexpr Milliseconds together = 2ms;
+/// A worker that has shown no request for this long no longer holds up the turns of others.
+inline constexpr Milliseconds longest_turn_wait = 300ms;
+/// A worker that never blocks, holds nothing and is silent for this long sleeps between polls.
+inline constexpr Milliseconds poll_sleep = 10ms;
+/// While redeliver itself does not run, it may be what keeps a worker silent. So one round of the
+/// loop counts for at most this much against heartbeats.
+inline constexpr Milliseconds longest_tick = 100ms;
+
+// Processes.
+
+/// The default of --start-timeout. A JVM needs much of it on a busy machine.
+inline constexpr std::chrono::seconds start_timeout = 60s;
+/// A worker that has repeated a request for this long since it connected is polling.
+inline constexpr Milliseconds start_polling = 300ms;
+/// A library that only subscribes has started when it has been connected and silent for this long.
+inline constexpr Milliseconds start_connected = 2s;
+inline constexpr Milliseconds start_silence = 1s;
+/// A producer has started after this silence. It may connect only when it has something to send.
+inline constexpr Milliseconds producer_silence = 100ms;
+inline constexpr Milliseconds unconnected_producer_silence = 1s;
+/// Workers that all block and have shown no place for messages will not show one later.
+inline constexpr Milliseconds start_blocked = 2s;
+/// From SIGTERM to SIGKILL, as with `docker stop`.
+inline constexpr Milliseconds termination_grace = 10s;
+/// The same beyond the work, for workers that have ignored SIGTERM before.
+inline constexpr Milliseconds short_termination_grace = 1s;
+/// A worker in a blocking read notices SIGTERM when the read ends, so reads are ended this often.
+inline constexpr Milliseconds termination_wake = 20ms;
+/// A connection that stays open for this long after SIGKILL belongs to a process beyond reach.
+inline constexpr Milliseconds disconnect = 2s;
+/// For a launcher to pass SIGTERM on to such a process.
+inline constexpr Milliseconds signal_relay = 500ms;
+/// A --publish command may wait for results, and workers' own timeouts run while they are held.
+inline constexpr Milliseconds publisher_hold = 1500ms;
+
+// Work that no request shows.
+
+/// The least time that work gets, however quick it was in the baseline.
+inline constexpr Milliseconds least_work = 250ms;
+/// The least time for work that comes just after its acknowledgement.
+inline constexpr Milliseconds late_work = 10ms;
+/// A worker that has blocked within this time is only between two reads.
+inline constexpr Milliseconds between_reads = 1s;
+/// The wait for a missing effect in the first trial, when nothing is known about the work. A
+/// library that has not read the message yet may poll slowly.
+inline constexpr Milliseconds first_effect = 10s;
+inline constexpr Milliseconds first_effect_if_unread = 30s;
+/// The least wait for a missing effect in a trial that confirms a finding.
+inline constexpr Milliseconds confirming_effect = 1s;
+/// In the first trial, a library gets this long to remove a finished message: if no trace of it is
+/// left, if it is still in a queue, and otherwise.
+inline constexpr Milliseconds clean_up_of_nothing = 250ms;
+inline constexpr Milliseconds clean_up_of_queue = 10s;
+inline constexpr Milliseconds clean_up_of_records = 1500ms;
+/// In real time, a worker that has seen an error gets this long to retry in memory.
+inline constexpr Milliseconds retry_in_memory = 10s;
+/// Effects are counted again after a quarter of the quiet time, within these bounds.
+inline constexpr Milliseconds least_recount = 20ms;
+inline constexpr Milliseconds most_recount = 500ms;
+/// With consumer groups, an --effects command runs this often while nothing happens.
+inline constexpr Milliseconds group_recount = 50ms;
+/// An --effects command that takes longer would disturb a trial if it ran after every step.
+inline constexpr Milliseconds slow_count = 200ms;
+/// The least time that such a command gets.
+inline constexpr std::chrono::seconds count_timeout = 30s;
+/// The idle stretch that shows which requests come from timers: its margin, and its limit.
+inline constexpr Milliseconds idle_watch_margin = 300ms;
+inline constexpr Milliseconds longest_idle_watch = 10s;
+/// A trial that leaves a message behind is slow, so a finding's repeats end early after this long.
+inline constexpr Milliseconds long_confirmation = 10s;
+
+// Faults.
+
+/// A restart of a server, and an outage that outlasts the retries of most clients.
+inline constexpr std::chrono::seconds short_outage = 3s;
+inline constexpr std::chrono::seconds long_outage = 60s;
+/// Jumps in an outage are short, because many clients give up after a number of attempts.
+inline constexpr Milliseconds least_outage_jump = 50ms;
+/// A request that runs for this long while a worker is held may wait for that worker's lock. Asking
+/// the server is slow, so it is asked only every `lock_check`.
+inline constexpr Milliseconds lock_suspicion = 50ms;
+inline constexpr Milliseconds lock_check = 250ms;
+/// A worker gets SIGCONT when the reply to its request is there, or after this long.
+inline constexpr Milliseconds resume_reply = 200ms;
+/// Outlasts the 5 s after which Kafka's clients commit by default.
+inline constexpr Milliseconds auto_commit = 7s;
+/// While a request is held, the others get this long in real time before the first jump.
+inline constexpr Milliseconds hold_reaction = 20ms;
+
+// Skipping time.
+
+/// Added to a threshold, an expiry or a measured time, to be safely past it.
+inline constexpr Milliseconds margin = 1s;
+/// The idle threshold that is assumed where no claim has shown one.
+inline constexpr Milliseconds assumed_threshold = 60s;
+/// A hold counts as past its threshold after this much more, because Redis rounds idle times.
+inline constexpr Milliseconds threshold_rounding = 2ms;
+/// Shorter jumps towards the horizon would make hours take minutes.
+inline constexpr Milliseconds least_jump = 250ms;
+/// A jump to a timer that is due already still moves the clock.
+inline constexpr Milliseconds least_timer = 1ms;
+/// A jump that passes a timer by more than this may fire a timeout that real time would not.
+inline constexpr Milliseconds overshoot = 500ms;
+/// Stands for "no timer", and bounds thresholds so that multiples of them do not overflow.
+inline constexpr Milliseconds far_future = 365 * 24h;
+/// Data that expires sooner is being renewed, and data that stays longer is meant to stay.
+inline constexpr Milliseconds renewed_expiry = 10min;
+inline constexpr Milliseconds lasting_expiry = 31 * 24h;
+/// No slice of a wait in the preloaded clock is this long, so its thread has stopped waiting.
+inline constexpr Milliseconds overdue_wait = 60ms;
+/// A worker that has not slept for this long is taken to spin: if it polls, and during an outage.
+inline constexpr Milliseconds polling_spin = 20ms;
+inline constexpr Milliseconds outage_spin = 250ms;
+/// A worker that spins without polling runs for this long between two jumps.
+inline constexpr Milliseconds spin_slice = 2ms;
+/// A member that only lacks the processor would miss its heartbeats, so it gets longer to sleep.
+inline constexpr Milliseconds member_sleep = 3s;
+inline constexpr Milliseconds spinning_member_sleep = 100ms;
+/// For one thread to hand a reply to another before timeouts fire, and how often that is checked.
+inline constexpr Milliseconds hand_over = 1s;
+inline constexpr std::chrono::microseconds hand_over_poll = 50us;
+
+// Workers in real time.
+
+/// The default of --patience with --publish. With default settings, a library's own timer takes a
+/// minute to notice a dead worker.
+inline constexpr std::chrono::seconds library_patience = 90s;
+/// A wait that has come to nothing before still covers a timer that fires every second.
+inline constexpr Milliseconds shortened_wait = 1s;
+/// The least interval that is assumed for a library's polls.
+inline constexpr Milliseconds library_poll = 1s;
+/// A probe must outlast a long back-off.
+inline constexpr Milliseconds probe = 60s;
+
+// Consumer groups.
+
+/// Jumps are as long as a usual heartbeat at first, when most retries come, and then longer.
+inline constexpr Milliseconds early_group_jump = 3s;
+inline constexpr Milliseconds late_group_jump = 10s;
+inline constexpr Milliseconds early_group_time = 30s;
+/// Near the end of a hold, so that a commit by timer shows soon after it is due.
+inline constexpr Milliseconds hold_jump = 2s;
+/// While a retry's delay is measured, so that 30 s do not show as 40 s, and for at most how long.
+inline constexpr Milliseconds measuring_jump = 1s;
+inline constexpr Milliseconds longest_measured_retry = 2min;
+/// Long enough for a commit by timer, and for a worker that has lost its partition to notice.
+inline constexpr Milliseconds commit = 15s;
+/// A commit that comes this long after the work is sent by a timer.
+inline constexpr Milliseconds commit_by_timer = 700ms;
+/// For a rebalance, after the session of a member that has gone unnoticed has ended.
+inline constexpr Milliseconds rebalance = 20s;
+/// A poison message may keep the messages behind it waiting for this long.
+inline constexpr Milliseconds longest_hold_up = 1min;
+
+}  // namespace timing
+}  // namespace redeliver::tester

@@ -1,0 +1,222 @@
+// Which places count as effects, when the user has not named one.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "tester/effects/effect_counter.h"
+#include "tester/messages/message_template.h"
+#include "tester/messages/message_tracker.h"
+#include "tester/messages/request_history.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+namespace {
+
+bool is_call(const EffectPlace& place) { return place.kind == EffectPlace::Kind::call; }
+
+std::string_view prefix_of(std::string_view name) {
+    return name.substr(0, name.find_first_of(":."));
+}
+
+/// A counter of attempts is meant to grow with every delivery.
+bool counts_attempts(const EffectPlace& place) {
+    const std::string& name = place.name;
+    for (const char* const word :
+         {"attempt", "tries", "retry", "retries", "deliveries", "begun", "started"})
+        for (auto at = name.find(word); at != std::string::npos; at = name.find(word, at + 1))
+            // A word must begin here: `entries` counts no tries.
+            if (at == 0 || name[at - 1] < 'a' || name[at - 1] > 'z') return !is_call(place);
+    return false;
+}
+
+std::string joined(const std::vector<EffectPlace>& places) {
+    std::string all;
+    for (const EffectPlace& place : places) all += (all.empty() ? "" : " and ") + text(place);
+    return all;
+}
+
+}  // namespace
+
+std::size_t EffectCounter::expected_in(const Tally& tally) const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        expected_, [&](std::uint32_t message) { return tally.effects.contains(message); }));
+}
+
+EffectCounter::Places EffectCounter::candidates(const Tallies& tallies, Names names) const {
+    Places places;
+    std::size_t most = 0;
+    for (const auto& [place, tally] : tallies) {
+        const bool is_queue = queues_.contains(masked(place.name));
+        if (setup_.effects_in ? place.name != *setup_.effects_in : tally.expires || is_queue)
+            continue;
+        if (expected_in(tally) > 0) places.push_back(place);
+        most = std::max(most, expected_in(tally));
+    }
+    // Each rule gives way if it would leave nothing.
+    const auto leave_out = [&](const auto& is_unlikely) {
+        if (!std::ranges::all_of(places, is_unlikely)) std::erase_if(places, is_unlikely);
+    };
+    leave_out([&](const EffectPlace& place) {
+        return !is_call(place) && expected_in(tallies.at(place)) < most;
+    });
+    if (names == Names::count) {
+        leave_out([](const EffectPlace& place) { return is_for_failures(place.name); });
+        leave_out(counts_attempts);
+    }
+    // A queue library keeps its own records beside its queue, under the same prefix.
+    leave_out([&](const EffectPlace& place) {
+        return setup_.publish && std::ranges::any_of(queues_, [&](const std::string& queue) {
+                   return prefix_of(queue) == prefix_of(masked(place.name));
+               });
+    });
+    return places;
+}
+
+bool EffectCounter::needs_single_messages() {
+    return expected_.size() > 1 && setup_.effects_in &&
+           calls_without_key().contains(*setup_.effects_in);
+}
+
+std::set<std::string> EffectCounter::calls_without_key() {
+    std::set<std::string> names;
+    for (model::Server* const server : servers_)
+        for (const model::Place& place : server->places()) {
+            if (place.kind != model::Place::Kind::calls) continue;
+            Tallies tallies;
+            counter_.count({place}, keys_, tallies);
+            if (tallies.empty()) names.insert(without_path_ids(place.name));
+        }
+    return names;
+}
+
+void EffectCounter::choose(Record& first) {
+    const Tallies tallies = tally_places();
+    if (!command_ && !pattern_) chosen_ = candidates(tallies);
+    if (!command_ && !pattern_)
+        for (const EffectPlace& place : candidates(tallies, Names::ignored))
+            if (std::ranges::count(chosen_, place) == 0) {
+                Watched& watched = watched_[place];
+                watched.has_all = expected_in(tallies.at(place)) == expected_.size();
+                for (const auto& [message, times] : tallies.at(place).effects)
+                    if (expected_.contains(message)) watched.most = std::max(watched.most, times);
+            }
+    for (const EffectPlace& place : chosen_) {
+        const Tally& tally = tallies.at(place);
+        if (chosen_.size() > 1 && expected_in(tally) < expected_.size()) optional_.insert(place);
+        // A counter may hold an amount or a time, and not a number of effects.
+        std::set<std::uint32_t> values;
+        for (const auto& [message, value] : tally.effects) values.insert(value);
+        if (place.kind == EffectPlace::Kind::counter && *values.rbegin() > 2)
+            units_[place] = values.size() == 1 ? *values.begin() : 0;
+    }
+    if (optional_.size() == chosen_.size()) optional_.clear();
+    if (!command_ && !pattern_) fill_in(tallies, chosen_, first);
+    if (std::ranges::none_of(expected_,
+                             [&](auto message) { return first.effects.contains(message); }))
+        refuse_missing_effects(tallies);
+    if (!setup_.effects_in) refuse_ambiguity(tallies);
+    is_chosen_ = true;
+    may_expire_ = std::ranges::any_of(
+        chosen_, [&](const EffectPlace& place) { return tallies.at(place).expires; });
+    if (MessageTemplate(setup_.message).is_ordered() && !shows_order_)
+        throw NotTestable(fmt::format(
+            "{{k}} in --message asks for the order of effects, but {} cannot show an order: name a "
+            "file, a stream or HTTP calls with --effects or --effects-in, or leave {{k}} out",
+            source()));
+    list_unchecked(tallies);
+}
+
+void EffectCounter::compare_watched(const Tallies& tallies, const Record& record) {
+    disputed_.clear();
+    for (const auto& [place, watched] : watched_) {
+        const Effects shown = tallies.contains(place) ? tallies.at(place).effects : Effects();
+        for (const std::uint32_t message : expected_)
+            if (shown.contains(message) ? shown.at(message) > watched.most
+                                        : watched.has_all && record.effects.contains(message))
+                disputed_.insert(place);
+    }
+}
+
+void EffectCounter::refuse_ambiguity(const Tallies& tallies) const {
+    // Work that always fails would look like work that is done.
+    if (!chosen_.empty() && is_for_failures(chosen_.front().name))
+        throw NotTestable(fmt::format(
+            "the messages show up only in {}, which looks like a place for failed messages: "
+            "describe a valid message with --message, say where its work shows with --effects, or "
+            "confirm this place with --effects-in '{}'",
+            text(chosen_.front()), chosen_.front().name));
+    if (chosen_.size() < 2) return;
+    const auto is_unclear = [&](const EffectPlace& place) {
+        const auto repeats = [](const auto& each) { return each.second > 1; };
+        // Two places of one kind are often an effect and a record of progress.
+        const bool has_twin =
+            !is_call(place) && std::ranges::count(chosen_, place.kind, &EffectPlace::kind) > 1;
+        return has_twin ||
+               (!units_.contains(place) && std::ranges::any_of(tallies.at(place).effects, repeats));
+    };
+    if (std::ranges::any_of(chosen_, is_unclear))
+        throw NotTestable(fmt::format(
+            "the messages show up in {}: choose the one that counts, as in --effects-in '{}'",
+            joined(chosen_), chosen_.back().name));
+}
+
+void EffectCounter::list_unchecked(const Tallies& tallies) {
+    Places others;
+    for (const auto& [place, tally] : tallies)
+        if (expected_in(tally) > 0 && !queues_.contains(masked(place.name)) &&
+            std::ranges::count(chosen_, place) == 0)
+            others.push_back(place);
+    if (!others.empty())
+        unchecked_.push_back(fmt::format("effects in {} (use --effects-in '{}')", joined(others),
+                                         others.front().name));
+    for (const std::string& name : calls_without_key())
+        if (name != setup_.effects_in)
+            unchecked_.push_back(fmt::format(
+                "effects of the calls '{0}', which name no message (use --effects-in '{0}')",
+                name));
+    if (setup_.postgres && !command_ && !setup_.is_producer)
+        unchecked_.emplace_back("effects in PostgreSQL (use --effects with a query)");
+}
+
+void EffectCounter::refuse_missing_effects(const Tallies& tallies) {
+    const std::string& key = keys_.at(*expected_.begin() - 1);
+    if (pattern_)
+        throw NotTestable(fmt::format(
+            "no effect was seen: no worker printed a line that matches '{}' and contains {}",
+            *setup_.effects_output, key));
+    if (command_) {
+        const std::string& errors = last_printed_.errors;
+        throw NotTestable(
+            fmt::format("no effect was seen: '{}' printed no line with {}{}", *setup_.effects, key,
+                        last_printed_.exit_code == 0
+                            ? ""
+                            : fmt::format(" (exit code {}: {})", last_printed_.exit_code,
+                                          errors.substr(0, errors.find_last_not_of('\n') + 1))));
+    }
+    std::string hint =
+        "say how the work shows, with --effects COMMAND or with --effects-output REGEX for a "
+        "worker that prints the key";
+    for (const std::string& name : calls_without_key())
+        hint = fmt::format("to count the calls that name no message, use --effects-in '{}'", name);
+    for (const auto& [place, tally] : tallies)
+        if (!queues_.contains(masked(place.name)))
+            hint = fmt::format("to count {}{}, use --effects-in '{}'", text(place),
+                               tally.expires ? ", which expire" : "", place.name);
+    if (setup_.postgres && !setup_.is_producer)
+        hint += fmt::format(
+            "; if the database remembers {} from a run with another --out, empty it", key);
+    throw NotTestable(fmt::format("no effect was seen: {} {}; {}",
+                                  setup_.effects_in
+                                      ? fmt::format("'{}' does not show", *setup_.effects_in)
+                                      : "no lasting data in the broker and no HTTP call shows",
+                                  key, hint));
+}
+
+std::string EffectCounter::source() const {
+    if (command_) return fmt::format("'{}'", *setup_.effects);
+    if (pattern_) return fmt::format("output that matches '{}'", *setup_.effects_output);
+    return joined(chosen_);
+}
+
+}  // namespace redeliver::tester

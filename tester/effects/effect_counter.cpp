@@ -1,0 +1,182 @@
+#include "tester/effects/effect_counter.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/durations.h"
+#include "tester/messages/decoding.h"
+#include "tester/messages/request_history.h"
+#include "tester/messages/statements.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+namespace {
+
+std::regex compile_pattern(const std::string& pattern) {
+    auto syntax = std::regex::ECMAScript;
+#ifdef __GLIBCXX__
+    // Without backtracking, no pattern can hang the run or overflow the stack.
+    syntax |= std::regex_constants::__polynomial;
+#endif
+    try {
+        return std::regex(pattern, syntax);
+    } catch (const std::regex_error& error) {
+        throw NotTestable(fmt::format(
+            "--effects-output: found '{}', expected a regular expression such as '^charged ' ({})",
+            pattern, error.what()));
+    }
+}
+
+std::vector<std::string> lines_of(std::string_view text) {
+    std::vector<std::string> lines;
+    while (!text.empty()) {
+        const auto end = std::min(text.find('\n'), text.size());
+        lines.emplace_back(text.substr(0, end));
+        text.remove_prefix(std::min(end + 1, text.size()));
+    }
+    return lines;
+}
+
+}  // namespace
+
+EffectCounter::EffectCounter(Setup setup, std::optional<ShellCommand> command,
+                             std::vector<model::Server*> servers)
+    : setup_(std::move(setup)), command_(std::move(command)), servers_(std::move(servers)) {
+    if (setup_.effects_output) pattern_ = compile_pattern(*setup_.effects_output);
+    if (setup_.effects_in) setup_.effects_in = without_path_ids(*setup_.effects_in);
+}
+
+std::string EffectCounter::existing_effects(const std::function<void()>& attend) {
+    if (!command_) return {};
+    Record ignored;
+    count(ignored, attend);
+    constexpr int not_found = 127;
+    if (is_query(*setup_.effects) && last_printed_.exit_code != 0)
+        throw NotTestable(
+            last_printed_.exit_code == not_found
+                ? "--effects: a query needs psql, which is in Debian's package postgresql-client"
+                : "--effects: " + last_printed_.errors.substr(0, last_printed_.errors.find('\n')));
+    for (std::string& line : lines_of(last_printed_.text)) old_lines_.insert(std::move(line));
+    return last_printed_.text;
+}
+
+void EffectCounter::copy_choice(const EffectCounter& other) {
+    std::vector<model::Server*> own = std::move(servers_);
+    *this = other;
+    servers_ = std::move(own);
+}
+
+void EffectCounter::next_trial() {
+    keys_.clear();
+    expected_.clear();
+    output_lines_.clear();
+    expired_.clear();
+    disputed_.clear();
+}
+
+void EffectCounter::add_message(std::string key, bool is_expected) {
+    keys_.push_back(std::move(key));
+    if (is_expected) expected_.insert(static_cast<std::uint32_t>(keys_.size()));
+}
+
+void EffectCounter::add_output_line(std::string_view line) {
+    constexpr std::size_t max_lines = 100'000;
+    constexpr std::size_t longest_searched = 4096;
+    if (output_lines_.size() > max_lines)
+        throw NotTestable(fmt::format(
+            "--effects-output matched more than {} lines in one trial, which is the limit",
+            max_lines));
+    const std::string plain = without_colours(line);
+    if (tally_lines({plain}, keys_).effects.empty()) return;
+    const std::string searched = plain.substr(0, longest_searched);
+    std::smatch match;
+    if (!std::regex_search(searched, match, *pattern_)) return;
+    // A group that holds a key says which of several keys in the line is meant.
+    for (std::size_t group = 1; group < match.size(); ++group)
+        if (!tally_lines({match.str(group)}, keys_).effects.empty())
+            return output_lines_.push_back(match.str(group));
+    output_lines_.push_back(plain);
+}
+
+std::string EffectCounter::count(Record& record, const std::function<void()>& attend) {
+    if (!command_ && !pattern_) {
+        const Tallies tallies = tally_places();
+        fill_in(tallies, is_chosen_ ? chosen_ : candidates(tallies), record);
+        compare_watched(tallies, record);
+        return {};
+    }
+    if (command_) {
+        const auto start = std::chrono::steady_clock::now();
+        last_printed_ =
+            run_shell(*command_, std::max(setup_.patience, timing::count_timeout), attend);
+        is_slow_ = std::chrono::steady_clock::now() - start > timing::slow_count;
+    }
+    Tally tally = tally_lines(command_ ? new_lines() : output_lines_, keys_);
+    record.effects = std::move(tally.effects);
+    record.order = std::move(*tally.order);
+    // Commands such as grep also fail, silently, when there is nothing to print.
+    if (!is_chosen_ || last_printed_.exit_code == 0 || last_printed_.errors.empty()) return {};
+    return "the --effects command failed: " + lines_of(last_printed_.errors).front();
+}
+
+/// A table may have many old rows. Lines that were there before the first trial name no new key.
+std::vector<std::string> EffectCounter::new_lines() const {
+    std::vector<std::string> lines = lines_of(last_printed_.text);
+    std::erase_if(lines, [&](const std::string& line) { return old_lines_.contains(line); });
+    return lines;
+}
+
+Tallies EffectCounter::tally_places() {
+    Tallies tallies;
+    for (model::Server* const server : servers_) {
+        const std::vector<model::Place>& places = server->places();
+        counter_.count(places, keys_, tallies);
+        if (expected_.size() != 1 || !setup_.effects_in) continue;
+        // With a single message, calls that show no key can only be about that message.
+        for (const model::Place& place : places) {
+            const EffectPlace name = {EffectPlace::Kind::call, without_path_ids(place.name)};
+            if (place.kind == model::Place::Kind::calls && name.name == setup_.effects_in &&
+                !tallies.contains(name))
+                tallies[name].effects[*expected_.begin()] =
+                    static_cast<std::uint32_t>(place.items.size());
+        }
+    }
+    for (const auto& [place, effects] : expired_)
+        for (const auto& [message, times] : effects) tallies[place].effects[message] += times;
+    return tallies;
+}
+
+void EffectCounter::keep_expiring(const std::function<void()>& skip) {
+    if (!setup_.effects_in || !may_expire_) return skip();
+    const Tallies before = tally_places();
+    skip();
+    Tallies after = tally_places();
+    for (const auto& [place, tally] : before)
+        for (const auto& [message, times] : tally.effects)
+            if (const std::uint32_t now = after[place].effects[message];
+                tally.expires && now < times)
+                expired_[place][message] += times - now;
+}
+
+void EffectCounter::fill_in(const Tallies& tallies, const Places& places, Record& record) {
+    record.effects.clear();
+    record.effects_by_place.clear();
+    record.order.clear();
+    shows_order_ = false;
+    for (const EffectPlace& place : places) {
+        Tally tally = tallies.contains(place) ? tallies.at(place) : Tally();
+        if (const auto unit = units_.find(place); unit != units_.end())
+            for (auto& [message, times] : tally.effects)
+                times = unit->second == 0 ? 1 : std::max(times / unit->second, 1U);
+        for (const auto& [message, times] : tally.effects)
+            record.effects[message] = std::max(record.effects[message], times);
+        if (optional_.contains(place))
+            for (const std::uint32_t message : expected_) tally.effects.emplace(message, 1);
+        if (places.size() > 1) record.effects_by_place[text(place)] = tally.effects;
+        if (tally.order && !std::exchange(shows_order_, true)) record.order = *tally.order;
+    }
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,117 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <regex>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_set>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/effects/effects.h"
+#include "tester/process/shell_command.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester {
+
+/// Counts how often each message took effect: in the output of a command or of the workers, or in
+/// the places of their servers.
+class EffectCounter {
+public:
+    /// `command` is the one for --effects. Throws NotTestable for a malformed --effects-output.
+    EffectCounter(Setup setup, std::optional<ShellCommand> command,
+                  std::vector<model::Server*> servers);
+
+    /// What the command prints before any trial. Throws NotTestable if a query fails.
+    std::string existing_effects(const std::function<void()>& attend);
+
+    void next_trial();
+    /// Adds the next message of the trial. One that is not `expected`, like poison, has no effect.
+    void add_message(std::string key, bool is_expected);
+    void add_output_line(std::string_view line);
+    /// Marks a place that carries messages to the workers, by its `Location::pattern`.
+    void add_queue(const std::string& pattern) { queues_.insert(pattern); }
+    const std::set<std::string>& queues() const { return queues_; }
+
+    /// Fills in the record's effects and their order. `attend` is called while a command runs.
+    /// Returns why the count cannot be trusted, or nothing.
+    std::string count(Record& record, const std::function<void()>& attend);
+    /// Whether counting after every step would disturb the trial.
+    bool is_slow() const { return is_slow_; }
+    bool runs_a_command() const { return command_.has_value(); }
+    /// Calls `skip`, and keeps counting the effects that expire meanwhile.
+    void keep_expiring(const std::function<void()>& skip);
+
+    /// Whether --effects-in names calls in which no key can be seen. They can be counted only in
+    /// trials with a single message.
+    bool needs_single_messages();
+    /// Decides after the first trial which places are checked. Throws NotTestable if there is none,
+    /// or if the user must choose.
+    void choose(Record& first);
+
+    /// Takes over what another counter for the same workers has chosen and learnt.
+    void copy_choice(const EffectCounter& other);
+
+    /// Where effects are counted: `the stream 'done'`.
+    std::string source() const;
+    /// Sentences about places that may show effects and are not checked.
+    const std::vector<std::string>& unchecked() const { return unchecked_; }
+    /// Places that were left out because of their name, and that showed a duplicate or a loss at
+    /// the last count.
+    const std::set<EffectPlace>& disputed() const { return disputed_; }
+    const std::vector<EffectPlace>& chosen() const { return chosen_; }
+
+private:
+    using Places = std::vector<EffectPlace>;
+    enum class Names : std::uint8_t { count, ignored };
+    /// What the first trial showed in a place that was left out only because of its name.
+    struct Watched {
+        std::uint32_t most = 0;
+        bool has_all = false;
+    };
+
+    std::vector<std::string> new_lines() const;
+    Tallies tally_places();
+    Places candidates(const Tallies& tallies, Names names = Names::count) const;
+    void compare_watched(const Tallies& tallies, const Record& record);
+    std::size_t expected_in(const Tally& tally) const;
+    void fill_in(const Tallies& tallies, const Places& places, Record& record);
+    void refuse_ambiguity(const Tallies& tallies) const;
+    void list_unchecked(const Tallies& tallies);
+    std::set<std::string> calls_without_key();
+    [[noreturn]] void refuse_missing_effects(const Tallies& tallies);
+
+    Setup setup_;
+    std::optional<ShellCommand> command_;
+    std::optional<std::regex> pattern_;
+    std::vector<model::Server*> servers_;
+    PlaceCounter counter_;
+    std::set<std::string> queues_;
+
+    std::vector<std::string> keys_;
+    std::set<std::uint32_t> expected_;
+    std::vector<std::string> output_lines_;
+    std::map<EffectPlace, Effects> expired_;
+
+    bool is_chosen_ = false;
+    Places chosen_;
+    /// Chosen places that only some messages reach. They can show only duplicates.
+    std::set<EffectPlace> optional_;
+    /// What one effect adds to a counter, or 0 if its value is not a count.
+    std::map<EffectPlace, std::uint32_t> units_;
+    std::map<EffectPlace, Watched> watched_;
+    std::set<EffectPlace> disputed_;
+    std::vector<std::string> unchecked_;
+    bool shows_order_ = true;
+    bool may_expire_ = true;
+    bool is_slow_ = false;
+    Printed last_printed_;
+    std::unordered_set<std::string> old_lines_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/protocol.h"
+#include "tester/history/record.h"
+
+namespace redeliver::tester {
+
+/// What one place shows of the messages of a trial.
+struct Tally {
+    Effects effects = {};
+    /// Nothing if the place does not show an order, like a counter or a set.
+    std::optional<EffectOrder> order = {};
+    bool expires = false;
+};
+
+/// Counts the lines that mention each key.
+Tally tally_lines(const std::vector<std::string>& lines, const std::vector<std::string>& keys);
+
+/// A place where workers leave a trace of each message.
+struct EffectPlace {
+    enum class Kind : std::uint8_t { call, stream, topic, queue, list, counter, member };
+    Kind kind = Kind::stream;
+    /// `POST /charges`, `done`, `paid:{}`
+    std::string name;
+    friend auto operator<=>(const EffectPlace&, const EffectPlace&) = default;
+};
+
+/// `the stream 'done'`
+std::string text(const EffectPlace& place);
+
+using Tallies = std::map<EffectPlace, Tally>;
+
+/// Counts effects in the places of the servers, again and again.
+class PlaceCounter {
+public:
+    /// Adds every place that mentions a key to `tallies`.
+    void count(const std::vector<model::Place>& places, const std::vector<std::string>& keys,
+               Tallies& tallies);
+
+private:
+    /// Workers push to either end of a list, and only its growth shows which.
+    struct ListGrowth {
+        std::optional<bool> is_newest_first = {};
+        EffectOrder items = {};
+    };
+
+    std::optional<EffectOrder> order_of_list(const std::string& name, EffectOrder items);
+
+    std::map<std::string, ListGrowth> lists_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,153 @@
+#include "tester/history/fault.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include "model/kafka/wire/faults.h"
+#include "model/rabbitmq/wire/faults.h"
+#include "model/redis/wire/faults.h"
+#include "model/sqs/wire/faults.h"
+#include "tester/durations.h"
+#include "tester/servers/http_stub.h"
+
+namespace redeliver::tester {
+namespace {
+
+using model::FaultControls;
+using Site = WorkerFault::Site;
+using IfExecuted = WorkerFault::IfExecuted;
+
+constexpr std::array general_table = {
+    WorkerFault{.name = Fault::killed_before.name,
+                .sentence = "its worker is killed before {}",
+                .before = [](FaultControls& controls) { controls.kill(); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::needs_undo},
+    WorkerFault{.name = Fault::killed_after.name,
+                .sentence = "its worker is killed after {}, before it gets the reply",
+                .after = [](FaultControls& controls) { controls.kill(); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::fires},
+    WorkerFault{.name = Fault::request_lost.name,
+                .sentence = "the connection breaks before {} arrives",
+                .before = [](FaultControls& controls) { controls.cut(); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::needs_undo},
+    WorkerFault{.name = Fault::answer_lost.name,
+                .sentence = "the connection breaks after {} is executed, and the reply is lost",
+                .after = [](FaultControls& controls) { controls.cut(); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::fires},
+    WorkerFault{.name = Fault::paused.name,
+                .sentence = "its worker is paused at {} while others may take over",
+                .before = [](FaultControls& controls) { controls.pause(); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::fires},
+    WorkerFault{.name = Fault::terminated.name,
+                .sentence = "its worker gets SIGTERM at {}",
+                .before =
+                    [](FaultControls& controls) {
+                        controls.terminate();
+                        controls.execute();
+                    },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::fires},
+    WorkerFault{.name = Fault::renamed.name,
+                .sentence = "its worker is killed before {} and restarts under another name",
+                .before = [](FaultControls& controls) { controls.kill_and_rename(); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::needs_undo},
+    WorkerFault{.name = Fault::short_outage.name,
+                .sentence = "the server is down for 3 s {}",
+                .before = [](FaultControls& controls) { controls.take_down(timing::short_outage); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::fires},
+    WorkerFault{.name = Fault::long_outage.name,
+                .sentence = "the server is down for a minute {}",
+                .before = [](FaultControls& controls) { controls.take_down(timing::long_outage); },
+                .site = Site::any_step,
+                .if_executed = IfExecuted::fires},
+    WorkerFault{.name = Fault::published_twice.name,
+                .sentence = "it is published a second time {}",
+                .site = Site::none},
+    WorkerFault{.name = Fault::empty_restart.name,
+                .sentence = "the broker restarts without its data {}",
+                .site = Site::none,
+                .is_default = false},
+};
+
+/// The first row of each name. The servers' faults come before the outages.
+const std::vector<const WorkerFault*>& built_in_rows() {
+    static const std::vector<const WorkerFault*> rows = [] {
+        using Table = std::span<const WorkerFault>;
+        const Table::iterator outages =
+            std::ranges::find(general_faults(), Fault::short_outage.name, &WorkerFault::name);
+        std::vector<const WorkerFault*> first;
+        for (const Table table :
+             {Table(general_faults().begin(), outages), Table(model::redis::wire::faults::table),
+              http_stub_faults(), Table(model::kafka::wire::faults::table),
+              Table(model::rabbitmq::wire::faults::table), Table(model::sqs::wire::faults::table),
+              Table(outages, general_faults().end())})
+            for (const WorkerFault& row : table)
+                if (std::ranges::count(first, row.name, &WorkerFault::name) == 0)
+                    first.push_back(&row);
+        return first;
+    }();
+    return rows;
+}
+
+}  // namespace
+
+std::strong_ordering operator<=>(Fault one, Fault other) {
+    const auto place = [](Fault fault) {
+        return std::pair(std::ranges::find(every_fault(), fault), fault.name);
+    };
+    return place(one) <=> place(other);
+}
+
+std::span<const WorkerFault> general_faults() { return general_table; }
+
+const WorkerFault* general_row(Fault fault) {
+    const auto* const row = std::ranges::find(general_table, fault.name, &WorkerFault::name);
+    return row == general_table.end() ? nullptr : row;
+}
+
+const std::vector<Fault>& every_fault() {
+    static const std::vector<Fault> faults = [] {
+        std::vector<Fault> all;
+        for (const WorkerFault* const row : built_in_rows()) all.push_back({row->name});
+        return all;
+    }();
+    return faults;
+}
+
+std::string_view usual_sentence(Fault fault) {
+    const auto row = std::ranges::find(built_in_rows(), fault.name, &WorkerFault::name);
+    return row == built_in_rows().end() ? "a fault is planned for {}" : (*row)->sentence;
+}
+
+std::vector<Fault> faults_named(std::string_view name) {
+    if (name == "outage") return {Fault::short_outage, Fault::long_outage};
+    std::string words(name);
+    std::ranges::replace(words, '-', ' ');
+    const auto found = std::ranges::find(every_fault(), words, &Fault::name);
+    return found == every_fault().end() ? std::vector<Fault>() : std::vector{*found};
+}
+
+std::vector<std::string_view> fault_names() {
+    std::vector<std::string_view> names;
+    for (const Fault fault : every_fault()) {
+        if (fault == Fault::short_outage) names.emplace_back("outage");
+        names.push_back(fault.name);
+    }
+    return names;
+}
+
+bool is_new_kind(Fault fault) {
+    return fault == Fault::short_outage || fault == Fault::long_outage ||
+           fault == Fault::published_twice || fault == Fault::empty_restart;
+}
+
+}  // namespace redeliver::tester

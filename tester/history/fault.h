@@ -1,0 +1,57 @@
+#pragma once
+
+#include <compare>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "model/worker_fault.h"
+
+namespace redeliver::tester {
+
+using model::WorkerFault;
+
+/// A kind of fault. What it does at a step is in the row with its name: in `general_faults`, or in
+/// the table of a server.
+struct Fault {
+    std::string_view name;
+
+    static const Fault killed_before, killed_after, request_lost, answer_lost, paused, terminated,
+        renamed, short_outage, long_outage, published_twice, empty_restart;
+
+    friend bool operator==(Fault, Fault) = default;
+    /// In the order of `every_fault`, and then by name.
+    friend std::strong_ordering operator<=>(Fault one, Fault other);
+};
+
+inline constexpr Fault Fault::killed_before{"killed before"};
+inline constexpr Fault Fault::killed_after{"killed after"};
+inline constexpr Fault Fault::request_lost{"request lost"};
+inline constexpr Fault Fault::answer_lost{"answer lost"};
+inline constexpr Fault Fault::paused{"paused"};
+inline constexpr Fault Fault::terminated{"terminated"};
+inline constexpr Fault Fault::renamed{"renamed"};
+inline constexpr Fault Fault::short_outage{"short outage"};
+inline constexpr Fault Fault::long_outage{"long outage"};
+inline constexpr Fault Fault::published_twice{"published twice"};
+inline constexpr Fault Fault::empty_restart{"empty restart"};
+
+/// Those that need no help from a server.
+std::span<const WorkerFault> general_faults();
+/// Null for the fault of a server.
+const WorkerFault* general_row(Fault fault);
+/// Those and the faults of the built-in servers, in the order in which tables show them.
+const std::vector<Fault>& every_fault();
+/// The first sentence in those tables, for a fault that never fired and so has no server.
+std::string_view usual_sentence(Fault fault);
+
+/// Hyphens may stand for blanks, and `outage` for both of its lengths. Empty for an unknown name.
+std::vector<Fault> faults_named(std::string_view name);
+/// What `faults_named` knows.
+std::vector<std::string_view> fault_names();
+/// Whether it came after the release of commit 41af4f6, whose files must not get it unasked. These
+/// are also the ones that can be planned for a moment that is no request.
+bool is_new_kind(Fault fault);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <chrono>
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tester/history/fault.h"
+
+/// `redeliver test`: trials of worker processes that somebody else wrote, in any language.
+namespace redeliver::tester {
+
+/// A step of the protocol: the n-th time that this command concerns this message, whoever sends it.
+/// Two trials of the same workers have the same steps, while who gets which message may differ.
+struct Step {
+    std::string command;           ///< In capitals: `XACK`.
+    std::uint32_t message = 0;     ///< From 1, in the order of their publishing; 0 at the start.
+    std::uint32_t occurrence = 1;  ///< From 1.
+    /// The request names no message, so it is a step only in a trial with a single message.
+    bool is_inferred = false;
+    /// The service whose worker sends it. The only service of a topology needs no name.
+    std::string service = {};
+
+    /// `XACK`, or `XACK in billing`.
+    std::string name() const;
+    friend auto operator<=>(const Step&, const Step&) = default;
+};
+
+/// Faults can also be planned for two moments that are no request. `idle` is before the first
+/// message is published, or with a message, after all work is done. `publish` is when the message
+/// is published.
+inline constexpr std::string_view idle_step = "idle";
+inline constexpr std::string_view publish_step = "publish";
+/// `idle (PostgreSQL)`: the same for an outage of a server that is not the broker.
+std::string idle_step_of(std::string_view server);
+bool is_request(const Step& step);
+
+struct PlannedFault {
+    Step at;
+    Fault fault = Fault::killed_before;
+    /// Names that released versions gave the step. An --accept file may still use them.
+    std::vector<std::string> former_names = {};
+    friend auto operator<=>(const PlannedFault&, const PlannedFault&) = default;
+};
+
+/// Whether a trial may have processes that have been through others.
+enum class Processes : std::uint8_t { kept, fresh };
+
+/// The broker's clock stands still while anybody works, unless the question is whether the work
+/// takes too long.
+enum class Clock : std::uint8_t { stands, runs };
+
+struct TrialPlan {
+    std::optional<PlannedFault> fault = {};
+    /// Others that strike as well, each when its step comes.
+    std::vector<PlannedFault> then = {};
+    Processes processes = Processes::kept;
+    Clock clock = Clock::stands;
+    /// Only the first so many, or 0 for all.
+    std::uint32_t messages = 0;
+    std::uint32_t workers = 0;
+    /// Publishes only one message, and no poison.
+    bool is_single = false;
+    /// Publishes nothing, and watches the workers for this long.
+    std::chrono::milliseconds idle_for{0};
+    friend bool operator==(const TrialPlan&, const TrialPlan&) = default;
+};
+
+/// Whether the plan asks for a single message, or has a fault that needs one.
+bool has_single_message(const TrialPlan& plan);
+
+/// Whether a fault is planned for a request of the start-up.
+bool strikes_at_start(const TrialPlan& plan);
+/// All that strike, in the order in which they are told.
+std::vector<PlannedFault> faults_of(const TrialPlan& plan);
+/// The same trial with these instead.
+TrialPlan with_faults(TrialPlan plan, const std::vector<PlannedFault>& faults);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,25 @@
+#include "tester/history/record.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+
+const WorkerFault* StepTraits::row_of(Fault fault) const {
+    if (const WorkerFault* const row = general_row(fault))
+        return row->site == WorkerFault::Site::any_step ? row : nullptr;
+    const auto found = std::ranges::find(server_faults, fault.name, &WorkerFault::name);
+    return found == server_faults.end() ? nullptr : *found;
+}
+
+std::string time_text(std::chrono::milliseconds time) {
+    using namespace std::chrono;
+    if (time < 10s) return fmt::format("{:.2g} s", duration<double>(time).count());
+    if (time < 2min) return fmt::format("{} s", round<seconds>(time).count());
+    if (time < 2h) return fmt::format("{} minutes", floor<minutes>(time).count());
+    if (time < 48h) return fmt::format("{} hours", floor<hours>(time).count());
+    return fmt::format("{} days", floor<days>(time).count());
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,201 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/table.h"
+#include "tester/history/plan.h"
+#include "tester/process/worker_log.h"
+
+namespace redeliver::tester {
+
+/// How often each message took effect, by its number from 1.
+using Effects = std::map<std::uint32_t, std::uint32_t>;
+
+/// Messages in the order in which they took effect, once for each time.
+using EffectOrder = std::vector<std::uint32_t>;
+
+/// One line of a trial's timeline.
+struct Event {
+    enum class Kind : std::uint8_t {
+        published,
+        delivered,
+        claimed,
+        acknowledged,
+        asked,  ///< any other step
+        took_effect,
+        crashed,  ///< killed by a fault
+        paused,
+        resumed,
+        cut,  ///< a fault broke a connection
+        ended,
+        started,
+        time_passed,
+        other_fault,
+        server_back,  ///< an outage is over
+        stopped,      ///< by redeliver, and not as a fault
+        deaf
+    };
+    Kind kind = Kind::asked;
+    /// Since the start of the trial, including the time that was skipped.
+    std::chrono::microseconds at{0};
+    std::string who = {};       ///< `worker-1`, `producer`, or empty.
+    std::uint32_t message = 0;  ///< 0 for none.
+    std::string what = {};      ///< The name of the step, or what happened.
+    /// For a delivery: the broker's delivery count, if it has one, and the previous owner.
+    std::uint32_t deliveries = 0;
+    std::string from = {};
+    /// The service of that worker.
+    std::string service = {};
+
+    // The rest is only for the page of the trial.
+    std::optional<Fault> fault = {};
+    /// From the row of that fault.
+    std::string_view sentence = {};
+    /// The server that got the request, or that an outage is about: `Redis`.
+    std::string server = {};
+    /// The request with its arguments, and the server's reply.
+    std::string request = {};
+    std::string reply = {};
+    /// The broker's data after the event. Null if it has not changed, or was not recorded.
+    std::shared_ptr<const std::vector<model::Table>> tables = {};
+    /// How far the broker's clock has gone since the start of the trial.
+    std::chrono::microseconds broker_time{0};
+};
+
+/// A line that a worker printed during a trial.
+struct OutputLine {
+    /// When redeliver read it, on the same scale as `Event::at`.
+    std::chrono::microseconds at{0};
+    std::string who = {};
+    std::string text = {};
+};
+
+/// A worker that exited although no fault told it to.
+struct EndedWorker {
+    std::string name;
+    std::string how;  ///< `exit code 1`
+    std::shared_ptr<const WorkerLog> log = {};
+};
+
+/// A worker that is alive and takes no messages.
+struct DeafWorker {
+    std::string name;
+    std::shared_ptr<const WorkerLog> log = {};
+};
+
+/// A message that was claimed from a worker that was still processing it.
+struct TakenMessage {
+    std::uint32_t message = 0;
+    std::string from;
+    std::string by;
+};
+
+/// What a trial showed about one of its steps. It decides which faults can be injected there.
+struct StepTraits {
+    /// Only its result showed that it is a step.
+    bool is_late = false;
+    /// The broker can take it back, so a fault can be injected before it even if it is late.
+    bool can_undo = false;
+    /// It gave the message to the worker.
+    bool is_fetch = false;
+    bool is_for_broker = true;
+    bool changes_broker = false;
+    /// A timer or a race between workers caused it, so another trial may not have it.
+    bool is_incidental = false;
+    /// The faults that it can have from the tables of its server and of its worker's broker.
+    std::vector<const WorkerFault*> server_faults = {};
+    std::string server = {};  ///< `Redis`
+    std::vector<std::string> former_names = {};
+
+    /// What a fault does at this step. Null if it does not fit.
+    const WorkerFault* row_of(Fault fault) const;
+};
+
+/// The result of one trial.
+struct Record {
+    enum class Ending : std::uint8_t {
+        settled,     ///< the broker holds no unfinished message
+        unfinished,  ///< it holds some, and no worker takes them
+        undecided    ///< the trial shows nothing: see `why`
+    };
+    Ending ending = Ending::settled;
+    std::string why = {};
+    /// Whether every planned fault fired.
+    bool was_struck = false;
+    std::vector<Step> steps = {};
+    std::map<Step, StepTraits> traits = {};
+    /// The requests of the workers' start-up, which may have been in an earlier trial.
+    std::vector<Step> start = {};
+    /// The name of the request that last took each message out of a place in the broker.
+    std::map<std::uint32_t, std::string> settled_by = {};
+
+    /// Messages that the broker still holds as unfinished, and where.
+    std::vector<std::uint32_t> left = {};
+    std::map<std::uint32_t, std::string> last_seen_in = {};
+    /// The service that reads from there.
+    std::map<std::uint32_t, std::string> owed_to = {};
+    /// How long nothing had happened when redeliver stopped waiting, on the workers' clock and on
+    /// the broker's. The first is the machine's time unless `has_worker_clock`.
+    std::chrono::milliseconds waited{0};
+    std::chrono::milliseconds waited_on_broker{0};
+    bool has_worker_clock = false;
+    /// How much time was skipped in the whole trial.
+    std::chrono::milliseconds skipped{0};
+    std::vector<EndedWorker> ended = {};
+    std::vector<DeafWorker> deaf = {};
+    /// Whether another worker still took messages, so that nobody would have noticed.
+    bool is_deafness_hidden = false;
+    std::vector<TakenMessage> taken = {};
+
+    /// The highest count of any place that is checked.
+    Effects effects = {};
+    /// The counts of each place by its name, if several are checked.
+    std::map<std::string, Effects> effects_by_place = {};
+    /// Empty if the order does not matter.
+    EffectOrder order = {};
+
+    std::vector<Event> events = {};
+    std::vector<OutputLine> output = {};
+    /// The name of the broker's node: `Redis`.
+    std::string broker = {};
+    /// If the broker's data became too large to record, how many items it held.
+    std::size_t items_left_out = 0;
+    std::vector<std::string> keys = {};
+    /// The number of the poison message, or 0.
+    std::uint32_t poison = 0;
+    /// It was committed, and is in no dead-letter topic.
+    bool is_poison_dropped = false;
+    /// How long it has held up the messages behind it, if that was too long.
+    std::chrono::milliseconds held_up{0};
+    /// The trial ended early, because one message came again and again.
+    bool is_cut_short = false;
+    /// That was because its worker missed its heartbeats at every attempt.
+    bool outlasts_heartbeats = false;
+    /// A worker has started in a consumer group that did not exist before.
+    bool has_new_group = false;
+    /// Messages without an effect that were forwarded to a topic that no worker reads.
+    std::set<std::uint32_t> in_unread_topic = {};
+    /// Whether the broker itself redelivers what is not acknowledged.
+    bool broker_redelivers = false;
+    /// Whether the workers only produce.
+    bool is_of_producer = false;
+    /// The servers that the workers have used, and whose answers they cache.
+    std::set<std::string> cached_servers = {};
+    /// Messages that this trial left out. No effect is expected of them.
+    std::set<std::uint32_t> unpublished = {};
+    /// One for each process that took part.
+    std::vector<std::shared_ptr<const WorkerLog>> logs = {};
+    std::chrono::microseconds took{0};
+};
+
+/// A rounded time for people: `0.3 s`, `45 s`, `12 minutes`, `2 hours`.
+std::string time_text(std::chrono::milliseconds time);
+
+}  // namespace redeliver::tester

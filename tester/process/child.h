@@ -1,0 +1,100 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/process/activity.h"
+#include "tester/process/descriptor.h"
+
+namespace redeliver::tester {
+
+class NetworkFence;
+
+/// A program with every process that it starts. None of them outlives this object or redeliver,
+/// however redeliver ends.
+class Child {
+public:
+    /// Where standard output and standard error go.
+    enum class Output : std::uint8_t {
+        one_pipe,
+        two_pipes,
+        terminal  ///< Programs do not buffer their lines there.
+    };
+
+    struct Command {
+        std::vector<std::string> words;
+        /// Added to redeliver's own environment.
+        std::map<std::string, std::string> environment = {};
+        Output output = Output::one_pipe;
+        /// The program runs inside it, or does not start. Null for the machine's network.
+        const NetworkFence* fence = nullptr;
+        /// A prefix such as `AWS_`. Inherited variables that start with it are removed.
+        std::string without_variables = {};
+    };
+
+    /// The exit code or the signal.
+    struct End {
+        int code = 0;
+        int signal = 0;
+    };
+
+    /// Throws NotTestable.
+    explicit Child(const Command& command);
+    ~Child();
+    Child(const Child&) = delete;
+    Child& operator=(const Child&) = delete;
+
+    /// What it has printed since the last call, up to 1 MiB. It blocks if nobody reads.
+    std::string read_output() const;
+    std::string read_errors() const;
+    /// They become readable when it prints or ends.
+    std::vector<int> descriptors() const;
+
+    /// Signals all of its processes.
+    void signal(int number) const;
+    /// The process group of the program, which its children usually share.
+    pid_t group() const { return program_; }
+    /// Nothing while the program runs.
+    std::optional<End> end();
+    /// Kills all of its processes. Returns false if any survives, like one behind sudo.
+    bool kill();
+
+    Activity activity() const;
+    /// The same as `activity().runs`, and much quicker.
+    bool runs() const;
+    /// Threads that sleep now are background threads from now on.
+    void mark_sleepers_as_background();
+    std::vector<pid_t> processes() const;
+
+private:
+    /// Both ends stay open here, so that nothing is lost or hangs up when the program ends.
+    struct Channel {
+        Descriptor reader;
+        Descriptor writer;
+    };
+
+    static Channel open_pipe();
+    static Channel open_terminal();
+
+    pid_t keeper_ = 0;
+    pid_t program_ = 0;
+    Descriptor control_;
+    Channel output_;
+    Channel errors_;
+    std::optional<End> end_;
+    std::set<pid_t> background_threads_;
+};
+
+/// `exit code 1`, `signal 11 (Segmentation fault)`
+std::string text(const Child::End& end);
+
+/// The message for the current errno.
+std::string system_error_text();
+
+}  // namespace redeliver::tester

@@ -1,0 +1,127 @@
+// This code runs between fork and exec, so it may use only async-signal-safe calls.
+
+#include "tester/process/keeper.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+
+#include "tester/process/network_fence.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr int control_socket = 3;
+
+/// Sockets of other workers must close when redeliver closes them.
+void close_from(int first) {
+    if (::syscall(SYS_close_range, first, ~0U, 0) == 0) return;
+    constexpr int highest_in_use = 65'536;
+    for (int number = first; number < highest_in_use; ++number) ::close(number);
+}
+
+[[noreturn]] void start_program(char* const* words, char* const* variables, int failure) {
+    ::setpgid(0, 0);
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    for (const int each : {SIGPIPE, SIGINT, SIGTERM, SIGHUP, SIGQUIT}) ::signal(each, SIG_DFL);
+    ::sigset_t none;
+    ::sigemptyset(&none);
+    ::sigprocmask(SIG_SETMASK, &none, nullptr);
+    environ = const_cast<char**>(variables);
+    ::execvp(words[0], words);
+    const int reason = errno;
+    [[maybe_unused]] const ::ssize_t written = ::write(failure, &reason, sizeof reason);
+    ::_exit(1);
+}
+
+void report(KeeperReport what) { ::send(control_socket, &what, sizeof what, MSG_NOSIGNAL); }
+
+void kill_children() {
+    const int file = ::open("/proc/thread-self/children", O_RDONLY);
+    std::array<char, 4096> list{};
+    const ::ssize_t size = ::read(file, list.data(), list.size());
+    ::close(file);
+    int pid = 0;
+    for (::ssize_t i = 0; i < size; ++i) {
+        const char c = list[static_cast<std::size_t>(i)];
+        if (c == ' ' && pid > 0) ::kill(pid, SIGKILL);
+        pid = c == ' ' ? 0 : 10 * pid + (c - '0');
+    }
+}
+
+/// Returns whether any descendant is left.
+bool reap(int program, bool& has_ended) {
+    while (true) {
+        int status = 0;
+        const int pid = ::waitpid(-1, &status, WNOHANG);
+        if (pid <= 0) return pid == 0;
+        if (pid != program) continue;
+        report({pid, status});
+        has_ended = true;
+    }
+}
+
+}  // namespace
+
+void become_keeper(char* const* words, char* const* variables, int output, int errors, int control,
+                   const NetworkFence* fence) {
+    // Signals for redeliver's process group or name must not end the keeper before its work.
+    ::sigset_t signals;
+    ::sigfillset(&signals);
+    ::sigprocmask(SIG_SETMASK, &signals, nullptr);
+    ::signal(SIGCHLD, SIG_DFL);
+    ::setsid();
+    ::prctl(PR_SET_NAME, "worker-keeper");
+    ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+    if (fence && !fence->enter()) {
+        const KeeperReport failure = {.status = errno};
+        ::send(control, &failure, sizeof failure, MSG_NOSIGNAL);
+        ::_exit(1);
+    }
+    ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
+    ::dup2(output, STDOUT_FILENO);
+    ::dup2(errors, STDERR_FILENO);
+    ::dup2(control, control_socket);
+    ::fcntl(control_socket, F_SETFD, FD_CLOEXEC);
+    close_from(control_socket + 1);
+
+    std::array<int, 2> failure{};
+    const int program = ::pipe2(failure.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
+    if (program == 0) start_program(words, variables, failure[1]);
+    int reason = program < 0 ? errno : 0;
+    ::close(failure[1]);
+    if (program > 0 && ::read(failure[0], &reason, sizeof reason) <= 0) reason = 0;
+    report({program, reason});
+    if (program < 0) ::_exit(1);
+
+    ::sigemptyset(&signals);
+    ::sigaddset(&signals, SIGCHLD);
+    const int child_ended = ::signalfd(-1, &signals, SFD_NONBLOCK);
+    std::array<::pollfd, 2> events = {{{child_ended, POLLIN, 0}, {control_socket, POLLIN, 0}}};
+    ::signalfd_siginfo ignored{};
+    bool has_ended = false;
+    while (reap(program, has_ended) && !has_ended && events[1].revents == 0) {
+        ::poll(events.data(), events.size(), -1);
+        while (::read(child_ended, &ignored, sizeof ignored) > 0) {}
+    }
+    // Each round orphans the next generation. A process of another user cannot be killed at all.
+    constexpr int rounds = 500;
+    constexpr int round_ms = 10;
+    for (int i = 0; i < rounds && reap(program, has_ended); ++i) {
+        kill_children();
+        ::poll(events.data(), 1, round_ms);
+        while (::read(child_ended, &ignored, sizeof ignored) > 0) {}
+    }
+    ::_exit(0);
+}
+
+}  // namespace redeliver::tester

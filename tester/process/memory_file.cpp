@@ -1,0 +1,34 @@
+#include "tester/process/memory_file.h"
+
+#include <sys/mman.h>
+
+#include <cstdlib>
+
+#include <fmt/format.h>
+
+#include "tester/process/child.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+
+MemoryFile::MemoryFile(const char* name, std::string_view content)
+    : file_(::memfd_create(name, MFD_CLOEXEC)), size_(content.size()) {
+    const bool is_written = ::write(file_.get(), content.data(), size_) == std::ssize(content);
+    data_ = is_written ? ::mmap(nullptr, size_, PROT_READ | PROT_WRITE, MAP_SHARED, file_.get(), 0)
+                       : MAP_FAILED;
+    if (data_ == MAP_FAILED)
+        throw NotTestable("cannot share a clock with another process: " + system_error_text());
+}
+
+MemoryFile::~MemoryFile() { ::munmap(data_, size_); }
+
+std::string MemoryFile::path() const {
+    return fmt::format("/proc/{}/fd/{}", ::getpid(), file_.get());
+}
+
+std::string MemoryFile::preload() const {
+    const char* const others = std::getenv("LD_PRELOAD");
+    return others ? fmt::format("{}:{}", path(), others) : path();
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,261 @@
+#include "tester/process/network_fence.h"
+
+#include <fcntl.h>
+#include <linux/nsfs.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/eventfd.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <list>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "tester/process/child.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr int stream_type = SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC;
+
+/// Calls `open` in a forked process, because a process with threads cannot change its user
+/// namespace. `open` may use only async-signal-safe calls. If it fails, errno has its reason.
+template <typename Open>
+Descriptor open_in_child(const Open& open) {
+    std::array<int, 2> ends{};
+    if (::socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return Descriptor();
+    const Descriptor reader(ends[0]);
+    const Descriptor writer(ends[1]);
+    int reason = EIO;
+    int number = -1;
+    ::iovec data = {&reason, sizeof reason};
+    alignas(::cmsghdr) std::array<char, CMSG_SPACE(sizeof number)> control{};
+    ::msghdr message{};
+    message.msg_iov = &data;
+    message.msg_iovlen = 1;
+    message.msg_control = control.data();
+    message.msg_controllen = control.size();
+    ::cmsghdr* const rights = CMSG_FIRSTHDR(&message);
+
+    const pid_t child = ::fork();
+    if (child < 0) return Descriptor();
+    if (child == 0) {
+        number = open();
+        reason = number < 0 ? errno : 0;
+        rights->cmsg_level = SOL_SOCKET;
+        rights->cmsg_type = SCM_RIGHTS;
+        rights->cmsg_len = CMSG_LEN(sizeof number);
+        std::memcpy(CMSG_DATA(rights), &number, sizeof number);
+        if (number < 0) message.msg_controllen = 0;
+        ::sendmsg(writer.get(), &message, 0);
+        ::_exit(0);
+    }
+    while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {}
+    if (::recvmsg(reader.get(), &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) > 0 &&
+        message.msg_controllen > 0)
+        std::memcpy(&number, CMSG_DATA(rights), sizeof number);
+    errno = reason == 0 ? EMFILE : reason;
+    return Descriptor(number);
+}
+
+bool write_file(const char* path, std::string_view text) {
+    const Descriptor file(::open(path, O_WRONLY | O_CLOEXEC));
+    return file.is_open() && ::write(file.get(), text.data(), text.size()) >= 0;
+}
+
+Descriptor create_namespace() {
+    const std::string users = fmt::format("{0} {0} 1", ::geteuid());
+    const std::string groups = fmt::format("{0} {0} 1", ::getegid());
+    return open_in_child([&] {
+        const bool is_inside =
+            ::unshare(CLONE_NEWNET) == 0 ||
+            (::unshare(CLONE_NEWUSER | CLONE_NEWNET) == 0 &&
+             write_file("/proc/self/setgroups", "deny") &&
+             write_file("/proc/self/uid_map", users) && write_file("/proc/self/gid_map", groups));
+        if (!is_inside) return -1;
+        ::ifreq loopback{};
+        std::memcpy(loopback.ifr_name, "lo", sizeof "lo");
+        loopback.ifr_flags = IFF_UP;
+        if (::ioctl(::socket(AF_INET, SOCK_DGRAM, 0), SIOCSIFFLAGS, &loopback) != 0) return -1;
+        return ::open("/proc/self/ns/net", O_RDONLY);
+    });
+}
+
+/// Calls bind or connect with the family's loopback address.
+bool on_loopback(decltype(::connect)* call, const Descriptor& socket, int family,
+                 std::uint16_t port) {
+    ::sockaddr_in v4{};
+    v4.sin_family = AF_INET;
+    v4.sin_port = htons(port);
+    v4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    ::sockaddr_in6 v6{};
+    v6.sin6_family = AF_INET6;
+    v6.sin6_port = htons(port);
+    v6.sin6_addr = ::in6addr_loopback;
+    return family == AF_INET
+               ? call(socket.get(), reinterpret_cast<::sockaddr*>(&v4), sizeof v4) == 0
+               : call(socket.get(), reinterpret_cast<::sockaddr*>(&v6), sizeof v6) == 0;
+}
+
+void turn_on(const Descriptor& socket, int level, int option) {
+    const int on = 1;
+    ::setsockopt(socket.get(), level, option, &on, sizeof on);
+}
+
+bool listen_on(const Descriptor& socket, int family, std::uint16_t port) {
+    if (!socket.is_open()) return false;
+    turn_on(socket, SOL_SOCKET, SO_REUSEADDR);
+    return on_loopback(::bind, socket, family, port) && ::listen(socket.get(), SOMAXCONN) == 0;
+}
+
+::ino_t inode_of(int descriptor) {
+    struct ::stat status {};
+    return ::fstat(descriptor, &status) == 0 ? status.st_ino : 0;
+}
+
+/// One end of a forwarded connection.
+struct End {
+    Descriptor socket;
+    /// Read from the other end, and not yet sent to this one.
+    std::string unsent = {};
+    bool has_ended = false;
+};
+
+bool must_wait() { return errno == EAGAIN || errno == EINTR; }
+
+/// Moves one block. Returns false if the connection is broken.
+bool pump(End& from, End& to) {
+    if (to.unsent.empty() && !from.has_ended) {
+        std::array<char, 65'536> block;
+        const ::ssize_t size = ::recv(from.socket.get(), block.data(), block.size(), 0);
+        if (size < 0) return must_wait();
+        to.unsent.assign(block.data(), static_cast<std::size_t>(size));
+        from.has_ended = size == 0;
+        if (from.has_ended) ::shutdown(to.socket.get(), SHUT_WR);
+    }
+    if (to.unsent.empty()) return true;
+    const ::ssize_t size =
+        ::send(to.socket.get(), to.unsent.data(), to.unsent.size(), MSG_NOSIGNAL);
+    if (size < 0) return must_wait();
+    to.unsent.erase(0, static_cast<std::size_t>(size));
+    return true;
+}
+
+::pollfd awaited(const End& end, const End& other) {
+    const int events =
+        (!end.has_ended && other.unsent.empty() ? POLLIN : 0) | (end.unsent.empty() ? 0 : POLLOUT);
+    // poll reports a hang-up even if nothing is asked for.
+    return {events == 0 ? -1 : end.socket.get(), static_cast<short>(events), 0};
+}
+
+}  // namespace
+
+NetworkFence::NetworkFence(const std::vector<std::uint16_t>& forwarded)
+    : namespace_(create_namespace()) {
+    if (!namespace_.is_open() || !open_socket(AF_INET).is_open())
+        throw NotTestable("this system allows no network namespace: " + system_error_text());
+    for (const std::uint16_t port : std::set(forwarded.begin(), forwarded.end()))
+        // Some clients resolve localhost to ::1, but not every system has IPv6.
+        for (const int family : {AF_INET, AF_INET6}) {
+            Descriptor listener = open_socket(family);
+            if (listen_on(listener, family, port))
+                forwarded_.push_back({std::move(listener), port});
+            else if (family == AF_INET)
+                throw NotTestable(
+                    fmt::format("cannot forward port {}: {}", port, system_error_text()));
+        }
+    if (forwarded_.empty()) return;
+    stop_ = Descriptor(::eventfd(0, EFD_CLOEXEC));
+    if (!stop_.is_open()) throw NotTestable("cannot forward ports: " + system_error_text());
+    forwarder_ = std::thread([this] { forward(); });
+}
+
+NetworkFence::~NetworkFence() {
+    if (!forwarder_.joinable()) return;
+    ::eventfd_write(stop_.get(), 1);
+    forwarder_.join();
+}
+
+bool NetworkFence::enter() const {
+    if (::setns(namespace_.get(), CLONE_NEWNET) == 0) return true;
+    const Descriptor owner(::ioctl(namespace_.get(), NS_GET_USERNS));
+    return owner.is_open() && ::setns(owner.get(), CLONE_NEWUSER) == 0 &&
+           ::setns(namespace_.get(), CLONE_NEWNET) == 0;
+}
+
+Descriptor NetworkFence::open_socket(int family) const {
+    // A socket stays in the namespace in which it was created.
+    return open_in_child([&] { return enter() ? ::socket(family, stream_type, 0) : -1; });
+}
+
+Descriptor NetworkFence::listen(std::uint16_t& port) const {
+    // By default the kernel chooses ports below these, so `listen_on_loopback` never gets one.
+    constexpr int first_port = 61'000;
+    constexpr int port_count = 65'536 - first_port;
+    struct Listener {
+        int descriptor = -1;
+        ::ino_t inode = 0;
+    };
+    static std::mutex mutex;
+    static std::map<std::uint16_t, Listener> listeners;
+    static int next = 0;
+
+    Descriptor socket = open_socket(AF_INET);
+    const std::scoped_lock lock(mutex);
+    for (int i = 0; i < port_count && socket.is_open(); ++i) {
+        port = static_cast<std::uint16_t>(first_port + next);
+        next = (next + 1) % port_count;
+        Listener& last = listeners[port];
+        const bool is_taken = last.inode != 0 && inode_of(last.descriptor) == last.inode;
+        if (is_taken || !listen_on(socket, AF_INET, port)) continue;
+        last = {socket.get(), inode_of(socket.get())};
+        return socket;
+    }
+    throw NotTestable("cannot listen in the workers' network namespace: " + system_error_text());
+}
+
+void NetworkFence::forward() const {
+    std::list<std::pair<End, End>> connections;
+    while (true) {
+        std::vector<::pollfd> events = {{stop_.get(), POLLIN, 0}};
+        for (const ForwardedPort& each : forwarded_)
+            events.push_back({each.listener.get(), POLLIN, 0});
+        for (const auto& [client, server] : connections) {
+            events.push_back(awaited(client, server));
+            events.push_back(awaited(server, client));
+        }
+        ::poll(events.data(), events.size(), -1);
+        if (events.front().revents != 0) return;
+        for (const auto& [listener, port] : forwarded_) {
+            Descriptor client(
+                ::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+            if (!client.is_open()) continue;
+            Descriptor server(::socket(AF_INET, stream_type, 0));
+            if (!on_loopback(::connect, server, AF_INET, port) && errno != EINPROGRESS) continue;
+            turn_on(client, IPPROTO_TCP, TCP_NODELAY);
+            turn_on(server, IPPROTO_TCP, TCP_NODELAY);
+            connections.emplace_back(End{std::move(client)}, End{std::move(server)});
+        }
+        connections.remove_if([](std::pair<End, End>& connection) {
+            auto& [client, server] = connection;
+            return !pump(server, client) || !pump(client, server) ||
+                   (client.has_ended && server.has_ended);
+        });
+    }
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,290 @@
+#include "tester/process/process_tree.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "tester/process/descriptor.h"
+
+namespace redeliver::tester {
+namespace {
+
+using Doing = ThreadState::Doing;
+
+/// The start of a file in /proc, without the last line break. Streams are too slow for this.
+std::string text_of(const std::string& path) {
+    const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    std::array<char, 4096> block;
+    const ::ssize_t size = file.is_open() ? ::read(file.get(), block.data(), block.size()) : 0;
+    std::string text(block.data(), static_cast<std::size_t>(std::max<::ssize_t>(size, 0)));
+    if (text.ends_with('\n')) text.pop_back();
+    return text;
+}
+
+/// Their paths. Empty if the process is gone or belongs to another user.
+std::vector<std::string> entries_of(pid_t pid, const char* folder) {
+    std::vector<std::string> entries;
+    const std::string path = fmt::format("/proc/{}/{}/", pid, folder);
+    ::DIR* const list = ::opendir(path.c_str());
+    if (!list) return entries;
+    while (const ::dirent* const entry = ::readdir(list))
+        if (entry->d_name[0] != '.') entries.push_back(path + entry->d_name);
+    ::closedir(list);
+    return entries;
+}
+
+pid_t id_of(const std::string& thread) { return std::stoi(thread.substr(thread.rfind('/') + 1)); }
+
+void add_children(const std::string& thread, std::vector<pid_t>& family) {
+    const std::string text = text_of(thread + "/children");
+    if (text.empty()) return;
+    std::istringstream children(text);
+    for (pid_t child = 0; children >> child;) family.push_back(child);
+}
+
+/// The letter that `ps` shows, or 0 if the thread is gone.
+char state_of(const std::string& thread) {
+    const std::string stat = text_of(thread + "/stat");
+    const auto name_end = stat.rfind(')');
+    return name_end != std::string::npos && name_end + 2 < stat.size() ? stat[name_end + 2] : '\0';
+}
+
+bool is_running(const std::string& thread) {
+    const char state = state_of(thread);
+    return state == 'R' || state == 'D';
+}
+
+struct SystemCall {
+    long number = -1;
+    std::array<std::uint64_t, 6> arguments = {};
+};
+
+SystemCall system_call_of(const std::string& thread) {
+    // `7 0x7ffd0 0x1 0x4e20 ...`, or `running`.
+    std::istringstream words(text_of(thread + "/syscall"));
+    SystemCall call;
+    if (!(words >> call.number)) return {};
+    for (std::uint64_t& argument : call.arguments) words >> std::hex >> argument;
+    return call;
+}
+
+bool has_timeout(const SystemCall& call) {
+    const auto& arguments = call.arguments;
+    switch (call.number) {
+    case SYS_nanosleep:
+    case SYS_clock_nanosleep: return true;
+    case SYS_ppoll: return arguments[2] != 0;
+    case SYS_pselect6: return arguments[4] != 0;
+    case SYS_epoll_pwait2: return arguments[3] != 0;
+#ifdef SYS_epoll_wait
+    case SYS_epoll_wait:
+#endif
+    case SYS_epoll_pwait: return static_cast<int>(arguments[3]) > 0;
+    case SYS_futex: {
+        const int operation = static_cast<int>(arguments[1]) & FUTEX_CMD_MASK;
+        return (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && arguments[3] != 0;
+    }
+    default: return false;
+    }
+}
+
+/// Waits with a timeout that `has_timeout` leaves out, because threads that have nothing to do with
+/// messages are often in them.
+bool has_rare_timeout(const SystemCall& call) {
+#ifdef SYS_poll
+    if (call.number == SYS_poll) return static_cast<int>(call.arguments[2]) > 0;
+    if (call.number == SYS_select) return call.arguments[4] != 0;
+#endif
+    return call.number == SYS_rt_sigtimedwait && call.arguments[2] != 0;
+}
+
+bool awaits_signal(const SystemCall& call) {
+#ifdef SYS_pause
+    if (call.number == SYS_pause) return true;
+#endif
+    // Where there is no pause(), the C library polls nothing.
+    return call.number == SYS_rt_sigsuspend || call.number == SYS_rt_sigtimedwait ||
+           (call.number == SYS_ppoll && call.arguments[1] == 0 && call.arguments[2] == 0);
+}
+
+Doing activity_of(const std::string& thread) {
+    if (is_running(thread)) return Doing::running;
+    const std::string place = text_of(thread + "/wchan");
+    // It has woken up between the two reads.
+    if (place == "0" && text_of(thread + "/syscall") == "running") return Doing::running;
+    if (place.find("nanosleep") != std::string::npos) return Doing::sleeping;
+    if (place == "do_wait") return Doing::awaiting_a_child;
+    if (place == "wait_woken" || place == "sk_wait_data") return Doing::awaiting_a_socket;
+    // The name of poll depends on what the kernel's compiler has inlined.
+    for (const char* const in_poll : {"poll_schedule_timeout", "do_poll", "do_sys_poll"}) {
+        if (!place.starts_with(in_poll)) continue;
+        const SystemCall call = system_call_of(thread);
+        if (call.arguments[1] == 1) return Doing::awaiting_a_socket;
+        // This is how the preloaded clock sleeps.
+        if (call.number == SYS_ppoll && call.arguments[1] == 0) return Doing::sleeping;
+    }
+    return Doing::waiting;
+}
+
+/// `socket:[1234]`, or empty if no process has the socket open.
+std::string socket_name(const std::string& network, std::uint16_t client_port,
+                        std::uint16_t server_port) {
+    for (const char* const table : {"/tcp", "/tcp6"}) {
+        std::ifstream file(network + table);
+        for (std::string line; std::getline(file, line);) {
+            std::istringstream row(line);
+            std::vector<std::string> cells(10);
+            for (std::string& cell : cells) row >> cell;
+            if (cells[1].ends_with(fmt::format(":{:04X}", client_port)) &&
+                cells[2].ends_with(fmt::format(":{:04X}", server_port)) && cells[9] != "0")
+                return fmt::format("socket:[{}]", cells[9]);
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+std::string network_of(const std::vector<pid_t>& processes) {
+    for (const pid_t pid : processes) {
+        std::string folder = fmt::format("/proc/{}/net", pid);
+        // A process that has ended has no tables.
+        if (::access((folder + "/tcp").c_str(), R_OK) == 0) return folder;
+    }
+    return "/proc/net";
+}
+
+std::map<int, std::string> open_files_of(pid_t process) {
+    std::map<int, std::string> files;
+    for (const std::string& file : entries_of(process, "fd")) {
+        std::error_code error;
+        files[id_of(file)] = std::filesystem::read_symlink(file, error).string();
+    }
+    return files;
+}
+
+std::vector<pid_t> descendants_of(pid_t pid) {
+    std::vector<pid_t> family = {pid};
+    for (std::size_t i = 0; i < family.size(); ++i)
+        for (const std::string& thread : entries_of(family[i], "task"))
+            add_children(thread, family);
+    family.erase(family.begin());
+    return family;
+}
+
+std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
+    std::vector<ThreadState> threads;
+    for (const pid_t pid : processes)
+        for (const std::string& thread : entries_of(pid, "task"))
+            threads.push_back({id_of(thread), activity_of(thread)});
+    return threads;
+}
+
+bool is_any_thread_running(pid_t ancestor) {
+    std::vector<pid_t> family;
+    add_children(fmt::format("/proc/{0}/task/{0}", ancestor), family);
+    for (std::size_t i = 0; i < family.size(); ++i)
+        for (const std::string& thread : entries_of(family[i], "task")) {
+            if (is_running(thread)) return true;
+            add_children(thread, family);
+        }
+    return false;
+}
+
+std::vector<pid_t> threads_in_timed_waits(pid_t process) {
+    std::vector<pid_t> threads;
+    for (const std::string& thread : entries_of(process, "task"))
+        if (has_timeout(system_call_of(thread))) threads.push_back(id_of(thread));
+    return threads;
+}
+
+bool awaits_kernel_timer(pid_t process, bool counts_sockets) {
+    const std::string folder = fmt::format("/proc/{}/", process);
+    const std::map<int, std::string> files = open_files_of(process);
+    for (const auto& [number, target] : files)
+        if (target.ends_with("[timerfd]") &&
+            text_of(fmt::format("{}fdinfo/{}", folder, number)).find("it_value: (0, 0)") ==
+                std::string::npos)
+            return true;
+    const bool has_posix_timer = !text_of(folder + "timers").empty();
+    for (const std::string& thread : entries_of(process, "task")) {
+        const SystemCall call = system_call_of(thread);
+        const auto file = files.find(static_cast<int>(call.arguments[0]));
+        const bool reads_socket = (call.number == SYS_read || call.number == SYS_recvfrom ||
+                                   call.number == SYS_recvmsg) &&
+                                  file != files.end() && file->second.starts_with("socket:");
+        if (has_rare_timeout(call) || (has_posix_timer && awaits_signal(call)) ||
+            (counts_sockets && reads_socket))
+            return true;
+    }
+    return false;
+}
+
+std::vector<pid_t> thread_ids_of(pid_t process) {
+    std::vector<pid_t> threads;
+    for (const std::string& thread : entries_of(process, "task")) threads.push_back(id_of(thread));
+    return threads;
+}
+
+std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process) {
+    std::optional<std::chrono::milliseconds> shortest;
+    for (const std::string& thread : entries_of(process, "task")) {
+        const SystemCall call = system_call_of(thread);
+        if (call.number != SYS_epoll_pwait || !has_timeout(call)) continue;
+        const std::chrono::milliseconds timeout{static_cast<int>(call.arguments[3])};
+        shortest = std::min(shortest.value_or(timeout), timeout);
+    }
+    return shortest;
+}
+
+std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process) {
+    std::vector<std::uint64_t> addresses;
+    for (const std::string& thread : entries_of(process, "task")) {
+        if (state_of(thread) != 'T') return {};
+        const std::string call = text_of(thread + "/syscall");
+        const auto last = call.rfind(" 0x");
+        if (last == std::string::npos) return {};
+        addresses.push_back(std::stoull(call.substr(last), nullptr, 16));
+    }
+    return addresses;
+}
+
+std::optional<Mapping> mapping_of(pid_t process, std::string_view name) {
+    std::ifstream maps(fmt::format("/proc/{}/maps", process));
+    for (std::string line; std::getline(maps, line);)
+        if (line.find(name) != std::string::npos)
+            return Mapping{std::stoull(line, nullptr, 16),
+                           std::stoull(line.substr(line.find('-') + 1), nullptr, 16)};
+    return {};
+}
+
+std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,
+                                   std::uint16_t server_port) {
+    const std::string network = network_of(processes);
+    const std::string socket = socket_name(network, client_port, server_port);
+    if (socket.empty()) return {};
+    bool has_seen_all = true;
+    for (const pid_t pid : processes) {
+        const std::vector<std::string> files = entries_of(pid, "fd");
+        has_seen_all = has_seen_all && !files.empty();
+        for (const std::string& file : files) {
+            std::error_code error;
+            if (std::filesystem::read_symlink(file, error) == socket) return true;
+            has_seen_all = has_seen_all && !error;
+        }
+    }
+    if (!has_seen_all || socket_name(network, client_port, server_port) != socket) return {};
+    return false;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// What /proc shows of the processes that redeliver has started.
+namespace redeliver::tester {
+
+std::vector<pid_t> descendants_of(pid_t pid);
+
+struct ThreadState {
+    enum class Doing : std::uint8_t {
+        running,
+        sleeping,           ///< for a time of its own choosing
+        awaiting_a_socket,  ///< exactly one
+        awaiting_a_child,   ///< like a shell that has started the worker
+        waiting             ///< for anything else, or for something unknown
+    };
+    pid_t id = 0;
+    Doing doing = Doing::waiting;
+};
+
+std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
+
+/// Cheaper than `threads_of`, for a caller that asks a thousand times a second.
+bool is_any_thread_running(pid_t ancestor);
+/// The threads that are in a system call with a timeout.
+std::vector<pid_t> threads_in_timed_waits(pid_t process);
+/// Whether it waits for a timer that does not show in `threads_in_timed_waits`. A timeout of a
+/// socket cannot be seen here, so every blocking read of one counts if `counts_sockets`.
+bool awaits_kernel_timer(pid_t process, bool counts_sockets);
+std::vector<pid_t> thread_ids_of(pid_t process);
+/// As it was when the wait began.
+std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process);
+/// The address of each thread's next instruction. Nothing until all threads have stopped.
+std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process);
+
+struct Mapping {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+};
+/// The first range of the process's memory that has this text in its name.
+std::optional<Mapping> mapping_of(pid_t process, std::string_view name);
+
+/// What each descriptor leads to: a path, `socket:[1234]` and so on.
+std::map<int, std::string> open_files_of(pid_t process);
+/// The folder with the socket tables of the processes' network namespace.
+std::string network_of(const std::vector<pid_t>& processes);
+
+/// Whether one of the processes has the client's end of a loopback connection. Nothing if that
+/// cannot be told.
+std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,
+                                   std::uint16_t server_port);
+
+}  // namespace redeliver::tester

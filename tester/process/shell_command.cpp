@@ -1,0 +1,42 @@
+#include "tester/process/shell_command.h"
+
+#include <poll.h>
+
+#include <fmt/format.h>
+
+#include "model/protocol.h"
+#include "tester/process/child.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+
+Printed run_shell(const ShellCommand& command, std::chrono::seconds timeout,
+                  const std::function<void()>& attend) {
+    Child shell({.words = {"/bin/sh", "-c", command.text},
+                 .environment = command.environment,
+                 .output = Child::Output::two_pipes});
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    Printed printed;
+    while (true) {
+        const auto end = shell.end();
+        printed.text += shell.read_output();
+        printed.errors += shell.read_errors();
+        if (printed.text.size() + printed.errors.size() > model::max_input_bytes)
+            throw NotTestable(fmt::format("{} printed more than {} MiB, which is the limit",
+                                          command.name, model::max_input_bytes >> 20U));
+        if (end) {
+            printed.exit_code = end->signal == 0 ? end->code : 128 + end->signal;
+            return printed;
+        }
+        if (std::chrono::steady_clock::now() > deadline)
+            throw NotTestable(
+                fmt::format("{} did not finish within {} s: if it needs longer, raise --patience",
+                            command.name, timeout.count()));
+        if (attend) attend();
+        std::vector<::pollfd> events;
+        for (const int descriptor : shell.descriptors()) events.push_back({descriptor, POLLIN, 0});
+        ::poll(events.data(), events.size(), 1);
+    }
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,133 @@
+#include "tester/process/worker_clock.h"
+
+#include <linux/futex.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <climits>
+#include <string_view>
+#include <thread>
+
+#include "tester/process/process_tree.h"
+
+namespace redeliver::tester {
+
+/// The shared object that is built from worker_clock_preloaded.cpp.
+std::string_view worker_clock_library();
+
+namespace {
+
+constexpr const char* page_name = "redeliver-worker-clock";
+
+}  // namespace
+
+WorkerClock::WorkerClock(Duration ahead)
+    : file_(page_name, std::string(sizeof(ClockPage), 0)),
+      page_(*static_cast<ClockPage*>(file_.data())) {
+    set_ahead(ahead);
+}
+
+std::map<std::string, std::string> WorkerClock::environment() const {
+    static const MemoryFile library("worker-clock.so", worker_clock_library());
+    return {{"LD_PRELOAD", library.preload()}, {ClockPage::variable, file_.path()}};
+}
+
+void WorkerClock::add_go_process(pid_t process) {
+    if (has_tried(process)) return;
+    tried_.push_back(process);
+    page_.has_changed_vdso = true;
+    if (auto clock = GoClock::install(process, Duration(page_.ahead)))
+        go_clocks_.push_back(std::move(*clock));
+}
+
+bool WorkerClock::has_tried(pid_t process) const { return std::ranges::count(tried_, process) > 0; }
+
+std::string WorkerClock::why_ignored_by(pid_t process) const {
+    if (std::ranges::count(go_clocks_, process, &GoClock::process) > 0) return {};
+    if (is_go_program(process))
+        return "the clock of a Go program can be set only on x86-64, and only if the system lets "
+               "redeliver write to the memory of its own child";
+    if (!mapping_of(process, page_name))
+        return "the worker ignores the preloaded clock, as statically linked programs do";
+    if (has_kernel_timers()) return "the worker's timers run in the kernel (timerfd)";
+    // A thread may be between two waits, so one look proves nothing.
+    constexpr int looks = 5;
+    std::vector<pid_t> unknown = threads_in_timed_waits(process);
+    for (int look = 0; look < looks && !unknown.empty(); ++look) {
+        const std::vector<pid_t> waiting = threads_in_timed_waits(process);
+        std::erase_if(unknown, [&](pid_t thread) {
+            return is_waiting(thread) || std::ranges::count(waiting, thread) == 0;
+        });
+        if (!unknown.empty()) std::this_thread::sleep_for(std::chrono::milliseconds{5});
+    }
+    return unknown.empty() ? "" : "the worker has timers that bypass the C library";
+}
+
+std::string WorkerClock::why_left_behind(pid_t process, bool awaits_reply) const {
+    if (is_go_program(process) || !mapping_of(process, page_name)) return {};
+    if (Duration(page_.alarm_ends) > std::chrono::steady_clock::now().time_since_epoch() ||
+        awaits_kernel_timer(process, page_.has_socket_timeouts && !awaits_reply))
+        return "the worker waits for a timer that the clock cannot bring forward";
+    return why_ignored_by(process);
+}
+
+std::set<Peer> WorkerClock::peers() const {
+    std::set<Peer> all;
+    for (const ClockPage::Peer& each : page_.peers)
+        if (const auto peer = each.is_written ? peer_of(each.address) : std::nullopt)
+            all.insert(*peer);
+    return all;
+}
+
+void WorkerClock::prepare_for(Duration ahead) {
+    page_.is_moving = 1;
+    page_.holds_timeouts = true;
+    page_.ahead = ahead.count();
+    for (const GoClock& clock : go_clocks_) clock.set_ahead(ahead);
+}
+
+void WorkerClock::set_ahead(Duration ahead) {
+    page_.ahead = ahead.count();
+    for (const GoClock& clock : go_clocks_) {
+        clock.set_ahead(ahead);
+        clock.wake();
+    }
+    page_.is_moving = 0;
+    ::syscall(SYS_futex, &page_.is_moving, FUTEX_WAKE, INT_MAX);
+}
+
+void WorkerClock::release_timeouts() {
+    page_.holds_timeouts = false;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (const int process = wait.process;
+            process != 0 && until(wait) < Duration(ClockPage::longest_slice))
+            ::tgkill(process, wait.thread, ClockPage::wake_signal);
+}
+
+WorkerClock::Duration WorkerClock::until(const ClockPage::Wait& wait) const {
+    return Duration(wait.deadline - page_.ahead) -
+           std::chrono::steady_clock::now().time_since_epoch();
+}
+
+std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
+    std::optional<Duration> next;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (wait.thread != 0) next = std::min(next.value_or(Duration::max()), until(wait));
+    for (const GoClock& clock : go_clocks_)
+        if (const auto deadline = clock.next_deadline())
+            next = std::min(next.value_or(*deadline), *deadline);
+    return next;
+}
+
+void WorkerClock::forget_overdue() {
+    for (ClockPage::Wait& wait : page_.waits)
+        if (wait.thread != 0 && until(wait) < Duration::zero()) wait.thread = wait.process = 0;
+}
+
+bool WorkerClock::is_waiting(pid_t thread) const {
+    return std::ranges::any_of(page_.waits,
+                               [&](const ClockPage::Wait& wait) { return wait.thread == thread; });
+}
+
+}  // namespace redeliver::tester

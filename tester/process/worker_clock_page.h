@@ -1,0 +1,57 @@
+#pragma once
+
+#include <sys/socket.h>
+
+#include <array>
+#include <atomic>
+#include <csignal>
+#include <cstdint>
+
+namespace redeliver::tester {
+
+/// The memory that redeliver shares with all processes of one worker. Times are in nanoseconds.
+struct ClockPage {
+    static constexpr const char* variable = "REDELIVER_WORKER_CLOCK";
+    /// Makes a waiting thread look at the clock. Programs ignore it unless they have a handler.
+    static constexpr int wake_signal = SIGURG;
+    /// A thread that misses the signal looks at the clock this often.
+    static constexpr std::int64_t longest_slice = 50'000'000;
+
+    /// A thread that waits with a timeout.
+    struct Wait {
+        /// 0 if the slot is free.
+        std::atomic<int> thread;
+        /// The process, while `wake_signal` may be sent to the thread. Otherwise 0.
+        std::atomic<int> process;
+        /// On the worker's monotonic clock.
+        std::atomic<std::int64_t> deadline;
+    };
+
+    /// An address to which the worker has connected. Unused bytes are zero.
+    struct Peer {
+        std::atomic<bool> is_written;
+        ::sockaddr_storage address;
+    };
+
+    /// How far the worker's clocks are ahead of the machine's.
+    std::atomic<std::int64_t> ahead;
+    /// While this futex is 1, no wait returns. A worker then sees a reply and the new time
+    /// together.
+    std::atomic<int> is_moving;
+    /// While this is set, no wait that began before the last step times out.
+    std::atomic<bool> holds_timeouts;
+    /// The worker has set a timer in the kernel, which `ahead` does not affect.
+    std::atomic<bool> has_kernel_timers;
+    /// A process of the worker has a vDSO that adds `ahead` by itself.
+    std::atomic<bool> has_changed_vdso;
+    /// When the last alarm() or setitimer() of a process with a connection ends, on the machine's
+    /// monotonic clock.
+    std::atomic<std::int64_t> alarm_ends;
+    /// The worker has given a socket a timeout, which runs on the machine's clock.
+    std::atomic<bool> has_socket_timeouts;
+    std::array<Wait, 1024> waits;
+    std::atomic<std::size_t> peer_count;
+    std::array<Peer, 128> peers;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,550 @@
+// Preloaded into workers. Their clocks are ahead of the machine's by what the ClockPage says. Every
+// wait with a timeout is cut into slices, and a signal ends the slice when the clock has passed the
+// timeout. It also notes the timers that it cannot bring forward, and where the worker connects.
+//
+// It is built without the C++ library, and uses whichever C library the worker has.
+
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <sys/epoll.h>
+#include <sys/mman.h>
+#include <sys/select.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <sys/timerfd.h>
+#include <sys/un.h>
+#include <threads.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <cerrno>
+#include <csignal>
+#include <cstdarg>
+#include <cstdlib>
+#include <cstring>
+#include <ctime>
+#include <limits>
+#include <utility>
+
+#include "tester/process/worker_clock_page.h"
+
+// musl has no such function.
+#pragma weak dlvsym
+
+namespace {
+
+using redeliver::tester::ClockPage;
+using Nanoseconds = std::int64_t;
+
+constexpr Nanoseconds microsecond = 1000;
+constexpr Nanoseconds millisecond = 1000 * microsecond;
+constexpr Nanoseconds second = 1000 * millisecond;
+
+/// Null in a process that keeps the machine's clock.
+ClockPage* page = nullptr;
+int (*library_clock)(::clockid_t, ::timespec*) = nullptr;
+
+/// The C library's own version of a function that this file replaces.
+template <auto Replacement>
+auto* next(const char* name, const char* version = nullptr) {
+    static std::atomic<void*> function = nullptr;
+    if (!function && version && &::dlvsym) function = ::dlvsym(RTLD_NEXT, name, version);
+    if (!function) function = ::dlsym(RTLD_NEXT, name);
+    return reinterpret_cast<decltype(Replacement)>(function.load());
+}
+
+/// Allocators make system calls before dlsym can be used. Returns -errno on failure.
+long kernel(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0, long f = 0) {
+#if defined(__x86_64__)
+    // GCC ignores the register of a constant.
+    // NOLINTBEGIN(misc-const-correctness)
+    register long r10 asm("r10") = d;
+    register long r8 asm("r8") = e;
+    register long r9 asm("r9") = f;
+    // NOLINTEND(misc-const-correctness)
+    asm volatile("syscall"
+                 : "+a"(number)
+                 : "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9)
+                 : "rcx", "r11", "memory");
+    return number;
+#elif defined(__aarch64__)
+    register long x8 asm("x8") = number;
+    register long x0 asm("x0") = a;
+    register long x1 asm("x1") = b;
+    register long x2 asm("x2") = c;
+    register long x3 asm("x3") = d;
+    register long x4 asm("x4") = e;
+    register long x5 asm("x5") = f;
+    asm volatile("svc 0"
+                 : "+r"(x0)
+                 : "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x4), "r"(x5)
+                 : "memory");
+    return x0;
+#else
+    const long result = next<::syscall>("syscall")(number, a, b, c, d, e, f);
+    return result == -1 ? -errno : result;
+#endif
+}
+
+long with_errno(long result) {
+    constexpr long highest_errno = 4095;
+    if (result >= 0 || result < -highest_errno) return result;
+    errno = static_cast<int>(-result);
+    return -1;
+}
+
+long address(const void* pointer) { return reinterpret_cast<long>(pointer); }
+
+/// Times that stand for "never" are cut to a value that cannot overflow.
+Nanoseconds count(const ::timespec& time) {
+    constexpr std::time_t latest = 4'000'000'000;
+    return std::min(time.tv_sec, latest) * second + time.tv_nsec;
+}
+
+::timespec split(Nanoseconds time) { return {time / second, time % second}; }
+
+int read_machine_clock(::clockid_t clock, ::timespec* time) {
+    if (library_clock && !(page && page->has_changed_vdso)) return library_clock(clock, time);
+    return static_cast<int>(with_errno(kernel(SYS_clock_gettime, clock, address(time))));
+}
+
+Nanoseconds machine_time(::clockid_t clock) {
+    ::timespec time{};
+    read_machine_clock(clock, &time);
+    return count(time);
+}
+
+Nanoseconds ahead() { return page ? page->ahead.load() : 0; }
+Nanoseconds now(::clockid_t clock) { return machine_time(clock) + ahead(); }
+
+bool counts_cpu_time(::clockid_t clock) {
+    return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
+/// A condition variable does not tell its clock, but no machine has been up for thirty years.
+::clockid_t clock_of(const ::timespec& time) {
+    return time.tv_sec > 1'000'000'000 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+}
+
+__attribute__((constructor)) void map_page() {
+    library_clock = next<::clock_gettime>("clock_gettime");
+    const char* const path = std::getenv(ClockPage::variable);
+    const int file = path ? ::open(path, O_RDWR | O_CLOEXEC) : -1;
+    if (file < 0) return;
+    void* const data = ::mmap(nullptr, sizeof *page, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    ::close(file);
+    if (data != MAP_FAILED) page = static_cast<ClockPage*>(data);
+}
+
+/// The time at which the thread's current slice ends, if it is in one.
+__attribute__((tls_model("initial-exec"))) thread_local ::timespec* volatile slice_end = nullptr;
+__attribute__((tls_model("initial-exec"))) thread_local volatile bool was_woken = false;
+
+/// What the thread's next look at the monotonic clock does not show yet.
+__attribute__((tls_model("initial-exec"))) thread_local Nanoseconds unseen_step = 0;
+
+void wake(int /*signal*/) {
+    was_woken = true;
+    // The C library goes back to sleep on a condition variable, but reads the time again.
+    if (::timespec* const end = slice_end) *end = {};
+}
+
+/// Runtimes reset the handlers when they start, so this happens only at the first wait.
+bool handles_wake_signal() {
+    static std::atomic<int> state = 0;
+    if (state != 0) return state > 0;
+    struct ::sigaction action = {};
+    const bool is_free = ::sigaction(ClockPage::wake_signal, nullptr, &action) == 0 &&
+                         (action.sa_handler == SIG_DFL || action.sa_handler == wake);
+    action.sa_handler = wake;
+    action.sa_flags = SA_RESTART;
+    ::sigfillset(&action.sa_mask);
+    state = is_free && ::sigaction(ClockPage::wake_signal, &action, nullptr) == 0 ? 1 : -1;
+    return state > 0;
+}
+
+/// One wait with a timeout. redeliver sees its deadline for as long as it lasts.
+class Wait {
+public:
+    Wait(::clockid_t clock, Nanoseconds deadline) : clock_(clock), deadline_(deadline) {
+        constexpr std::size_t max_probes = 32;
+        const int thread = static_cast<int>(kernel(SYS_gettid));
+        const auto slot = [&](std::size_t probe) {
+            return &page->waits[(static_cast<std::size_t>(thread) + probe) % page->waits.size()];
+        };
+        for (std::size_t i = 0; i < max_probes && !slot_; ++i)
+            if (slot(i)->thread == thread) slot_ = slot(i);
+        for (std::size_t i = 0; i < max_probes && !slot_; ++i)
+            if (int free = 0; slot(i)->thread.compare_exchange_strong(free, thread))
+                slot_ = slot(i);
+        if (!slot_) return;
+        slot_->deadline = now(CLOCK_MONOTONIC) + left();
+        slot_->process = handles_wake_signal() ? static_cast<int>(kernel(SYS_getpid)) : 0;
+    }
+    explicit Wait(Nanoseconds timeout) : Wait(CLOCK_MONOTONIC, now(CLOCK_MONOTONIC) + timeout) {}
+    ~Wait() {
+        slice_end = nullptr;
+        if (!slot_) return;
+        slot_->process = 0;
+        if (!is_cut_short_) slot_->thread = 0;
+    }
+    Wait(const Wait&) = delete;
+    Wait& operator=(const Wait&) = delete;
+
+    Nanoseconds left() const { return std::max<Nanoseconds>(deadline_ - now(clock_), 0); }
+
+    /// 0 once the wait has timed out.
+    Nanoseconds slice() const {
+        const Nanoseconds time = std::min(left(), ClockPage::longest_slice);
+        const bool is_held = page->holds_timeouts && ahead() != ahead_at_start_;
+        return is_held ? ClockPage::longest_slice : time;
+    }
+    /// Returns the end of the next slice on the machine's clock.
+    const ::timespec* begin_slice() {
+        end_ = split(machine_time(clock_) + slice());
+        slice_end = &end_;
+        return &end_;
+    }
+
+    /// Whether a slice that has timed out was not the last. The caller then reports a spurious
+    /// wake-up, and the deadline stays visible until the thread waits again.
+    bool is_cut_short() { return is_cut_short_ = slice() > 0; }
+
+private:
+    ::clockid_t clock_;
+    Nanoseconds deadline_;
+    Nanoseconds ahead_at_start_ = ahead();
+    ClockPage::Wait* slot_ = nullptr;
+    ::timespec end_{};
+    bool is_cut_short_ = false;
+};
+
+/// Calls `poll(timeout, signal_mask)` until it returns anything but 0 or the time is over. Signals
+/// are blocked between the slices, because one that arrived there would not interrupt the wait.
+template <class Poll>
+int poll_in_slices(const Wait& wait, const ::sigset_t* mask, Poll poll) {
+    ::sigset_t all;
+    ::sigset_t before;
+    ::sigfillset(&all);
+    ::pthread_sigmask(SIG_BLOCK, &all, &before);
+    ::sigset_t during = mask ? *mask : before;
+    ::sigdelset(&during, ClockPage::wake_signal);
+    int result = 0;
+    int error = 0;
+    // The last call has no timeout, and finds a reply that came with the new time.
+    for (Nanoseconds slice = 1; result == 0 && slice > 0;) {
+        slice = wait.slice();
+        was_woken = false;
+        result = poll(split(slice), &during);
+        error = errno;
+        if (result < 0 && error == EINTR && was_woken) result = 0;
+        while (page->is_moving) kernel(SYS_futex, address(&page->is_moving), FUTEX_WAIT, 1);
+    }
+    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    errno = error;
+    return result;
+}
+
+bool is_timed(const ::timespec* time) {
+    return page && time && time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec < second &&
+           count(*time) > 0;
+}
+
+int select_in_slices(const Wait& wait, int size, const std::array<::fd_set*, 3>& sets,
+                     const ::sigset_t* mask) {
+    // A call that times out clears the sets. Callers may pass sets of any size.
+    const std::size_t words =
+        static_cast<std::size_t>(std::max(size, 0)) / NFDBITS + (size % NFDBITS > 0 ? 1 : 0);
+    auto* const copy = static_cast<long*>(__builtin_alloca(sets.size() * words * sizeof(long)));
+    const auto bits = [&](std::size_t set) { return reinterpret_cast<long*>(sets[set]); };
+    for (std::size_t i = 0; i < sets.size(); ++i)
+        if (sets[i]) std::copy_n(bits(i), words, copy + i * words);
+    return poll_in_slices(wait, mask, [&](::timespec slice, const ::sigset_t* signals) {
+        for (std::size_t i = 0; i < sets.size(); ++i)
+            if (sets[i]) std::copy_n(copy + i * words, words, bits(i));
+        return next<::pselect>("pselect")(size, sets[0], sets[1], sets[2], &slice, signals);
+    });
+}
+
+template <class Attempt>
+int acquire_in_slices(::clockid_t clock, const ::timespec* time, Attempt attempt) {
+    if (!is_timed(time)) return attempt(time);
+    Wait wait(clock, count(*time));
+    while (true) {
+        was_woken = false;
+        const int result = attempt(wait.begin_slice());
+        if (result != 0 && errno == EINTR && was_woken) errno = ETIMEDOUT;
+        if (result == 0 || errno != ETIMEDOUT || wait.slice() == 0) return result;
+    }
+}
+
+/// Returns after one slice. Waiting again in here could miss a notification.
+template <class Attempt>
+int wait_one_slice(::clockid_t clock, const ::timespec* time, int timed_out, Attempt attempt) {
+    if (!is_timed(time)) return attempt(time);
+    Wait wait(clock, count(*time));
+    const int result = attempt(wait.begin_slice());
+    return result == timed_out && wait.is_cut_short() ? 0 : result;
+}
+
+/// Launchers have no connection, and their timers do not matter.
+std::atomic<bool> has_connected = false;
+
+void note_peer(const ::sockaddr* peer, std::size_t size) {
+    has_connected = true;
+    // Callers leave garbage in the padding, and behind a path.
+    if (peer->sa_family == AF_INET) size = offsetof(::sockaddr_in, sin_zero);
+    if (constexpr std::size_t path = offsetof(::sockaddr_un, sun_path); peer->sa_family == AF_UNIX)
+        size = path + ::strnlen(reinterpret_cast<const char*>(peer) + path, size - path);
+    ::sockaddr_storage clean{};
+    std::memcpy(&clean, peer, std::min(size, sizeof clean));
+    for (const ClockPage::Peer& known : page->peers)
+        if (known.is_written && std::memcmp(&known.address, &clean, sizeof clean) == 0) return;
+    if (const std::size_t slot = page->peer_count++; slot < page->peers.size()) {
+        page->peers[slot].address = clean;
+        page->peers[slot].is_written = true;
+    }
+}
+
+void note_alarm(Nanoseconds delay, bool repeats) {
+    if (!page || !has_connected) return;
+    page->alarm_ends = delay > 0 && repeats ? std::numeric_limits<Nanoseconds>::max()
+                                            : machine_time(CLOCK_MONOTONIC) + delay;
+}
+
+}  // namespace
+
+// The C library fixes the types of these parameters, and has other names for them.
+// NOLINTBEGIN(readability-inconsistent-declaration-parameter-name,misc-const-correctness)
+extern "C" {
+
+int clock_gettime(::clockid_t clock, ::timespec* time) noexcept {
+    const int result = read_machine_clock(clock, time);
+    const Nanoseconds unseen = clock == CLOCK_MONOTONIC ? std::exchange(unseen_step, 0) : 0;
+    if (result == 0 && !counts_cpu_time(clock)) *time = split(count(*time) + ahead() - unseen);
+    return result;
+}
+
+int gettimeofday(::timeval* time, void* zone) noexcept {
+    if (zone) kernel(SYS_gettimeofday, 0, address(zone));
+    const ::timespec exact = split(now(CLOCK_REALTIME));
+    *time = {exact.tv_sec, exact.tv_nsec / microsecond};
+    return 0;
+}
+
+std::time_t time(std::time_t* copy) noexcept {
+    const std::time_t seconds = now(CLOCK_REALTIME) / second;
+    if (copy) *copy = seconds;
+    return seconds;
+}
+
+int timespec_get(::timespec* time, int base) noexcept {
+    *time = split(now(CLOCK_REALTIME));
+    return base;
+}
+
+int ppoll(::pollfd* files, ::nfds_t size, const ::timespec* timeout, const ::sigset_t* mask) {
+    auto* const real = next<::ppoll>("ppoll");
+    if (!is_timed(timeout)) return real(files, size, timeout, mask);
+    return poll_in_slices(Wait(count(*timeout)), mask,
+                          [&](::timespec slice, const ::sigset_t* signals) {
+                              return real(files, size, &slice, signals);
+                          });
+}
+
+int poll(::pollfd* files, ::nfds_t size, int milliseconds) {
+    const ::timespec timeout = split(milliseconds * millisecond);
+    return ppoll(files, size, milliseconds < 0 ? nullptr : &timeout, nullptr);
+}
+
+// With _FORTIFY_SOURCE, programs call these two in place of poll and ppoll.
+// NOLINTBEGIN(bugprone-reserved-identifier)
+int __poll_chk(::pollfd* files, ::nfds_t size, int milliseconds, std::size_t /*room*/) {
+    return poll(files, size, milliseconds);
+}
+
+int __ppoll_chk(::pollfd* files, ::nfds_t size, const ::timespec* timeout, const ::sigset_t* mask,
+                std::size_t /*room*/) {
+    return ppoll(files, size, timeout, mask);
+}
+// NOLINTEND(bugprone-reserved-identifier)
+
+int pselect(int size, ::fd_set* read, ::fd_set* write, ::fd_set* except, const ::timespec* timeout,
+            const ::sigset_t* mask) {
+    if (!is_timed(timeout))
+        return next<::pselect>("pselect")(size, read, write, except, timeout, mask);
+    return select_in_slices(Wait(count(*timeout)), size, {read, write, except}, mask);
+}
+
+int select(int size, ::fd_set* read, ::fd_set* write, ::fd_set* except, ::timeval* timeout) {
+    const ::timespec exact =
+        timeout ? ::timespec{timeout->tv_sec, timeout->tv_usec * microsecond} : ::timespec{};
+    if (!timeout || !is_timed(&exact))
+        return next<::select>("select")(size, read, write, except, timeout);
+    const Wait wait(count(exact));
+    const int result = select_in_slices(wait, size, {read, write, except}, nullptr);
+    const ::timespec left = split(wait.left());
+    *timeout = {left.tv_sec, left.tv_nsec / microsecond};
+    return result;
+}
+
+int epoll_pwait(int file, ::epoll_event* events, int size, int milliseconds,
+                const ::sigset_t* mask) {
+    auto* const real = next<::epoll_pwait>("epoll_pwait");
+    unseen_step = 0;
+    if (!page || milliseconds <= 0) return real(file, events, size, milliseconds, mask);
+    const Nanoseconds before = ahead();
+    const int ready = poll_in_slices(
+        Wait(milliseconds * millisecond), mask, [&](::timespec slice, const ::sigset_t* signals) {
+            const Nanoseconds time = count(slice) + millisecond - 1;
+            return real(file, events, size, static_cast<int>(time / millisecond), signals);
+        });
+    // An event loop like asyncio looks for timeouts before it hands a reply on. For that one look,
+    // a reply that came with a step of the clock has come just before the step.
+    if (ready > 0) unseen_step = ahead() - before;
+    return ready;
+}
+
+int epoll_wait(int file, ::epoll_event* events, int size, int milliseconds) {
+    return epoll_pwait(file, events, size, milliseconds, nullptr);
+}
+
+int clock_nanosleep(::clockid_t clock, int flags, const ::timespec* time, ::timespec* rest) {
+    if (!is_timed(time) || counts_cpu_time(clock))
+        return next<::clock_nanosleep>("clock_nanosleep")(clock, flags, time, rest);
+    const bool is_absolute = (flags & TIMER_ABSTIME) != 0;
+    const Wait wait(clock, count(*time) + (is_absolute ? 0 : now(clock)));
+    const int result = poll_in_slices(wait, nullptr, [](::timespec slice, const ::sigset_t* mask) {
+        return next<::ppoll>("ppoll")(nullptr, 0, &slice, mask);
+    });
+    if (result == 0) return 0;
+    if (rest && !is_absolute) *rest = split(wait.left());
+    return EINTR;
+}
+
+int nanosleep(const ::timespec* time, ::timespec* rest) {
+    return static_cast<int>(with_errno(-clock_nanosleep(CLOCK_MONOTONIC, 0, time, rest)));
+}
+
+int thrd_sleep(const ::timespec* time, ::timespec* rest) {
+    const int error = clock_nanosleep(CLOCK_REALTIME, 0, time, rest);
+    return error == 0 ? 0 : error == EINTR ? -1 : -2;
+}
+
+int usleep(::useconds_t microseconds) {
+    const ::timespec time = split(microseconds * microsecond);
+    return nanosleep(&time, nullptr);
+}
+
+unsigned sleep(unsigned seconds) {
+    ::timespec time = {seconds, 0};
+    return nanosleep(&time, &time) == 0 ? 0 : static_cast<unsigned>(time.tv_sec);
+}
+
+int sem_clockwait(::sem_t* semaphore, ::clockid_t clock, const ::timespec* time) {
+    return acquire_in_slices(clock, time, [&](const ::timespec* end) {
+        return next<::sem_clockwait>("sem_clockwait")(semaphore, clock, end);
+    });
+}
+
+int sem_timedwait(::sem_t* semaphore, const ::timespec* time) {
+    return acquire_in_slices(CLOCK_REALTIME, time, [&](const ::timespec* end) {
+        return next<::sem_timedwait>("sem_timedwait")(semaphore, end);
+    });
+}
+
+int pthread_cond_clockwait(::pthread_cond_t* condition, ::pthread_mutex_t* mutex, ::clockid_t clock,
+                           const ::timespec* time) {
+    return wait_one_slice(clock, time, ETIMEDOUT, [&](const ::timespec* end) {
+        return next<::pthread_cond_clockwait>("pthread_cond_clockwait")(condition, mutex, clock,
+                                                                        end);
+    });
+}
+
+int pthread_cond_timedwait(::pthread_cond_t* condition, ::pthread_mutex_t* mutex,
+                           const ::timespec* time) {
+    // Without a version, dlsym may find the function for an older kind of condition variable.
+    auto* const real = next<::pthread_cond_timedwait>("pthread_cond_timedwait", "GLIBC_2.3.2");
+    return wait_one_slice(clock_of(*time), time, ETIMEDOUT,
+                          [&](const ::timespec* end) { return real(condition, mutex, end); });
+}
+
+int cnd_timedwait(::cnd_t* condition, ::mtx_t* mutex, const ::timespec* time) {
+    return wait_one_slice(CLOCK_REALTIME, time, thrd_timedout, [&](const ::timespec* end) {
+        return next<::cnd_timedwait>("cnd_timedwait")(condition, mutex, end);
+    });
+}
+
+int timerfd_settime(int file, int flags, const ::itimerspec* timer, ::itimerspec* old) noexcept {
+    ::itimerspec real = *timer;
+    if (is_timed(&timer->it_value)) {
+        page->has_kernel_timers = true;
+        if ((flags & TFD_TIMER_ABSTIME) != 0)
+            real.it_value = split(std::max<Nanoseconds>(count(timer->it_value) - ahead(), 1));
+    }
+    return static_cast<int>(
+        with_errno(kernel(SYS_timerfd_settime, file, flags, address(&real), address(old))));
+}
+
+unsigned alarm(unsigned seconds) noexcept {
+    note_alarm(seconds * second, false);
+    return next<::alarm>("alarm")(seconds);
+}
+
+int setitimer(int which, const ::itimerval* timer, ::itimerval* old) noexcept {
+    if (which == ITIMER_REAL && timer)
+        note_alarm(count({timer->it_value.tv_sec, timer->it_value.tv_usec * microsecond}),
+                   timerisset(&timer->it_interval));
+    return static_cast<int>(with_errno(kernel(SYS_setitimer, which, address(timer), address(old))));
+}
+
+int setsockopt(int file, int level, int name, const void* value, ::socklen_t size) noexcept {
+    if (page && level == SOL_SOCKET && name == SO_RCVTIMEO) page->has_socket_timeouts = true;
+    return next<::setsockopt>("setsockopt")(file, level, name, value, size);
+}
+
+int connect(int file, const ::sockaddr* peer, ::socklen_t size) {
+    const int result = next<::connect>("connect")(file, peer, size);
+    if (!page || (result != 0 && errno != EINPROGRESS)) return result;
+    int type = 0;
+    ::socklen_t type_size = sizeof type;
+    kernel(SYS_getsockopt, file, SOL_SOCKET, SO_TYPE, address(&type), address(&type_size));
+    if (type == SOCK_STREAM) note_peer(peer, size);
+    return result;
+}
+
+/// Rust and the C++ library wait for a futex through this function.
+long syscall(long number, ...) noexcept {
+    std::array<long, 6> words;
+    std::va_list list;
+    va_start(list, number);
+    for (long& word : words) word = va_arg(list, long);
+    va_end(list);
+    const auto call = [&](long fourth) {
+        return with_errno(kernel(number, words[0], words[1], words[2], fourth, words[4], words[5]));
+    };
+    if (number == SYS_clock_gettime)
+        return clock_gettime(static_cast<::clockid_t>(words[0]),
+                             std::bit_cast<::timespec*>(words[1]));
+    const int operation = static_cast<int>(words[1]) & FUTEX_CMD_MASK;
+    const auto* const time = std::bit_cast<const ::timespec*>(words[3]);
+    const bool is_wait = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
+    if (number != SYS_futex || !is_wait || !is_timed(time)) return call(words[3]);
+
+    const bool is_absolute = operation == FUTEX_WAIT_BITSET;
+    const ::clockid_t clock =
+        (words[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+    Wait wait(clock, count(*time) + (is_absolute ? 0 : now(clock)));
+    const ::timespec slice = split(wait.slice());
+    const long result = call(address(is_absolute ? wait.begin_slice() : &slice));
+    return result < 0 && errno == ETIMEDOUT && wait.is_cut_short() ? 0 : result;
+}
+}
+// NOLINTEND(readability-inconsistent-declaration-parameter-name,misc-const-correctness)

@@ -1,0 +1,93 @@
+#include "tester/process/worker_log.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::size_t half_of_limit = std::size_t{8} << 20U;
+
+bool is_stack_frame(std::string_view line) {
+    const std::string_view text = line.substr(line.find_first_not_of(" \t"));
+    const bool is_indented = text.size() < line.size();
+    return line.starts_with('\t') || text.starts_with("Traceback ") ||
+           (is_indented &&
+            (text.starts_with("at ") || text.starts_with("File \"") || text.starts_with("from ")));
+}
+
+bool names_a_cause(std::string line) {
+    // Indented lines are source code or the properties of an error.
+    if (line.starts_with(' ')) return false;
+    for (char& c : line) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    for (const char* const word : {"error", "exception", "panic:", "fatal", "critical"})
+        if (line.find(word) != std::string::npos) return true;
+    return false;
+}
+
+}  // namespace
+
+void WorkerLog::append(std::string_view bytes) {
+    const std::size_t room = std::min(half_of_limit - head_.size(), bytes.size());
+    head_ += bytes.substr(0, room);
+    tail_ += bytes.substr(room);
+    if (tail_.size() <= half_of_limit) return;
+    const std::size_t excess = tail_.size() - half_of_limit / 2;
+    tail_.erase(0, excess);
+    dropped_ += excess;
+}
+
+std::string WorkerLog::text() const {
+    if (dropped_ == 0) return head_ + tail_;
+    return fmt::format("{}\n[redeliver dropped {} bytes here: a log keeps 16 MiB]\n{}", head_,
+                       dropped_, tail_);
+}
+
+std::string WorkerLog::since(std::size_t offset) const {
+    if (offset < head_.size()) return head_.substr(offset) + tail_;
+    const std::size_t before_tail = head_.size() + dropped_;
+    return tail_.substr(std::min(std::max(offset, before_tail) - before_tail, tail_.size()));
+}
+
+std::string without_colours(std::string_view text) {
+    std::string plain;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        if (text.substr(at).starts_with("\x1b[")) {
+            // ECMA-48: parameters, and then one final character.
+            for (at += 2; at < text.size() && text[at] >= ' ' && text[at] < '@';) ++at;
+        } else if (text.substr(at).starts_with("\x1b]")) {
+            at = std::min(text.find_first_of("\a\\\n", at), text.size());
+        } else if (text[at] != '\r') {
+            plain += text[at];
+        }
+    }
+    return plain;
+}
+
+std::vector<std::string> failure_lines(std::string_view output) {
+    constexpr std::size_t searched_bytes = 65'536;
+    constexpr std::size_t longest_line = 400;
+    constexpr std::ptrdiff_t shown = 3;
+    const std::string plain =
+        without_colours(output.substr(output.size() - std::min(output.size(), searched_bytes)));
+    std::vector<std::string> lines;
+    for (std::size_t at = 0; at < plain.size();) {
+        const std::size_t end = std::min(plain.find('\n', at), plain.size());
+        std::string line = plain.substr(at, std::min(end - at, longest_line));
+        at = end + 1;
+        const bool is_empty = line.find_first_not_of(" \t^~{}[]") == std::string::npos;
+        if (!is_empty && !is_stack_frame(line) && (lines.empty() || lines.back() != line))
+            lines.push_back(std::move(line));
+    }
+    const auto cause = std::find_if(lines.rbegin(), lines.rend(), names_a_cause);
+    if (cause != lines.rend() && cause - lines.rbegin() >= shown)
+        return {*cause, "...", lines.back()};
+    if (std::ssize(lines) > shown) lines.erase(lines.begin(), lines.end() - shown);
+    // Source lines of a stack trace add nothing to the cause below them.
+    while (lines.size() > 1 && lines.front().starts_with("  ")) lines.erase(lines.begin());
+    return lines;
+}
+
+}  // namespace redeliver::tester

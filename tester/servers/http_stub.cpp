@@ -1,0 +1,265 @@
+#include "tester/servers/http_stub.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/http/request_reader.h"
+#include "model/http/response.h"
+#include "tester/messages/decoding.h"
+
+namespace redeliver::tester {
+namespace {
+
+using model::ConnectionId;
+using model::Response;
+
+constexpr model::WorkerFault failed_call = {
+    .name = "failed",
+    .sentence = "the HTTP stub answers {} with 503 and does nothing",
+    .before = model::inject_and_disturb};
+constexpr model::WorkerFault slow_call = {
+    .name = "slow",
+    .sentence = "the HTTP stub answers {} only after the idle threshold",
+    .before =
+        [](model::FaultControls& controls) {
+            controls.inject();
+            controls.execute();
+        },
+    .after = [](model::FaultControls& controls) { controls.hold_reply(); },
+    .is_default = false};
+constexpr std::array stub_faults = {failed_call, slow_call};
+
+std::string field_of(const model::http::Request& request, const std::string& name) {
+    const auto found = request.fields.find(name);
+    return found == request.fields.end() ? "" : found->second;
+}
+
+/// The parts in which a worker may name a message. A number in Content-Length is not a key.
+std::vector<std::string> texts_of(const model::http::Request& request) {
+    static const std::set<std::string> framing = {"accept",
+                                                  "accept-encoding",
+                                                  "connection",
+                                                  "content-encoding",
+                                                  "content-length",
+                                                  "content-type",
+                                                  "date",
+                                                  "host",
+                                                  "transfer-encoding",
+                                                  "user-agent"};
+    std::vector<std::string> texts = {request.target, request.body};
+    for (const auto& [name, value] : request.fields)
+        if (!framing.contains(name)) texts.push_back(value);
+    return texts;
+}
+
+/// Other headers stay out of reports, because they may hold credentials.
+std::string line_of_request(const model::http::Request& request) {
+    std::vector<std::string> words = {request.method, request.target};
+    for (const auto& [name, value] : request.fields)
+        if (name.ends_with("idempotency-key")) words.push_back(fmt::format("{}: {}", name, value));
+    if (!request.body.empty()) words.push_back(request.body);
+    return model::line_of_words(words);
+}
+
+/// Equal for two requests that ask for the same thing, in whatever order they list it.
+std::string fingerprint_of(const model::http::Request& request) {
+    const std::string type = field_of(request, "content-type");
+    std::string body = request.body;
+    // The JSON library prints recursively, so very deep nesting would overflow the stack.
+    constexpr std::ptrdiff_t max_nesting = 1000;
+    const bool is_shallow =
+        std::ranges::count(body, '[') + std::ranges::count(body, '{') < max_nesting;
+    if (const auto boundary = type.find("boundary="); boundary != std::string::npos) {
+        std::string mark = type.substr(boundary + 9);
+        std::erase(mark, '"');
+        for (auto at = body.find(mark); !mark.empty() && at != std::string::npos;
+             at = body.find(mark, at))
+            body.erase(at, mark.size());
+    } else if (is_shallow && nlohmann::json::accept(body)) {
+        body = nlohmann::json::parse(body).dump();
+    } else if (type.starts_with("application/x-www-form-urlencoded")) {
+        std::multiset<std::string> pairs;
+        for (std::size_t at = 0, end = 0; at < body.size(); at = end + 1) {
+            end = std::min(body.find('&', at), body.size());
+            pairs.insert(body.substr(at, end - at));
+        }
+        body = fmt::format("{}", fmt::join(pairs, "&"));
+    }
+    return fmt::format("{} {}\n{}", request.method, request.target, body);
+}
+
+class HttpStub final : public model::Server {
+public:
+    explicit HttpStub(std::string answer) : answer_(std::move(answer)) {}
+
+    std::string_view name() const override { return "HTTP"; }
+    std::map<std::string, std::string> environment(std::uint16_t port) const override {
+        return {{"REDELIVER_SERVICE_URL", fmt::format("http://127.0.0.1:{}", port)}};
+    }
+    std::map<std::string, std::string> placeholders(std::uint16_t port) const override {
+        return {{"{service}", environment(port).begin()->second}};
+    }
+
+    void open(ConnectionId connection, std::uint16_t /*port*/) override {
+        clients_.try_emplace(connection);
+    }
+    void close(ConnectionId connection) override { clients_.erase(connection); }
+    void feed(ConnectionId connection, std::string_view bytes) override {
+        clients_.at(connection).reader.feed(bytes);
+    }
+    std::size_t buffered(ConnectionId connection) const override {
+        return clients_.at(connection).reader.buffered();
+    }
+
+    const model::Request* request(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        if (client.http) return &client.request;
+        client.http = client.reader.next();
+        if (!client.http) return nullptr;
+        const model::http::Request& http = *client.http;
+        const std::string path = http.target.substr(0, http.target.find('?'));
+        const std::string name = http.method + " " + percent_decoded(path);
+        using Role = model::Request::Role;
+        client.request = {.role = http.error.empty() ? Role::ordinary : Role::setup,
+                          .name = name,
+                          .former_names = {http.method + " " + path},
+                          .shape = {name},
+                          .texts = texts_of(http),
+                          .faults = {failed_call.name, slow_call.name},
+                          .line = line_of_request(http)};
+        return &client.request;
+    }
+
+    void execute(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        client.reply = answer(client);
+        client.http.reset();
+        client.fault.reset();
+    }
+
+    std::optional<Response> reply(ConnectionId connection) override {
+        return std::exchange(clients_.at(connection).reply, std::nullopt);
+    }
+
+    Response unasked(ConnectionId connection) override {
+        if (!clients_.at(connection).reader.take_expectation()) return {};
+        return {.bytes = "HTTP/1.1 100 Continue\r\n\r\n"};
+    }
+
+    void inject(std::string_view fault, ConnectionId connection) override {
+        clients_.at(connection).fault = fault;
+    }
+    void heal(std::string_view /*fault*/) override { running_keys_.clear(); }
+
+    const std::vector<model::Place>& places() override { return calls_; }
+    void expect(const std::string& key) override { keys_.push_back(key); }
+    void next_trial() override {
+        calls_.clear();
+        keys_.clear();
+        fingerprints_.clear();
+        done_.clear();
+        running_keys_.clear();
+    }
+    std::vector<std::string> refusals() const override {
+        return {refusals_.begin(), refusals_.end()};
+    }
+
+private:
+    struct Client {
+        model::http::RequestReader reader{{.server = "the HTTP stub",
+                                           .address_variable = "REDELIVER_SERVICE_URL",
+                                           .inflate = inflated}};
+        std::optional<model::http::Request> http;
+        model::Request request;
+        std::optional<std::string_view> fault;
+        std::optional<Response> reply;
+    };
+
+    Response answer(const Client& client) {
+        const model::http::Request& http = *client.http;
+        if (!http.error.empty()) {
+            refusals_.insert("the HTTP stub answered 400 to a malformed request: " + http.error);
+            return model::http::response(http, "400 Bad Request", R"({"status": "malformed"})");
+        }
+        if (client.fault == failed_call.name)
+            return model::http::response(http, "503 Service Unavailable",
+                                         R"({"status": "unavailable"})");
+        const std::string text = fmt::format("{}", fmt::join(client.request.texts, "\n"));
+        if (http.method == "GET" || http.method == "HEAD" || http.method == "OPTIONS")
+            return is_unknown(text)
+                       ? model::http::response(http, "404 Not Found", R"({"status": "unknown"})")
+                       : model::http::response(http, "200 OK", answer_);
+
+        std::string key = field_of(http, "idempotency-key");
+        if (key.empty()) key = field_of(http, "x-idempotency-key");
+        std::erase(key, '"');
+        Response reply = model::http::response(http, "200 OK", answer_);
+        if (!key.empty()) {
+            const auto [first, is_new] = fingerprints_.emplace(key, fingerprint_of(http));
+            if (first->second != fingerprint_of(http)) {
+                refusals_.insert(fmt::format(
+                    "the HTTP stub answered 422 to a {}: its Idempotency-Key had been used with "
+                    "another payload or endpoint",
+                    http.method));
+                return model::http::response(http, "422 Unprocessable Content",
+                                             R"({"status": "key reused"})");
+            }
+            if (running_keys_.contains(key))
+                return model::http::response(http, "409 Conflict", R"({"status": "in progress"})");
+            if (!is_new) return reply;
+            if (client.fault == slow_call.name) running_keys_.insert(key);
+        }
+        const bool is_idempotent = http.method == "PUT" || http.method == "DELETE";
+        if (is_idempotent && !done_.insert(fingerprint_of(http)).second) return reply;
+        record(client.request.name, text);
+        reply.changed_data = true;
+        return reply;
+    }
+
+    void record(const std::string& name, const std::string& text) {
+        auto place = std::ranges::find(calls_, name, &model::Place::name);
+        if (place == calls_.end())
+            place = calls_.insert(place, {.kind = model::Place::Kind::calls, .name = name});
+        place->items.push_back({.text = text, .sequence = ++sequence_});
+    }
+
+    /// Whether the text names a message about which no call has been recorded.
+    bool is_unknown(const std::string& text) const {
+        const DecodedText asked(text);
+        const auto has_call = [&](const std::string& key) {
+            for (const model::Place& place : calls_)
+                for (const model::Item& call : place.items)
+                    if (DecodedText(call.text).mentions(key)) return true;
+            return false;
+        };
+        return std::ranges::any_of(
+            keys_, [&](const std::string& key) { return asked.mentions(key) && !has_call(key); });
+    }
+
+    std::string answer_;
+    std::map<ConnectionId, Client> clients_;
+    std::vector<std::string> keys_;
+    std::vector<model::Place> calls_;
+    std::uint64_t sequence_ = 0;
+    /// The fingerprint of the first request with each Idempotency-Key.
+    std::map<std::string, std::string> fingerprints_;
+    std::set<std::string> running_keys_;
+    /// The fingerprints of PUT and DELETE requests.
+    std::set<std::string> done_;
+    std::set<std::string> refusals_;
+};
+
+}  // namespace
+
+std::span<const model::WorkerFault> http_stub_faults() { return stub_faults; }
+
+std::unique_ptr<model::Server> http_stub(std::string answer) {
+    return std::make_unique<HttpStub>(std::move(answer));
+}
+
+}  // namespace redeliver::tester

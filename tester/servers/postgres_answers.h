@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+
+#include "model/protocol.h"
+
+namespace redeliver::tester {
+
+/// Follows what a PostgreSQL server sends, to know when a request is answered and what it did.
+/// Source: postgresql.org/docs/15/protocol-flow.html.
+class PostgresAnswers {
+public:
+    /// Call with the complete messages that are sent to the server.
+    void expect(std::string_view request);
+    /// Takes bytes as they arrive, cut anywhere.
+    void feed(std::string_view bytes);
+
+    bool is_complete() const { return due_.empty() || awaits_data_; }
+    /// The values of the rows since the last call, and whether anything was written.
+    model::Response take_result();
+
+    bool is_in_transaction() const { return status_ != 'I' || has_unsynced_; }
+    /// Whether statements have run outside BEGIN and COMMIT, and no Sync has followed yet.
+    bool commits_at_sync() const { return status_ == 'I' && has_unsynced_; }
+    std::uint32_t backend_pid() const { return backend_pid_; }
+
+private:
+    void hear(char kind);
+    void read_body(char kind, std::string_view body);
+
+    std::string buffer_;
+    /// The type of each message that is still to come.
+    std::deque<char> due_;
+    char status_ = 'I';
+    /// The server waits for the data of a COPY.
+    bool awaits_data_ = false;
+    /// After an error, the server skips everything up to the next Sync.
+    bool is_skipping_ = false;
+    bool has_unsynced_ = false;
+    bool has_uncommitted_writes_ = false;
+    std::uint32_t backend_pid_ = 0;
+    model::Response result_;
+};
+
+}  // namespace redeliver::tester

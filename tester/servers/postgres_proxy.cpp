@@ -1,0 +1,201 @@
+#include "tester/servers/postgres_proxy.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/process/child.h"
+#include "tester/process/not_testable.h"
+#include "tester/process/server_socket.h"
+#include "tester/servers/postgres_answers.h"
+#include "tester/servers/postgres_reader.h"
+
+namespace redeliver::tester {
+namespace {
+
+using model::ConnectionId;
+using model::Response;
+
+std::optional<ServerSocket> connect_to(const std::string& host, std::uint16_t port) {
+    const auto in_folder = [&](const std::string& folder) {
+        return ServerSocket::to_path(fmt::format("{}/.s.PGSQL.{}", folder, port));
+    };
+    if (host.starts_with('/')) return in_folder(host);
+    if (!host.empty() && host != "localhost") return ServerSocket::to_loopback(host, port);
+    auto socket = host.empty() ? in_folder("/var/run/postgresql")
+                               : ServerSocket::to_loopback("127.0.0.1", port);
+    if (socket) return socket;
+    return host.empty() ? in_folder("/tmp") : ServerSocket::to_loopback("::1", port);
+}
+
+class PostgresProxy final : public model::Server {
+public:
+    explicit PostgresProxy(DatabaseAddress database) : database_(std::move(database)) {}
+
+    std::string_view name() const override { return "PostgreSQL"; }
+    std::map<std::string, std::string> environment(std::uint16_t port) const override {
+        return database_.environment_by_way_of(port);
+    }
+    std::map<std::string, std::string> placeholders(std::uint16_t port) const override {
+        return {{"{database}", database_.url_by_way_of(port)}};
+    }
+
+    void open(ConnectionId connection, std::uint16_t /*port*/) override {
+        auto server = connect_to(database_.host(), database_.port());
+        if (!server)
+            throw NotTestable(fmt::format("--postgres: cannot connect to {}: {}",
+                                          database_.url_without_password(), system_error_text()));
+        clients_.emplace(connection, Client{std::move(*server)});
+    }
+
+    void close(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        insists_on_tls_ |= client.reader.has_only_asked_for_encryption();
+        client.server.finish();
+        orphans_.push_back(std::move(client.server));
+        clients_.erase(connection);
+        has_orphaned_requests();
+    }
+
+    void feed(ConnectionId connection, std::string_view bytes) override {
+        clients_.at(connection).reader.feed(bytes);
+    }
+    std::size_t buffered(ConnectionId connection) const override {
+        return clients_.at(connection).reader.buffered();
+    }
+
+    const model::Request* request(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        if (client.next) return &client.next->request;
+        client.next = client.reader.next();
+        const std::string greeting = client.reader.take_greeting();
+        has_plain_client_ |= !greeting.empty();
+        client.server.send(greeting);
+        if (!greeting.empty()) client.greeted_at = std::chrono::steady_clock::now();
+        if (!client.next) return nullptr;
+        model::Request& request = client.next->request;
+        request.continues_transaction = client.answers.is_in_transaction();
+        // In a pipeline without BEGIN, it is the Sync that commits the statements before it.
+        if (request.name.empty() && client.next->has_sync && client.answers.commits_at_sync())
+            request.shape = {request.name = "COMMIT"};
+        if (request.name.empty()) request.role = model::Request::Role::setup;
+        return &request;
+    }
+
+    void execute(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        client.answers.expect(client.next->bytes);
+        client.server.send(client.next->bytes);
+        client.next.reset();
+    }
+
+    std::optional<Response> reply(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        receive(client);
+        if (!client.answers.is_complete() && !client.server.has_ended()) return {};
+        Response reply = client.answers.take_result();
+        reply.bytes = std::exchange(client.received, {});
+        reply.closes = client.server.has_ended();
+        return reply;
+    }
+
+    Response unasked(ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        if (client.reader.wants_encryption()) return {.bytes = "N"};
+        receive(client);
+        return {.bytes = std::exchange(client.received, {}), .closes = client.server.has_ended()};
+    }
+
+    std::vector<Socket> sockets() const override {
+        std::vector<Socket> all;
+        all.reserve(clients_.size());
+        for (const auto& [connection, client] : clients_) all.push_back(client.server.watched());
+        return all;
+    }
+
+    bool has_orphaned_requests() override {
+        for (ServerSocket& server : orphans_) server.receive();
+        std::erase_if(orphans_, [](const ServerSocket& server) { return server.has_ended(); });
+        return !orphans_.empty();
+    }
+
+    bool owes_reply() const override {
+        // A server that never answers must not stop the workers' time for ever.
+        const auto oldest = std::chrono::steady_clock::now() - std::chrono::seconds{2};
+        return std::ranges::any_of(
+            clients_, [&](const auto& each) { return each.second.greeted_at > oldest; });
+    }
+
+    /// A slow query looks the same from here, so only the server can tell.
+    std::optional<bool> waits_for_lock(ConnectionId connection) override {
+        if (!can_ask_) return {};
+        const std::string query = fmt::format(
+            "select cardinality(pg_blocking_pids(pid)) > 0 from pg_stat_activity "
+            "where pid = {}",
+            clients_.at(connection).answers.backend_pid());
+        const Printed printed =
+            run_shell(command_of_query(query, database_), std::chrono::seconds{10}, {});
+        // There may be no psql, or a connection pooler may have made up the process id.
+        can_ask_ = printed.exit_code == 0 && !printed.text.empty();
+        if (!can_ask_) return {};
+        return printed.text.starts_with('t');
+    }
+
+    const std::vector<model::Place>& places() override { return no_places_; }
+
+    std::vector<std::string> refusals() const override {
+        if (!insists_on_tls_ || has_plain_client_) return {};
+        return {
+            "a worker connects to PostgreSQL only with TLS, which redeliver does not support: "
+            "use sslmode=prefer or sslmode=disable"};
+    }
+
+private:
+    struct Client {
+        ServerSocket server;
+        PostgresReader reader = {};
+        PostgresAnswers answers = {};
+        std::optional<PostgresReader::Batch> next = {};
+        std::string received = {};
+        /// Set from a message of the login until the server's answer.
+        std::optional<std::chrono::steady_clock::time_point> greeted_at = {};
+    };
+
+    static void receive(Client& client) {
+        const std::string bytes = client.server.receive();
+        if (!bytes.empty()) client.greeted_at.reset();
+        client.answers.feed(bytes);
+        client.received += bytes;
+        if (client.received.size() > model::max_input_bytes)
+            throw model::ProtocolViolation(
+                fmt::format("asked PostgreSQL for a result of more than {} MiB, which is the limit",
+                            model::max_input_bytes >> 20U));
+    }
+
+    DatabaseAddress database_;
+    std::map<ConnectionId, Client> clients_;
+    /// Connections of clients that are gone. Their last statement may still commit.
+    std::vector<ServerSocket> orphans_;
+    std::vector<model::Place> no_places_;
+    bool can_ask_ = true;
+    bool insists_on_tls_ = false;
+    bool has_plain_client_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database) {
+    return std::make_unique<PostgresProxy>(std::move(database));
+}
+
+ShellCommand command_of_query(const std::string& query, const DatabaseAddress& database) {
+    std::map<std::string, std::string> environment = database.environment_for_psql();
+    environment["REDELIVER_QUERY"] = query;
+    return {.text = R"(exec psql -XAtwqc "$REDELIVER_QUERY" -d "$REDELIVER_DATABASE")",
+            .environment = std::move(environment),
+            .name = "psql"};
+}
+
+}  // namespace redeliver::tester

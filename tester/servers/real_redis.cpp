@@ -1,0 +1,251 @@
+#include "tester/servers/real_redis.h"
+
+#include <chrono>
+#include <map>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/process/child.h"
+#include "tester/process/not_testable.h"
+#include "tester/process/server_socket.h"
+#include "tester/servers/real_redis_snapshot.h"
+#include "tester/servers/server_clock.h"
+
+namespace redeliver::tester {
+namespace {
+
+using namespace std::chrono_literals;
+namespace wire = model::redis::wire;
+using model::ConnectionId;
+using model::Response;
+using wire::Words;
+
+constexpr auto command_timeout = 30s;
+
+constexpr const char* dump_script = R"(
+local all = {}
+for _, key in ipairs(redis.call('KEYS', '*')) do
+    all[#all + 1] = key
+    all[#all + 1] = string.format('%d', math.max(redis.call('PTTL', key), 0))
+    all[#all + 1] = redis.call('DUMP', key)
+end
+return all)";
+
+/// Keys that have not changed are left alone, so that another client's WATCH stays valid.
+constexpr const char* restore_script = R"(
+local kept = {}
+for i = 1, #ARGV, 3 do
+    kept[ARGV[i]] = true
+    if redis.call('DUMP', ARGV[i]) ~= ARGV[i + 2] then
+        redis.call('RESTORE', ARGV[i], ARGV[i + 1], ARGV[i + 2], 'REPLACE')
+    end
+end
+for _, key in ipairs(redis.call('KEYS', '*')) do
+    if not kept[key] then redis.call('DEL', key) end
+end)";
+
+class RealBackend final : public wire::Backend {
+public:
+    explicit RealBackend(std::function<void()> attend) : attend_(std::move(attend)) {
+        start();
+        is_valkey_ = ask(0, {"INFO", "server"}).find("valkey_version") != std::string::npos;
+        // A server that is linked statically ignores the preloaded clock.
+        const auto seconds = [&] {
+            const std::vector<std::string> time = wire::strings_in(ask(0, {"TIME"}));
+            return std::chrono::seconds(time.empty() ? 0 : wire::leading_number(time.front()));
+        };
+        const sim::WallTime machine_time(seconds());
+        set_time(machine_time + 1h);
+        has_own_clock_ = sim::WallTime(seconds()) >= machine_time + 59min;
+        set_time(machine_time);
+    }
+
+    bool is_real() const override { return true; }
+
+    void open(ConnectionId connection) override { links_.emplace(connection, connect()); }
+    void close(ConnectionId connection) override { links_.erase(connection); }
+
+    Response call(ConnectionId connection, const Words& words) override {
+        Link& link = links_.at(connection);
+        const std::string command = wire::upper_case(words.front());
+        if (command.ends_with("SUBSCRIBE")) {
+            // Each channel gets a confirmation of its own, which arrives like a message.
+            link.has_subscribed = true;
+            link.socket.send(wire::encode(words));
+            return {};
+        }
+        return exchange(link, words);
+    }
+
+    Response pushed(ConnectionId connection) override {
+        Link& link = links_.at(connection);
+        link.input += link.socket.receive();
+        Response reply = {.bytes = std::exchange(link.pushed, {}),
+                          .closes = link.socket.has_ended()};
+        while (const std::size_t size = wire::frame_size(link.input)) {
+            reply.bytes += link.input.substr(0, size);
+            link.input.erase(0, size);
+        }
+        return reply;
+    }
+
+    std::vector<model::Server::Socket> sockets() const override {
+        std::vector<model::Server::Socket> all;
+        for (const auto& [connection, link] : links_)
+            if (link.has_subscribed) all.push_back(link.socket.watched());
+        return all;
+    }
+
+    std::string ask(std::uint32_t database, const Words& words) override {
+        if (std::exchange(selected_, database) != database)
+            exchange(*own_, {"SELECT", std::to_string(database)});
+        Response reply = exchange(*own_, words);
+        if (reply.closes) fail("has closed redeliver's connection");
+        return std::move(reply.bytes);
+    }
+
+    model::redis::Snapshot snapshot(std::uint32_t database) override {
+        const std::string reply = ask(database, {"EVAL", snapshot_script, "0"});
+        if (reply.starts_with('-'))
+            fail("refused to show its data: " + reply.substr(1, reply.find('\r') - 1));
+        return snapshot_of(wire::strings_in(reply), model::redis::to_millis(now_));
+    }
+
+    std::uint64_t changes() override {
+        constexpr std::string_view name = "rdb_changes_since_last_save:";
+        const std::string info = ask(selected_, {"INFO", "persistence"});
+        const auto at = info.find(name);
+        if (at == std::string::npos) fail("does not count its changes in INFO persistence");
+        return static_cast<std::uint64_t>(wire::leading_number(info.substr(at + name.size(), 20)));
+    }
+
+    bool has_own_clock() override { return has_own_clock_; }
+
+    void set_time(sim::WallTime now) override {
+        clock_.set(now);
+        // Valkey reads the time of day only once a millisecond.
+        if (std::chrono::abs(now - std::exchange(now_, now)) > 1s && is_valkey_)
+            std::this_thread::sleep_for(2ms);
+    }
+
+    void checkpoint(const std::set<std::uint32_t>& databases) override {
+        for (const std::uint32_t database : databases)
+            checkpoints_[database] = wire::strings_in(ask(database, {"EVAL", dump_script, "0"}));
+    }
+
+    void roll_back() override {
+        for (const auto& [database, keys] : std::exchange(checkpoints_, {})) {
+            Words words = {"EVAL", restore_script, "0"};
+            words.insert(words.end(), keys.begin(), keys.end());
+            if (ask(database, words).starts_with('-')) fail("could not restore its data");
+        }
+    }
+
+private:
+    struct Link {
+        ServerSocket socket;
+        std::string input = {};
+        /// Pub/sub messages that arrived before a reply.
+        std::string pushed = {};
+        bool has_subscribed = false;
+    };
+
+    void start() {
+        listen_on_loopback(port_);
+        // Nothing can be written to /proc, and there is no dump.rdb to load.
+        Child::Command command = {
+            .words = {"redis-server", "--bind", "127.0.0.1", "--port", std::to_string(port_),
+                      "--save", "", "--appendonly", "no", "--dir", "/proc", "--loglevel", "warning",
+                      "--databases", std::to_string(wire::database_count)},
+            .environment = clock_.environment()};
+        for (const char* const program : {"redis-server", "valkey-server"}) {
+            command.words.front() = program;
+            try {
+                process_ = std::make_unique<Child>(command);
+                break;
+            } catch (const NotTestable&) {
+                continue;
+            }
+        }
+        if (!process_)
+            throw NotTestable(
+                "cannot start redis-server or valkey-server: install one of them, such as Debian's "
+                "package redis-server");
+        const auto deadline = std::chrono::steady_clock::now() + command_timeout;
+        while (!ServerSocket::to_loopback("127.0.0.1", port_)) {
+            if (process_->end() || std::chrono::steady_clock::now() > deadline)
+                fail("did not start");
+            attend_();
+            std::this_thread::sleep_for(5ms);
+        }
+        own_ = connect();
+    }
+
+    Link connect() {
+        auto socket = ServerSocket::to_loopback("127.0.0.1", port_);
+        if (!socket) fail("cannot be reached: " + system_error_text());
+        return {std::move(*socket)};
+    }
+
+    static bool is_push(const Link& link, std::string_view frame) {
+        if (frame.starts_with('>')) return true;
+        if (!link.has_subscribed || !frame.starts_with('*')) return false;
+        const std::vector<std::string> parts = wire::strings_in(frame);
+        return !parts.empty() &&
+               (parts.front().ends_with("subscribe") || parts.front() == "message" ||
+                parts.front() == "pmessage" || parts.front() == "smessage");
+    }
+
+    Response exchange(Link& link, const Words& words) {
+        link.socket.send(wire::encode(words));
+        const auto deadline = std::chrono::steady_clock::now() + command_timeout;
+        while (true) {
+            while (const std::size_t size = wire::frame_size(link.input)) {
+                std::string frame = link.input.substr(0, size);
+                link.input.erase(0, size);
+                if (!is_push(link, frame)) return {.bytes = std::move(frame)};
+                link.pushed += frame;
+            }
+            if (link.socket.has_ended()) return {.closes = true};
+            if (link.input.size() > model::max_input_bytes)
+                throw NotTestable(fmt::format("Redis holds more than {} MiB, which is the limit",
+                                              model::max_input_bytes >> 20U));
+            if (std::chrono::steady_clock::now() > deadline)
+                fail(fmt::format("did not answer {} within {} s", wire::upper_case(words.front()),
+                                 command_timeout.count()));
+            link.socket.wait(100ms);
+            const std::string bytes = link.socket.receive();
+            if (bytes.empty()) attend_();
+            link.input += bytes;
+        }
+    }
+
+    [[noreturn]] void fail(const std::string& what) {
+        auto log = std::make_shared<WorkerLog>("redis-server");
+        log->append(process_->read_output());
+        throw NotTestable("the Redis server " + what, std::move(log));
+    }
+
+    std::function<void()> attend_;
+    ServerClock clock_;
+    sim::WallTime now_{};
+    bool is_valkey_ = false;
+    bool has_own_clock_ = false;
+    std::uint16_t port_ = 0;
+    std::unique_ptr<Child> process_;
+    std::optional<Link> own_;
+    std::uint32_t selected_ = 0;
+    std::map<ConnectionId, Link> links_;
+    /// For each key its name, the milliseconds that it has left or 0, and its dump.
+    std::map<std::uint32_t, std::vector<std::string>> checkpoints_;
+};
+
+}  // namespace
+
+std::unique_ptr<wire::Backend> real_redis_backend(std::function<void()> attend) {
+    return std::make_unique<RealBackend>(std::move(attend));
+}
+
+}  // namespace redeliver::tester

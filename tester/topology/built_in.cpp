@@ -1,0 +1,153 @@
+#include "tester/topology/built_in.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <stdexcept>
+#include <utility>
+
+#include "model/kafka/wire/faults.h"
+#include "model/kafka/wire/protocol.h"
+#include "model/kafka/wire/settings.h"
+#include "model/rabbitmq/wire/faults.h"
+#include "model/rabbitmq/wire/protocol.h"
+#include "model/redis/wire/built_in_backend.h"
+#include "model/redis/wire/faults.h"
+#include "model/redis/wire/protocol.h"
+#include "model/sqs/wire/faults.h"
+#include "model/sqs/wire/protocol.h"
+#include "scenarios/json/units.h"
+#include "tester/servers/http_stub.h"
+#include "tester/servers/postgres_proxy.h"
+#include "tester/servers/real_redis.h"
+#include "tester/servers/schema_registry.h"
+
+namespace redeliver::tester {
+namespace {
+
+namespace kafka = model::kafka::wire;
+namespace rabbitmq = model::rabbitmq::wire;
+namespace redis = model::redis::wire;
+namespace sqs = model::sqs::wire;
+
+std::vector<kafka::TopicOption> topics_of(const Setup& setup) {
+    constexpr std::uint64_t most_partitions = 100;
+    constexpr std::size_t most_topics = 100;
+    if (setup.topics.size() > most_topics)
+        throw std::invalid_argument(fmt::format("--topic: found {} topics, expected at most {}",
+                                                setup.topics.size(), most_topics));
+    std::vector<kafka::TopicOption> topics;
+    for (const std::string& text : setup.topics) {
+        const auto colon = text.find(':');
+        kafka::TopicOption& topic = topics.emplace_back(kafka::TopicOption{text.substr(0, colon)});
+        if (!kafka::is_valid_topic_name(topic.name))
+            throw std::invalid_argument(
+                fmt::format("--topic: found '{}', expected NAME or NAME:PARTITIONS; {}", text,
+                            kafka::topic_name_rule));
+        if (colon != std::string::npos)
+            topic.partitions = static_cast<std::int32_t>(scenarios::json::option_number(
+                "--topic", text.substr(colon + 1), 1, most_partitions));
+    }
+    return topics;
+}
+
+/// Whether the user's environment already leads workers to a server of this kind.
+bool is_in_environment(const ServerSpec& server) {
+    return std::ranges::any_of(server.start({})->environment(0), [](const auto& variable) {
+        return std::getenv(variable.first.c_str()) != nullptr;
+    });
+}
+
+}  // namespace
+
+ServerSpec built_in_broker(std::string_view name, const Options& options) {
+    using Attend = const std::function<void()>&;
+    const Setup& setup = options.setup;
+    if (name == "kafka") {
+        const kafka::Options own = {topics_of(setup), setup.has_groups()};
+        return {"Kafka", [=](Attend) { return kafka::kafka_protocol(own); }, kafka::faults::table};
+    }
+    if (name == "rabbitmq") {
+        const rabbitmq::Options own = {.queues = setup.queues,
+                                       .definitions = options.definitions_text,
+                                       .is_chosen = setup.broker == name};
+        return {"RabbitMQ", [=](Attend) { return rabbitmq::rabbitmq_protocol(own); },
+                rabbitmq::faults::table};
+    }
+    if (name == "sqs")
+        return {"SQS", [=](Attend) { return sqs::sqs_protocol({.queues = setup.queues}); },
+                sqs::faults::table};
+    if (name != "redis")
+        throw std::invalid_argument(
+            fmt::format("--broker: found '{}', expected redis, kafka, rabbitmq or sqs", name));
+    const auto start = [=](Attend attend) {
+        return std::make_unique<redis::RedisProtocol>(
+            setup.redis ? real_redis_backend(attend) : redis::built_in_backend(),
+            redis::RedisProtocol::Options{.stream = setup.stream,
+                                          .publishes = !setup.publish && setup.is_redis()});
+    };
+    return {"Redis", start, redis::faults::table};
+}
+
+void check_servers(Options& options) {
+    Setup& setup = options.setup;
+    if (!topics_of(setup).empty() && !setup.broker) setup.broker = "kafka";
+    if ((!setup.queues.empty() || setup.definitions) && !setup.broker) setup.broker = "rabbitmq";
+    const ServerSpec broker = built_in_broker(setup.broker.value_or("redis"), options);
+    const bool has_queues = !setup.is_redis() && !setup.is_kafka();
+    try {
+        if (has_queues) broker.start({});
+    } catch (const std::invalid_argument& error) {
+        const bool names_file = setup.definitions && setup.broker == "rabbitmq";
+        throw std::invalid_argument(
+            fmt::format("{}: {}", names_file ? *setup.definitions : "--queue", error.what()));
+    }
+    if (!has_queues && !setup.queues.empty())
+        throw std::invalid_argument("--queue: this option needs --broker rabbitmq or --broker sqs");
+    if (setup.definitions && setup.broker != "rabbitmq")
+        throw std::invalid_argument("--definitions: this option needs --broker rabbitmq");
+    if (setup.broker == "sqs" && !setup.is_isolated) setup.is_isolated = true;
+    if (!setup.allowed_ports.empty() && setup.is_isolated != true)
+        throw std::invalid_argument("--allow-port: this option needs --isolate, or --broker sqs");
+    constexpr std::uint64_t highest_port = 65'535;
+    for (const std::string& port : setup.allowed_ports)
+        scenarios::json::option_number("--allow-port", port, 1, highest_port);
+}
+
+Topology topology_of(const Options& options) {
+    using Attend = const std::function<void()>&;
+    const Setup& setup = options.setup;
+    const ServerSpec broker = built_in_broker(setup.broker.value_or("redis"), options);
+    Topology topology = {.services = {{.command = options.command,
+                                       .replicas = setup.workers,
+                                       .broker = broker.name}},
+                         .servers = {broker},
+                         .entry = broker.name,
+                         .is_entry_guessed = !setup.broker,
+                         // These could lead a worker to the real service.
+                         .hidden_variables = setup.broker == "sqs" ? "AWS_" : ""};
+    std::vector<ServerSpec>& servers = topology.servers;
+    servers.push_back(
+        {"HTTP", [=](Attend) { return http_stub(setup.answer.value_or(default_stub_answer)); },
+         http_stub_faults()});
+    if (setup.postgres)
+        servers.push_back({"PostgreSQL", [=](Attend) {
+                               return postgres_proxy(DatabaseAddress(*setup.postgres));
+                           }});
+    // A Redis worker keeps the registry and the brokers that the user has given it.
+    if (setup.is_kafka() || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
+        servers.push_back({"schema registry", [](Attend) { return schema_registry(); }});
+    if (!setup.is_redis()) {
+        servers.push_back(built_in_broker("redis", options));
+        return topology;
+    }
+    if (ServerSpec other = built_in_broker("kafka", options);
+        !setup.topics.empty() || !is_in_environment(other))
+        servers.push_back(std::move(other));
+    if (ServerSpec other = built_in_broker("rabbitmq", options); !is_in_environment(other))
+        servers.push_back(std::move(other));
+    return topology;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,156 @@
+#include "tester/topology/case.h"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "scenarios/format/reader.h"
+#include "scenarios/json/parse.h"
+#include "scenarios/json/value.h"
+#include "tester/topology/option_table.h"
+
+namespace redeliver::tester {
+namespace {
+
+using scenarios::json::number_value;
+using scenarios::json::Reader;
+using scenarios::json::text_value;
+using scenarios::json::Value;
+
+constexpr std::string_view version_key = "worker_case";
+
+constexpr std::uint32_t any = std::numeric_limits<std::uint32_t>::max();
+
+PlannedFault read_fault(Reader in) {
+    std::vector<std::string_view> kinds;
+    for (const Fault fault : every_fault()) kinds.push_back(fault.name);
+    PlannedFault read{};
+    read.at.command = in.text("command").value_or("");
+    in.number("message", read.at.message, {0, any});
+    in.number("occurrence", read.at.occurrence, {1, any});
+    in.boolean("inferred", read.at.is_inferred);
+    read.fault = every_fault()[in.choose("kind", 0, kinds)];
+    in.require({"command", "message", "occurrence", "kind"});
+    in.finish();
+
+    const auto refuse_command = [&](std::string_view allowed) {
+        in.reject("command",
+                  fmt::format("found {}, allowed is {}", describe(*in.take("command")), allowed));
+    };
+    const bool is_outage = read.fault == Fault::short_outage || read.fault == Fault::long_outage;
+    if (read.fault == Fault::published_twice && is_request(read.at))
+        refuse_command("publish or idle");
+    if (read.fault == Fault::empty_restart && read.at.command != idle_step) refuse_command("idle");
+    if (!is_request(read.at) &&
+        (!is_new_kind(read.fault) || (is_outage && read.at.command == publish_step)))
+        refuse_command("the name of a request, such as XACK");
+    return read;
+}
+
+Value fault_value(const PlannedFault& planned) {
+    Value fault = scenarios::json::object_value();
+    put(fault, "kind", text_value(std::string(planned.fault.name)));
+    put(fault, "command", text_value(planned.at.command));
+    put(fault, "message", number_value(planned.at.message));
+    put(fault, "occurrence", number_value(planned.at.occurrence));
+    if (planned.at.is_inferred)
+        put(fault, "inferred", Value{.kind = Value::Kind::boolean, .text = "true"});
+    return fault;
+}
+
+bool came_with_kafka(Fault fault) {
+    return fault.name == "killed late" || fault.name == "expelled" || fault.name == "joined";
+}
+
+/// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
+/// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
+/// that are published twice, empty restarts, DEAF and the options for time. Version 5 adds Kafka.
+/// Version 6 adds producers, values from files, brokers with queues, and the fence.
+std::uint64_t version_of(const Case& recorded) {
+    const Setup& setup = recorded.setup;
+    const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
+    if ((!setup.is_redis() && !setup.is_kafka()) || setup.is_isolated ||
+        !setup.allowed_ports.empty() || setup.is_producer ||
+        (setup.message + setup.poison.value_or("")).find("@hex=") != std::string::npos)
+        return 6;
+    if (setup.broker || !setup.topics.empty() ||
+        std::ranges::any_of(faults_of(plan), came_with_kafka, &PlannedFault::fault))
+        return 5;
+    if (setup.is_real_time || setup.horizon || recorded.breach.promise == Promise::none_deaf ||
+        std::ranges::any_of(faults_of(plan), is_new_kind, &PlannedFault::fault))
+        return 4;
+    if (setup.effects_output || setup.start_timeout || has_single_message(plan) ||
+        (setup.message + setup.poison.value_or("")).find("{n:") != std::string::npos)
+        return 3;
+    const bool is_new = !recorded.then.empty() ||
+                        (recorded.fault && recorded.fault->at.message == 0) ||
+                        recorded.breach.promise == Promise::none_overtaken;
+    return is_new ? 2 : 1;
+}
+
+}  // namespace
+
+std::string write_case(const Case& recorded) {
+    Value document = scenarios::json::object_value();
+    put(document, std::string(version_key), number_value(version_of(recorded)));
+    write_options({.setup = recorded.setup}, OptionInfo::Scope::setup, document);
+    if (recorded.clock == Clock::runs) put(document, "clock", text_value("runs"));
+    if (recorded.fault) put(document, "fault", fault_value(*recorded.fault));
+    if (!recorded.then.empty()) {
+        Value then = scenarios::json::list_value();
+        for (const PlannedFault& each : recorded.then) then.children.push_back(fault_value(each));
+        put(document, "then", std::move(then));
+    }
+
+    Value breach = scenarios::json::object_value();
+    put(breach, "what", text_value(std::string(info_of(recorded.breach.promise).breach)));
+    put(breach, "message", number_value(recorded.breach.message));
+    put(document, "breach", std::move(breach));
+    return print(document);
+}
+
+Case read_case(std::string_view text, const std::string& file) {
+    const Value document = scenarios::json::parse(text, file);
+    Reader in(file, document);
+    std::uint32_t version = 0;
+    in.number(version_key, version, {1, any});
+    if (version == 0) in.reject("", fmt::format("key '{}' is missing", version_key));
+    if (version > case_version)
+        in.reject(
+            version_key,
+            fmt::format(
+                "found version {}, but this program reads up to version {}: upgrade redeliver",
+                version, case_version));
+    Case recorded;
+    Options options;
+    read_options(in, OptionInfo::Scope::setup, options);
+    recorded.setup = options.setup;
+    constexpr std::array<std::string_view, 1> clocks = {"runs"};
+    if (in.choose("clock", clocks.size(), clocks) == 0) recorded.clock = Clock::runs;
+    if (const Value* const planned = in.take("fault"))
+        recorded.fault = read_fault({file, *planned, "/fault"});
+    if (const Value* const then = in.take("then")) {
+        if (then->kind != Value::Kind::list || !recorded.fault)
+            in.reject("then",
+                      fmt::format("found {}, allowed is a list of faults, together with 'fault'",
+                                  describe(*then)));
+        for (std::size_t i = 0; i < then->children.size(); ++i)
+            recorded.then.push_back(
+                read_fault({file, then->children[i], fmt::format("/then/{}", i)}));
+    }
+    in.object("breach", [&](scenarios::json::Fields& breach) {
+        std::vector<std::string_view> breaches;
+        for (const PromiseInfo& info : every_promise()) breaches.push_back(info.breach);
+        recorded.breach.promise = every_promise()[breach.choose("what", 0, breaches)].promise;
+        breach.number("message", recorded.breach.message, {0, any});
+        breach.require({"what", "message"});
+    });
+    in.require({"breach"});
+    in.finish();
+    return recorded;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,67 @@
+#include "tester/topology/fault_choice.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+namespace redeliver::tester {
+namespace {
+
+/// What happens to every worker one day, with the most telling kinds first.
+std::vector<Fault> default_faults(const Setup& setup, const Topology& topology) {
+    std::vector<Fault> faults = {Fault::answer_lost,   Fault::request_lost, Fault::paused,
+                                 Fault::killed_before, Fault::killed_after, Fault::terminated};
+    const auto add = [&](const WorkerFault& row) {
+        if (row.is_default && std::ranges::count(faults, Fault{row.name}) == 0)
+            faults.push_back({row.name});
+    };
+    std::vector<const WorkerFault*> rows;
+    for (const ServerSpec& server : topology.servers)
+        std::ranges::copy(topology.faults_of(server, setup), std::back_inserter(rows));
+    for (const WorkerFault* const row : rows)
+        if (row->needs == WorkerFault::Needs::nothing) add(*row);
+    // A worker that never learns its name is the same after `killed before`.
+    const auto has_name = [](const std::string& word) { return word.find("{name}") != word.npos; };
+    const bool uses_names = std::ranges::any_of(topology.services, [&](const Service& service) {
+        return std::ranges::any_of(service.command, has_name);
+    });
+    if (uses_names) faults.push_back(Fault::renamed);
+    for (const WorkerFault* const row : rows) add(*row);
+    if (!setup.is_producer) faults.push_back(Fault::published_twice);
+    for (const WorkerFault& row : general_faults())
+        if (row.site != WorkerFault::Site::none && Fault{row.name} != Fault::renamed) add(row);
+    return faults;
+}
+
+}  // namespace
+
+FaultChoice choose_faults(const Options& options, const Topology& topology) {
+    FaultChoice choice = {.faults = options.only};
+    std::vector<Fault>& faults = choice.faults;
+    if (faults.empty()) faults = default_faults(options.setup, topology);
+    std::vector<std::string_view> by_option;
+    std::vector<std::string_view> by_age;
+    std::erase_if(faults, [&](Fault fault) {
+        const bool is_unwanted = std::ranges::count(options.without, fault) > 0;
+        const bool is_too_new = options.only.empty() && !options.old_file.empty() &&
+                                is_new_kind(fault) && std::ranges::count(options.with, fault) == 0;
+        if (is_unwanted || is_too_new) (is_unwanted ? by_option : by_age).push_back(fault.name);
+        return is_unwanted || is_too_new;
+    });
+    for (const Fault fault : options.with)
+        if (std::ranges::count(faults, fault) + std::ranges::count(options.without, fault) == 0)
+            faults.push_back(fault);
+
+    std::vector<std::string> reasons;
+    if (!options.only.empty()) reasons.emplace_back("kinds of fault that --only leaves out");
+    if (options.only.empty() && !by_option.empty())
+        reasons.push_back(fmt::format("kinds of fault that --without leaves out: {}",
+                                      fmt::join(by_option, ", ")));
+    if (!by_age.empty())
+        reasons.push_back(fmt::format("{}, because {}", fmt::join(by_age, ", "), options.old_file));
+    choice.left_out = fmt::format("{}", fmt::join(reasons, "; "));
+    return choice;
+}
+
+}  // namespace redeliver::tester

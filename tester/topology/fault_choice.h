@@ -1,0 +1,20 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tester/topology/options.h"
+#include "tester/topology/topology.h"
+
+namespace redeliver::tester {
+
+/// The kinds of fault that a run of `redeliver test` injects.
+struct FaultChoice {
+    std::vector<Fault> faults = {};
+    /// Which usual kinds are missing, and why. Empty if none is.
+    std::string left_out = {};
+};
+
+FaultChoice choose_faults(const Options& options, const Topology& topology);
+
+}  // namespace redeliver::tester

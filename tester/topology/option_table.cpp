@@ -1,0 +1,202 @@
+#include "tester/topology/option_table.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/ensure.h"
+#include "tester/servers/database_address.h"
+#include "tester/topology/option_fields.h"
+
+namespace redeliver::tester {
+namespace {
+
+using option_fields::field;
+
+OptionField one_of(std::optional<std::string> Setup::*member, std::vector<std::string_view> words) {
+    OptionField text = field(member, OptionField::Type::text);
+    text.words = std::move(words);
+    return text;
+}
+
+OptionField no_isolation() {
+    return {.type = OptionField::Type::flag,
+            .set = [](Options& options, const OptionField::Value* value) {
+                if (value) options.setup.is_isolated = false;
+            }};
+}
+
+OptionField database_url() {
+    OptionField url = field(&Setup::postgres, OptionField::Type::text);
+    url.get = [](const Options& options) {
+        const std::optional<std::string>& text = options.setup.postgres;
+        return text ? option_fields::encode(without_password(*text)) : std::nullopt;
+    };
+    return url;
+}
+
+}  // namespace
+
+const std::vector<OptionInfo>& option_table() {
+    using Type = OptionField::Type;
+    using Scope = OptionInfo::Scope;
+    static const std::vector<OptionInfo> table = {
+        {"", "", "command",
+         "the worker's program and its arguments; {name} becomes worker-1, worker-2 and "
+         "so on, {host} and {port} the broker's address, and {service} the URL of the "
+         "HTTP stub",
+         R"(["python3", "worker.py"])", field(&Options::command, Type::texts), Scope::other},
+        {"--workers", "N", "workers", "number of worker processes (default 2)", "2",
+         field(&Setup::workers, Type::number, 1, most_workers)},
+        {"--messages", "N", "messages", "number of messages in a trial (default 3)", "3",
+         field(&Setup::messages, Type::number, 1, most_messages)},
+        {"--message", "FIELDS", "message",
+         "the fields of a message (default 'order=o-{n}'); {n} is its unique number; {k}"
+         " is shared by all messages of a trial, and requires them to be processed in "
+         "order",
+         R"("order=o-{n}")", field(&Setup::message, Type::message)},
+        {"--poison", "FIELDS", "poison", "one more message, which comes first and always fails",
+         R"("order=p-{n} cents=none")", field(&Setup::poison, Type::message)},
+        {"--broker", "NAME", "broker",
+         "redis, kafka, rabbitmq or sqs (default: the one of the first three where the "
+         "workers wait for messages)",
+         R"("kafka")", one_of(&Setup::broker, {"redis", "kafka", "rabbitmq", "sqs"})},
+        {"--topic", "NAME[:N]", "topics",
+         "a Kafka topic with N partitions (default 1); messages go to the first",
+         R"(["orders:3", "orders.dlq"])", field(&Setup::topics, Type::texts)},
+        {"--queue", "NAME[:ATTRIBUTES]", "queues",
+         "a queue of RabbitMQ or SQS, as in orders:VisibilityTimeout=60; messages go to "
+         "the first",
+         R"(["orders:VisibilityTimeout=60"])", field(&Setup::queues, Type::texts)},
+        {"--definitions", "FILE", "definitions",
+         "RabbitMQ's definitions file, with exchanges, queues and policies",
+         R"("definitions.json")", field(&Setup::definitions, Type::text)},
+        {"--isolate", "", "isolate",
+         "give each worker a network of its own, as is the default with SQS", "true",
+         field(&Setup::is_isolated, Type::flag)},
+        {"--no-isolation",
+         "",
+         "",
+         "let an SQS worker use this machine's network, from which it could reach AWS",
+         "",
+         no_isolation(),
+         Scope::setup,
+         {"--isolate"}},
+        {"--allow-port", "PORT", "allow_ports", "let isolated workers reach this port of 127.0.0.1",
+         R"(["8080"])", field(&Setup::allowed_ports, Type::texts)},
+        {"--stream", "NAME", "stream",
+         "the stream for the messages (default: the first one that the workers read)",
+         R"("orders")", field(&Setup::stream, Type::text)},
+        {"--redis", "real", "redis",
+         "start redis-server or valkey-server in place of the built-in Redis, for Lua, "
+         "blocking list commands or pub/sub",
+         R"("real")", one_of(&Setup::redis, {"real"})},
+        {"--publish", "COMMAND", "publish",
+         "a shell command that enqueues messages with your queue library; {keys} becomes"
+         " their keys, such as o-1 o-2 o-3",
+         R"("node publish.js {keys}")", field(&Setup::publish, Type::text)},
+        {"--producer", "", "producer",
+         "the program only produces, like an outbox relay: --publish gives it work, and "
+         "each message must reach the broker",
+         "true", field(&Setup::is_producer, Type::flag)},
+        {"--postgres", "URL", "postgres",
+         "the workers' PostgreSQL on this machine; its statements become steps, and "
+         "workers reach it through DATABASE_URL, PGHOST and PGPORT, or {database}; a "
+         "file needs the password in PGPASSWORD",
+         R"("postgres://user@localhost/database")", database_url()},
+        {"--effects", "COMMAND", "effects",
+         "a shell command that prints one line with the message's key for each effect; "
+         "with --postgres it can be a query (default: effects are HTTP calls and data in"
+         " the broker)",
+         R"("cat done.txt")", field(&Setup::effects, Type::text)},
+        {"--effects-in",
+         "KEY",
+         "effects_in",
+         "the one place that shows effects: a Redis key (paid, paid:{}) or an HTTP call "
+         "('POST /charges')",
+         R"("paid:{}")",
+         field(&Setup::effects_in, Type::text),
+         Scope::setup,
+         {"--effects"}},
+        {"--effects-output",
+         "REGEX",
+         "effects_output",
+         "count each line that a worker prints, if it matches and has a message's key",
+         R"("^charged ")",
+         field(&Setup::effects_output, Type::text),
+         Scope::setup,
+         {"--effects", "--effects-in"}},
+        {"--answer", "TEXT", "answer",
+         "the body of the HTTP stub's responses (default: JSON with id and status)",
+         R"("{\"id\": \"ch_1\", \"paid\": true}")", field(&Setup::answer, Type::text)},
+        {"--restart", "", "restarts", "restart a worker that exits, as a supervisor would", "true",
+         field(&Setup::is_supervised, Type::flag)},
+        {"--patience", "SECONDS", "patience_s",
+         "how long a trial waits for a busy worker, in real time (default 10, or 90 with"
+         " --publish)",
+         "10", field(&Setup::patience, Type::number, 1, most_patience)},
+        {"--start-timeout", "SECONDS", "start_timeout_s",
+         "how long a worker may take to start (default 60)", "60",
+         field(&Setup::start_timeout, Type::number, 1, most_patience)},
+        {"--real-time", "", "real_time",
+         "leave the workers' clocks alone, and wait for their timers", "true",
+         field(&Setup::is_real_time, Type::flag)},
+        {"--horizon", "TIME", "horizon_s",
+         "how much time is skipped before a message counts as lost or stuck (default 2h,"
+         " or 15m on Kafka and RabbitMQ)",
+         "7200", field(&Setup::horizon, Type::time, 1, most_horizon)},
+        {"--only", "KIND", "only", "inject only this kind of fault",
+         R"(["killed before", "answer lost"])", field(&Options::only, Type::faults),
+         Scope::campaign},
+        {"--with", "KIND", "with", "also inject this kind of fault", R"(["empty restart"])",
+         field(&Options::with, Type::faults), Scope::campaign},
+        {"--without", "KIND", "without", "leave out this kind of fault", R"(["published twice"])",
+         field(&Options::without, Type::faults), Scope::campaign},
+        {"--at-start", "", "at_start", "also inject faults while workers start", "true",
+         field(&Options::has_starts, Type::flag), Scope::campaign},
+        {"--faults", "N", "faults", "faults in one trial: 1, or 2 to try every pair as well", "2",
+         field(&Options::faults_at_a_time, Type::number, 1, 2), Scope::campaign},
+        {"--random", "N", "random", "also run N random trials with up to 3 faults each", "100",
+         field(&Options::random, Type::number, 1, 1'000'000), Scope::campaign},
+        {"--seed",
+         "SEED",
+         "seed",
+         "the seed for --random (default 1)",
+         "1",
+         field(&Options::seed, Type::number, 0, UINT64_MAX),
+         Scope::other,
+         {},
+         "--random"},
+        {"--jobs", "N", "jobs",
+         "trials to run side by side (default: up to 8, or 1 with --postgres or "
+         "--effects)",
+         "4", field(&Options::jobs, Type::number, 1, 64), Scope::campaign},
+        {"--seconds", "N", "seconds", "stop after this long, and report what was found", "600",
+         field(&Options::seconds, Type::number, 1, 1'000'000), Scope::campaign},
+        {"--first", "[N]", "first", "stop at the first finding, or at N different ones", "1",
+         field(&Options::enough_findings, Type::count, 1, 100), Scope::campaign},
+        {"--accept", "FILE", "accept",
+         "violations to accept; a missing file is written, and a worker file may list "
+         "the lines itself",
+         R"(["TWICE  killed before  XACK"])", field(&Options::accepted, Type::accepted),
+         Scope::campaign},
+        {"--out", "DIR", "out",
+         "folder for cases, pages, logs, junit.xml and the files for GitHub Actions "
+         "(default out)",
+         R"("out")", field(&Options::folder, Type::text), Scope::campaign},
+        {"--json", "", "", "print one JSON document", "", field(&Options::is_json, Type::flag),
+         Scope::campaign},
+        {"--case", "FILE", "", "replay the trial of this case; other options override it", "",
+         field(&Options::case_file, Type::text), Scope::other},
+        {"--schema", "", "", "print the JSON schema of worker files, and test nothing", "",
+         field(&Options::prints_schema, Type::flag), Scope::other},
+    };
+    return table;
+}
+
+const OptionInfo& option_with(std::string_view flag) {
+    const auto found = std::ranges::find(option_table(), flag, &OptionInfo::flag);
+    sim::ensure(found != option_table().end(), "the table has every flag that is named");
+    return *found;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,138 @@
+#include "tester/topology/options.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <stdexcept>
+
+#include <fmt/format.h>
+
+#include "tester/durations.h"
+#include "tester/messages/message_template.h"
+#include "tester/messages/statements.h"
+#include "tester/servers/database_address.h"
+#include "tester/topology/built_in.h"
+#include "tester/topology/fault_choice.h"
+
+namespace redeliver::tester {
+namespace {
+
+void check_publishing(Options& options) {
+    Setup& setup = options.setup;
+    if (setup.redis && *setup.redis != "real")
+        throw std::invalid_argument(
+            fmt::format("--redis: found '{}', expected real", *setup.redis));
+    if (setup.is_producer && !setup.publish)
+        throw std::invalid_argument(
+            "--producer needs --publish with a command that gives the program its work, such as "
+            "'./insert-orders {keys}'");
+    if (!setup.publish) return;
+    if (setup.publish->find("{keys}") == std::string::npos)
+        throw std::invalid_argument(
+            fmt::format("--publish: found '{}', expected a command with {{keys}}, such as 'node "
+                        "publish.js {{keys}}'",
+                        *setup.publish));
+    // Queue libraries need commands that the built-in Redis does not have.
+    if (setup.is_redis() && !setup.is_producer) setup.redis = "real";
+    const auto refuse = [](std::string_view what, std::string_view why) {
+        throw std::invalid_argument(
+            fmt::format("--publish cannot be combined with {}: {}", what, why));
+    };
+    if (setup.poison) refuse("--poison", "only your command decides what a message holds");
+    if (options.has_starts)
+        refuse("--at-start", "redeliver cannot tell where a library's start-up ends");
+    if (!setup.has_groups() &&
+        std::ranges::count(choose_faults(options, topology_of(options)).faults, Fault{"slow"}) > 0)
+        refuse("the fault 'slow'", "redeliver cannot tell how long a library waits for a worker");
+}
+
+/// The bytes become part of the message, so that a case replays without the file.
+void read_message_files(Setup& setup) {
+    if (setup.broker == "redis") return;
+    const auto read = [&](const char* option, std::string& message) {
+        if (!names_a_file(message)) return;
+        try {
+            message = with_file_content(message, [](const std::string& path) {
+                constexpr std::uintmax_t most = std::uintmax_t{256} << 10U;
+                std::error_code error;
+                const std::uintmax_t size = std::filesystem::file_size(path, error);
+                std::ifstream file(path, std::ios::binary);
+                if (error || !file || size > most)
+                    throw std::invalid_argument(fmt::format(
+                        "found '@file={}', expected a readable file of at most 256 KiB", path));
+                return std::string(std::istreambuf_iterator<char>(file), {});
+            });
+        } catch (const std::invalid_argument& error) {
+            throw std::invalid_argument(fmt::format("{}: {}", option, error.what()));
+        }
+        if (!setup.broker) setup.broker = "kafka";
+    };
+    read("--message", setup.message);
+    if (setup.poison) read("--poison", *setup.poison);
+}
+
+void check_setup(const Setup& setup) {
+    const auto check = [](const char* option, const auto& read) {
+        try {
+            read();
+        } catch (const std::invalid_argument& error) {
+            throw std::invalid_argument(fmt::format("{}: {}", option, error.what()));
+        }
+    };
+    check("--message", [&] { return MessageTemplate(setup.message); });
+    if (setup.poison) check("--poison", [&] { return MessageTemplate(*setup.poison); });
+    if (setup.postgres) {
+        check("--postgres", [&] { return DatabaseAddress(*setup.postgres); });
+        // They may name another server, and the workers and psql would inherit them. An empty value
+        // would not do, because lib/pq panics if they are set at all.
+        ::unsetenv("PGSERVICE");
+        ::unsetenv("PGHOSTADDR");
+    } else if (setup.effects && is_query(*setup.effects)) {
+        throw std::invalid_argument(
+            "--effects: a query also needs the database, as in --postgres "
+            "postgres://user@localhost/database");
+    }
+}
+
+void check_servers_and_faults(Options& options, const ReadFile& read_file) {
+    const Setup& setup = options.setup;
+    if (setup.definitions && setup.broker.value_or("rabbitmq") == "rabbitmq")
+        options.definitions_text = read_file(*setup.definitions);
+    check_servers(options);
+    if (choose_faults(options, topology_of(options)).faults.empty())
+        throw std::invalid_argument(
+            "--without: found every kind of fault, expected at least one to be left");
+    if (options.folder.empty()) throw std::invalid_argument("--out: found '', expected a folder");
+}
+
+}  // namespace
+
+void check_for_file(Options& options, const ReadFile& read_file) {
+    check_servers_and_faults(options, read_file);
+    Setup with_files = options.setup;
+    read_message_files(with_files);
+    check_setup(with_files);
+}
+
+void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed_patience) {
+    if (options.command.empty() || options.command.front().empty())
+        throw std::invalid_argument(
+            "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
+    if (options.accepted) options.known = {};
+    if (options.accepted && std::filesystem::exists(*options.accepted)) {
+        options.known = KnownBreaches(read_file(*options.accepted), *options.accepted);
+        if (!options.known.knows_new_kinds())
+            options.old_file = fmt::format("{} has no line 'version 2'", *options.accepted);
+    }
+    check_servers_and_faults(options, read_file);
+    Setup& setup = options.setup;
+    read_message_files(setup);
+    check_publishing(options);
+    check_setup(setup);
+    if (setup.publish && setup.is_redis() && !setup.is_producer && !has_typed_patience &&
+        setup.patience == Setup().patience)
+        setup.patience = timing::library_patience;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tester/checks/known.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester {
+
+/// One trial that broke a promise, to be tried again.
+struct Case {
+    Setup setup;
+    std::optional<PlannedFault> fault;
+    /// Further faults in the same trial.
+    std::vector<PlannedFault> then = {};
+    Clock clock = Clock::stands;
+    Breach breach;
+    friend bool operator==(const Case&, const Case&) = default;
+};
+
+/// Everything that can be typed behind `redeliver test`. option_table.cpp describes each member.
+struct Options {
+    std::vector<std::string> command = {};
+    Setup setup = {};
+    std::vector<Fault> only = {};
+    std::vector<Fault> with = {};
+    std::vector<Fault> without = {};
+    std::optional<std::uint32_t> jobs = {};
+    bool has_starts = false;
+    std::uint32_t faults_at_a_time = 1;
+    std::uint32_t random = 0;
+    std::uint64_t seed = 1;
+    std::optional<std::uint64_t> seconds = {};
+    /// 0 tries everything.
+    std::uint32_t enough_findings = 0;
+    std::optional<std::string> accepted = {};
+    std::string folder = "out";
+    bool is_json = false;
+    std::optional<std::string> case_file = {};
+    bool prints_schema = false;
+
+    // What the files that they name hold.
+
+    KnownBreaches known = {};
+    std::string definitions_text = {};
+    std::optional<Case> replayed = {};
+    /// A file that is older than some kinds of fault, and so leaves them out. It says why.
+    std::string old_file = {};
+};
+
+/// Returns the bytes of a file that the user has named.
+using ReadFile = std::function<std::string(const std::string& path)>;
+
+// Both throw std::invalid_argument with one line for the user, and scenarios::BadInput for a file.
+
+/// Checks the options that a worker file can hold, and chooses the broker that they imply.
+void check_for_file(Options& options, const ReadFile& read_file);
+/// Checks all options, reads the files that they name, and fills in the defaults that depend on
+/// other options.
+void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed_patience);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,79 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace redeliver::tester {
+
+inline constexpr std::uint32_t most_workers = 16;
+inline constexpr std::uint32_t most_messages = 1000;
+inline constexpr std::uint32_t most_patience = 3600;
+inline constexpr std::uint32_t most_horizon = 30 * 24 * 3600;
+
+/// What a command is tested with.
+struct Setup {
+    std::uint32_t workers = 2;
+    std::uint32_t messages = 3;
+    std::string message = "order=o-{n}";
+    /// What one more message looks like that comes first, and whose work always fails.
+    std::optional<std::string> poison = {};
+    /// The name of a broker in lower case. Without it, the workers show which one they use.
+    std::optional<std::string> broker = {};
+    /// `orders` or `orders:3`: topics that exist from the start. Messages go to the first.
+    std::vector<std::string> topics = {};
+    /// Queues that exist from the start, with their attributes. Messages go to the first.
+    std::vector<std::string> queues = {};
+    /// A file with the broker's exchanges, queues and policies.
+    std::optional<std::string> definitions = {};
+    /// Whether workers get a network of their own. The default depends on the broker.
+    std::optional<bool> is_isolated = {};
+    /// The ports of this machine that they can reach from there.
+    std::vector<std::string> allowed_ports = {};
+    /// Where the messages go; otherwise to the stream that the workers read.
+    std::optional<std::string> stream = {};
+    /// `real` for a redis-server instead of the modelled broker.
+    std::optional<std::string> redis = {};
+    /// A shell command that puts the messages into a queue there whose keys stand for `{keys}`.
+    std::optional<std::string> publish = {};
+    /// The workers only produce. `publish` gives them work, and each message must reach the broker.
+    bool is_producer = false;
+    /// The URL of the PostgreSQL server that the workers use, whose steps are hit too.
+    std::optional<std::string> postgres = {};
+    /// A shell command that prints a line with the key of the message for each effect, or a query
+    /// that selects a row with it.
+    std::optional<std::string> effects = {};
+    /// Otherwise the place that shows them: `done` or `paid:{}` in the broker, or a call of the
+    /// service, `POST /charges`.
+    std::optional<std::string> effects_in = {};
+    /// Or a regular expression: each matching line that a worker prints is an effect.
+    std::optional<std::string> effects_output = {};
+    /// What the service answers; otherwise its usual answer.
+    std::optional<std::string> answer = {};
+    /// Whether workers that end by themselves are started again.
+    bool is_supervised = false;
+    std::chrono::seconds patience{10};
+    /// How long a worker may take to start. Without it, a minute, or `patience` if that is longer.
+    std::optional<std::chrono::seconds> start_timeout = {};
+    /// Whether workers keep the machine's clock.
+    bool is_real_time = false;
+    /// How much time must pass without progress before a message is lost or stuck. The default
+    /// depends on the broker.
+    std::optional<std::chrono::seconds> horizon = {};
+
+    bool is_kafka() const { return broker == "kafka"; }
+    bool is_redis() const { return !broker || broker == "redis"; }
+    bool has_groups() const { return is_kafka() && !is_producer; }
+    friend bool operator==(const Setup&, const Setup&) = default;
+};
+
+/// The key that a message is shown with. Real numbers go on from trial to trial.
+std::string shown_key(const Setup& setup, std::uint32_t message);
+
+/// The text with the value in place of every placeholder.
+std::string replaced(std::string text, std::string_view placeholder, const std::string& value);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/history/fault.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester {
+
+/// A program, of which several processes run side by side.
+struct Service {
+    /// Its workers are called `NAME-1`, `NAME-2` and so on. The only service needs no name.
+    std::string name = {};
+    /// `{name}` and the placeholders of the servers are replaced in every word.
+    std::vector<std::string> command = {};
+    std::uint32_t replicas = 1;
+    /// The server where it waits for messages, or for a producer, where it sends them.
+    std::string broker = {};
+};
+
+struct ServerSpec {
+    /// As `Server::name` gives it.
+    std::string name = {};
+    /// Each job starts its own. `attend` is called while a real server starts or answers.
+    std::function<std::unique_ptr<model::Server>(const std::function<void()>& attend)> start = {};
+    std::span<const WorkerFault> faults = {};
+};
+
+/// What is tested. Every worker can reach every server.
+struct Topology {
+    std::vector<Service> services = {};
+    std::vector<ServerSpec> servers = {};
+    /// The server into which messages are published.
+    std::string entry = {};
+    /// The user has not named it, so a worker that waits on another server may correct it.
+    bool is_entry_guessed = false;
+    /// Workers inherit no variable whose name starts with this, unless it is empty.
+    std::string hidden_variables = {};
+
+    /// Whether it carries messages to a service.
+    bool is_broker(const ServerSpec& server) const;
+    /// The rows of its table that its place here allows.
+    std::vector<const WorkerFault*> faults_of(const ServerSpec& server, const Setup& setup) const;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,102 @@
+#include "tester/trial/fault_controls.h"
+
+#include "sim/ensure.h"
+
+namespace redeliver::tester {
+
+Injector::Controls::Controls(Injector& injector, const WorkerFault& fault, ConnectionId id,
+                             Worker& worker)
+    : injector_(injector),
+      trial_(injector.trial_),
+      fault_(fault),
+      id_(id),
+      worker_(worker),
+      server_(fault.site == WorkerFault::Site::consumer_step ||
+                      fault.site == WorkerFault::Site::consumer_work
+                  ? trial_.broker_of(worker)
+                  : *trial_.gate.find(id)->server) {}
+
+bool Injector::Controls::is_executed() const {
+    return trial_.gate.find(id_)->state != Gate::Connection::State::reading;
+}
+
+void Injector::Controls::execute() {
+    if (!is_executed()) trial_.gate.execute(id_);
+}
+
+void Injector::Controls::inject_for(Milliseconds time, std::size_t steps) {
+    std::optional<ServerFault>& active = injector_.server_fault_;
+    if (active) active->server->heal(active->name);
+    inject();
+    active = {&server_, fault_.name, now() + time, trial_.progress.steps + steps};
+}
+
+void Injector::Controls::disturb_all() {
+    for (Worker& worker : trial_.pool.workers())
+        if (worker.child) trial_.disturb(worker);
+}
+
+void Injector::Controls::kill_and_rename() {
+    trial_.pool.stop(worker_);
+    trial_.pool.rename(worker_);
+    kill();
+}
+
+void Injector::Controls::add_replica() {
+    for (Worker& spare : trial_.pool.workers())
+        if (spare.is_spare && spare.service == worker_.service && !spare.child)
+            injector_.supervisor_.start(spare);
+}
+
+void Injector::Controls::cut() {
+    disturb();
+    trial_.gate.cut(id_);
+}
+
+void Injector::Controls::take_down(Milliseconds time) {
+    // A step that is known only by its result gets its reply first.
+    if (is_executed()) trial_.gate.answer(id_);
+    injector_.begin_outage(server_, time);
+}
+
+void Injector::Controls::fail_over() {
+    Gate& gate = trial_.gate;
+    disturb();
+    gate.answer(id_);
+    for (Worker& worker : trial_.pool.workers()) {
+        if (!worker.child) continue;
+        if (!worker.waiting.empty()) trial_.disturb(worker);
+        for (const ConnectionId id : gate.connections_of(worker.client))
+            if (gate.find(id)->server == &server_) gate.cut(id);
+    }
+    server_.roll_back();
+    injector_.ledger_.relocate();
+    injector_.timeline_.log_tables();
+}
+
+void Injector::Controls::hold(std::optional<Milliseconds> length) {
+    sim::ensure(!is_executed(), "only a request that has not been executed is held");
+    const Messages& messages = injector_.requests_.of(id_).messages;
+    const std::uint32_t message = messages.empty() ? 0 : messages.back();
+    if (trial_.faults.held) injector_.release_request();
+    trial_.faults.held = {.connection = id_,
+                          .worker = worker_.index,
+                          .client = worker_.client,
+                          .message = message,
+                          .since = trial_.clock_time(),
+                          .length = length};
+}
+
+void Injector::Controls::hold_reply() {
+    std::optional<HeldReply>& held = injector_.held_reply_;
+    if (held && trial_.gate.find(held->connection)) trial_.gate.answer(held->connection);
+    held = {&server_, fault_.name, id_, now()};
+    // The worker's own timeout follows the machine's clock, so the servers' must do so too.
+    trial_.plan.clock = Clock::runs;
+    // Messages grow old only from here on.
+    for (Worker& worker : trial_.pool.workers())
+        for (auto& [message, hold] : worker.in_hand) hold.since = now();
+    trial_.sought.clear();
+}
+
+}  // namespace redeliver::tester

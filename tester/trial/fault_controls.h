@@ -1,0 +1,46 @@
+#pragma once
+
+#include "tester/trial/injector.h"
+
+namespace redeliver::tester {
+
+/// What one fault can do at one step.
+class Injector::Controls final : public model::FaultControls {
+public:
+    Controls(Injector& injector, const WorkerFault& fault, ConnectionId id, Worker& worker);
+
+    model::Server& server() override { return server_; }
+    std::uint16_t port() const override { return trial_.gate.port_of(worker_.client, server_); }
+
+    void execute() override;
+    void inject() override { server_.inject(fault_.name, id_); }
+    void inject_for(Milliseconds time, std::size_t steps) override;
+    void disturb() override { trial_.disturb(worker_); }
+    void disturb_all() override;
+
+    void kill() override { injector_.supervisor_.restart(worker_); }
+    void kill_and_rename() override;
+    void terminate() override { injector_.supervisor_.terminate(worker_); }
+    void pause() override { injector_.pause(id_, worker_); }
+    void add_replica() override;
+
+    void cut() override;
+    void take_down(Milliseconds time) override;
+    void fail_over() override;
+    void hold_request(Milliseconds time) override { hold(time); }
+    void hold_request_and_kill() override { hold(std::nullopt); }
+    void hold_reply() override;
+
+private:
+    void hold(std::optional<Milliseconds> length);
+    bool is_executed() const;
+
+    Injector& injector_;
+    TrialState& trial_;
+    const WorkerFault& fault_;
+    ConnectionId id_;
+    Worker& worker_;
+    model::Server& server_;
+};
+
+}  // namespace redeliver::tester

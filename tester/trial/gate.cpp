@@ -1,0 +1,334 @@
+#include "tester/trial/gate.h"
+
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/process/child.h"
+#include "tester/process/not_testable.h"
+#include "tester/process/server_socket.h"
+
+namespace redeliver::tester {
+namespace {
+
+using model::max_input_bytes;
+using model::ProtocolViolation;
+using State = Gate::Connection::State;
+
+constexpr std::size_t max_connections = 400;
+constexpr std::size_t max_bytes_per_trial = 8 * max_input_bytes;
+
+bool would_block() { return errno == EAGAIN || errno == EINTR; }
+
+}  // namespace
+
+ClientId Gate::add_client(std::shared_ptr<const WorkerLog> log) {
+    return clients_.emplace(ClientId{++last_client_}, Client{std::move(log)}).first->first;
+}
+
+std::uint16_t Gate::listen(ClientId client, model::Server& server, NetworkFence* fence) {
+    std::uint16_t port = 0;
+    Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
+    ports_.insert(port);
+    clients_.at(client).listeners.push_back({std::move(socket), &server, port});
+    return port;
+}
+
+std::uint16_t Gate::port_of(ClientId client, const model::Server& server) const {
+    return std::ranges::find(clients_.at(client).listeners, &server, &Listener::server)->port;
+}
+
+bool Gate::await_disconnect(ClientId client, std::chrono::milliseconds timeout) {
+    const Moment deadline = std::chrono::steady_clock::now() + timeout;
+    for (const ConnectionId id : connections_of(client)) {
+        const int descriptor = sockets_.at(id).descriptor.get();
+        std::array<char, 65'536> ignored;
+        while (true) {
+            const ::ssize_t size = ::recv(descriptor, ignored.data(), ignored.size(), 0);
+            if (size == 0 || (size < 0 && !would_block())) break;
+            if (std::chrono::steady_clock::now() > deadline) return false;
+            ::pollfd event = {descriptor, POLLIN, 0};
+            ::poll(&event, 1, 10);
+        }
+    }
+    return true;
+}
+
+void Gate::remove_client(ClientId client) {
+    for (const ConnectionId id : connections_of(client)) cut(id);
+    for (const Listener& listener : clients_.at(client).listeners)
+        listener.server->client_gone(listener.port);
+    clients_.erase(client);
+}
+
+bool Gate::has_connected(ClientId client, const model::Server& server) const {
+    return std::ranges::any_of(clients_.at(client).listeners, [&](const Listener& listener) {
+        return listener.server == &server && listener.has_connected;
+    });
+}
+
+void Gate::begin_outage(ClientId client, const model::Server& server) {
+    for (Listener& listener : clients_.at(client).listeners)
+        if (listener.server == &server && !std::exchange(listener.is_down, true))
+            stop_listening(listener.descriptor, listener.port);
+    for (const ConnectionId id : connections_of(client))
+        if (sockets_.at(id).server == &server) close(id);
+}
+
+void Gate::end_outage() {
+    for (auto& [id, client] : clients_)
+        for (Listener& listener : client.listeners)
+            if (std::exchange(listener.is_down, false)) listen_again(listener.descriptor);
+}
+
+bool Gate::has_input() const {
+    std::vector<::pollfd> events;
+    for (const auto& [id, socket] : sockets_)
+        if (!socket.has_left)
+            events.push_back({socket.descriptor.get(),
+                              static_cast<short>(POLLIN | (socket.output.empty() ? 0 : POLLOUT)),
+                              0});
+    for (const auto& [id, client] : clients_)
+        for (const Listener& listener : client.listeners)
+            if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    return ::poll(events.data(), events.size(), 0) > 0;
+}
+
+bool Gate::has_input(ClientId client, const model::Server& server) const {
+    std::vector<::pollfd> events;
+    for (const auto& [id, socket] : sockets_)
+        if (socket.client == client && socket.server == &server && !socket.has_left)
+            events.push_back({socket.descriptor.get(), POLLIN, 0});
+    return ::poll(events.data(), events.size(), 0) > 0;
+}
+
+void Gate::send_unasked(const model::Server& server) {
+    std::vector<ConnectionId> ids;
+    for (const auto& [id, socket] : sockets_)
+        if (socket.server == &server && socket.state == State::reading) ids.push_back(id);
+    for (const ConnectionId id : ids) hear_server(id);
+}
+
+void Gate::add_skipped_time(Moment::duration time) {
+    for (auto& [id, socket] : sockets_) socket.skipped += time;
+}
+
+void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& others) {
+    std::vector<::pollfd> events;
+    std::vector<ConnectionId> ids;
+    std::set<model::Server*> servers;
+    for (const auto& [id, socket] : sockets_) {
+        const int wanted = (socket.has_left ? 0 : POLLIN) | (socket.output.empty() ? 0 : POLLOUT);
+        events.push_back(
+            {wanted == 0 ? -1 : socket.descriptor.get(), static_cast<short>(wanted), 0});
+        ids.push_back(id);
+        servers.insert(socket.server);
+    }
+    for (const auto& [id, client] : clients_)
+        for (const Listener& listener : client.listeners)
+            events.push_back({listener.is_down ? -1 : listener.descriptor.get(), POLLIN, 0});
+    for (const model::Server* const server : servers)
+        for (const auto& [descriptor, has_output] : server->sockets())
+            events.push_back(
+                {descriptor, static_cast<short>(POLLIN | (has_output ? POLLOUT : 0)), 0});
+    for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout);
+    const ::timespec time = {seconds.count(), std::chrono::nanoseconds(timeout - seconds).count()};
+    ::ppoll(events.data(), events.size(), &time, nullptr);
+
+    auto event = events.begin();
+    for (const ConnectionId id : ids) {
+        if (((event++)->revents & ~POLLOUT) != 0) read(id);
+        hear_server(id);
+    }
+    for (auto& [id, client] : clients_)
+        for (Listener& listener : client.listeners)
+            if ((event++)->revents != 0) accept(id, listener);
+}
+
+void Gate::accept(ClientId client, Listener& listener) {
+    while (true) {
+        ::sockaddr_in peer{};
+        ::socklen_t size = sizeof peer;
+        Descriptor descriptor(::accept4(listener.descriptor.get(),
+                                        reinterpret_cast<::sockaddr*>(&peer), &size,
+                                        SOCK_NONBLOCK | SOCK_CLOEXEC));
+        if (!descriptor.is_open() && (would_block() || errno == ECONNABORTED)) return;
+        if (!descriptor.is_open())
+            refuse(client,
+                   "opened a connection that redeliver cannot accept: " + system_error_text());
+        if (connections_of(client).size() >= max_connections)
+            refuse(client, fmt::format("has more than {} connections open, which is the limit",
+                                       max_connections));
+        const int on = 1;
+        ::setsockopt(descriptor.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+        listener.has_connected = true;
+        const ConnectionId id{++last_connection_};
+        listener.server->open(id, listener.port);
+        sockets_.emplace(id, Socket{{.client = client,
+                                     .server = listener.server,
+                                     .client_port = ntohs(peer.sin_port),
+                                     .server_port = listener.port},
+                                    std::move(descriptor)});
+    }
+}
+
+void Gate::read(ConnectionId id) try {
+    Socket& socket = sockets_.at(id);
+    std::size_t& received = clients_.at(socket.client).received;
+    std::array<char, 65'536> block;
+    constexpr int blocks_at_once = 64;
+    for (int i = 0; i < blocks_at_once && !socket.has_left; ++i) {
+        const ::ssize_t size = ::recv(socket.descriptor.get(), block.data(), block.size(), 0);
+        if (size < 0 && would_block()) break;
+        socket.has_left = size <= 0;
+        if (socket.has_left) break;
+        socket.server->feed(id, {block.data(), static_cast<std::size_t>(size)});
+        received += static_cast<std::size_t>(size);
+    }
+    // Nagle's algorithm holds a client's next write until this one is acknowledged. If that were
+    // delayed, the client would look asleep, and the clock would jump past its timeout.
+    const int on = 1;
+    ::setsockopt(socket.descriptor.get(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
+    if (socket.server->buffered(id) > max_input_bytes)
+        throw ProtocolViolation(
+            fmt::format("sent {} more than {} MiB without waiting for a reply, which is the limit",
+                        socket.server->name(), max_input_bytes >> 20U));
+    if (received > max_bytes_per_trial)
+        throw ProtocolViolation(fmt::format(
+            "sent more than {} MiB in one trial, which is the limit", max_bytes_per_trial >> 20U));
+} catch (const ProtocolViolation& violation) {
+    refuse(sockets_.at(id).client, violation.what());
+}
+
+void Gate::hear_server(ConnectionId id) try {
+    Socket& socket = sockets_.at(id);
+    if (socket.state == State::running) {
+        if (auto reply = socket.server->reply(id)) {
+            socket.reply = std::move(*reply);
+            socket.state = State::answered;
+        }
+    } else {
+        const model::Response unasked = socket.server->unasked(id);
+        if (socket.state == State::reading) return send(id, unasked);
+        // It must not overtake the reply that is held.
+        socket.reply.bytes += unasked.bytes;
+        socket.reply.closes |= unasked.closes;
+    }
+    send(id, {});
+} catch (const ProtocolViolation& violation) {
+    refuse(sockets_.at(id).client, violation.what());
+}
+
+std::vector<ConnectionId> Gate::connections_of(ClientId client) const {
+    std::vector<ConnectionId> ids;
+    for (const auto& [id, socket] : sockets_)
+        if (socket.client == client) ids.push_back(id);
+    // Unsigned arithmetic puts connections without a request last.
+    std::ranges::stable_sort(ids, {}, [&](ConnectionId id) { return sockets_.at(id).number - 1; });
+    return ids;
+}
+
+const Gate::Connection* Gate::find(ConnectionId id) const {
+    const auto found = sockets_.find(id);
+    return found == sockets_.end() ? nullptr : &found->second;
+}
+
+const model::Request* Gate::request(ConnectionId id) try {
+    Socket& socket = sockets_.at(id);
+    if (socket.state != State::reading || socket.is_closing) return nullptr;
+    const model::Request* const request = socket.server->request(id);
+    if (request && (socket.number == 0 || socket.identity != request->identity)) {
+        socket.identity = request->identity;
+        socket.number = ++last_request_;
+        socket.asked_at = std::chrono::steady_clock::now();
+        socket.skipped = {};
+    }
+    if (!request) socket.number = 0;
+    if (!request && socket.has_left) {
+        socket.is_closing = true;
+        send(id, {});
+    }
+    return request;
+} catch (const ProtocolViolation& violation) {
+    refuse(sockets_.at(id).client, violation.what());
+}
+
+void Gate::execute(ConnectionId id) try {
+    Socket& socket = sockets_.at(id);
+    socket.request = *socket.server->request(id);
+    socket.server->execute(id);
+    auto reply = socket.server->reply(id);
+    socket.state = reply ? State::answered : State::running;
+    if (reply) socket.reply = std::move(*reply);
+} catch (const ProtocolViolation& violation) {
+    refuse(sockets_.at(id).client, violation.what());
+}
+
+void Gate::answer(ConnectionId id) {
+    Socket& socket = sockets_.at(id);
+    socket.state = State::reading;
+    socket.number = 0;
+    send(id, std::exchange(socket.reply, {}));
+}
+
+void Gate::send(ConnectionId id, const model::Response& reply) {
+    Socket& socket = sockets_.at(id);
+    socket.output += reply.bytes;
+    socket.is_closing |= reply.closes;
+    if (!socket.output.empty()) {
+        const ::ssize_t size = ::send(socket.descriptor.get(), socket.output.data(),
+                                      socket.output.size(), MSG_NOSIGNAL);
+        // A client that has gone may still have sent requests, which a real server would execute.
+        if (size < 0 && !would_block()) socket.output.clear();
+        if (size > 0) socket.output.erase(0, static_cast<std::size_t>(size));
+    }
+    if (socket.output.size() > 2 * max_input_bytes)
+        refuse(socket.client,
+               fmt::format("left more than {} MiB of replies unread, which is the limit",
+                           (2 * max_input_bytes) >> 20U));
+    if (socket.is_closing && socket.output.empty()) close(id);
+}
+
+void Gate::signal_on_input(ConnectionId id, pid_t group, int signal) {
+    Socket& socket = sockets_.at(id);
+    const int before = std::exchange(socket.signal, signal);
+    if (before == signal) return;
+    const int descriptor = socket.descriptor.get();
+    ::fcntl(descriptor, F_SETSIG, signal);
+    if (before != 0) return;
+    ::fcntl(descriptor, F_SETOWN, -group);
+    ::fcntl(descriptor, F_SETFL, ::fcntl(descriptor, F_GETFL) | O_ASYNC);
+}
+
+void Gate::cut(ConnectionId id) {
+    const ::linger reset = {.l_onoff = 1, .l_linger = 0};
+    ::setsockopt(sockets_.at(id).descriptor.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+    close(id);
+}
+
+void Gate::close(ConnectionId id) {
+    sockets_.at(id).server->close(id);
+    sockets_.erase(id);
+}
+
+void Gate::next_trial() {
+    for (auto& [id, client] : clients_) client.received = 0;
+}
+
+void Gate::refuse(ClientId client, const std::string& what) const {
+    const auto& log = clients_.at(client).log;
+    throw NotTestable(log->worker() + " " + what, log);
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,132 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/decide/worker_state.h"
+#include "tester/process/descriptor.h"
+#include "tester/process/network_fence.h"
+#include "tester/process/worker_log.h"
+
+namespace redeliver::tester {
+
+/// The sockets between the workers and their servers. The gate executes nothing by itself: each
+/// request waits until `execute`, and each reply until `answer`.
+///
+/// Every client has its own loopback ports, so a connection always shows which process made it.
+/// Members throw NotTestable, with the client's name, when a client violates a protocol or a limit.
+class Gate {
+public:
+    struct Connection {
+        enum class State : std::uint8_t { reading, running, answered };
+
+        ClientId client{};
+        model::Server* server = nullptr;
+        State state = State::reading;
+        /// When the current request arrived, and its number among all requests. 0 if there is none.
+        Moment asked_at = {};
+        std::uint64_t number = 0;
+        /// The time that the client's clock has skipped since then.
+        Moment::duration skipped{};
+        /// From `execute` on.
+        model::Request request = {};
+        model::Response reply = {};
+        /// The client has closed its end. What it sent before is still executed.
+        bool has_left = false;
+        std::uint16_t client_port = 0;
+        std::uint16_t server_port = 0;
+    };
+
+    /// The log has the client's name, and is attached to errors.
+    ClientId add_client(std::shared_ptr<const WorkerLog> log);
+    /// Returns the port, which is inside the fence if there is one.
+    std::uint16_t listen(ClientId client, model::Server& server, NetworkFence* fence = nullptr);
+    std::uint16_t port_of(ClientId client, const model::Server& server) const;
+    bool has_listened_on(std::uint16_t port) const { return ports_.contains(port); }
+    /// Waits for the connections of a killed process to close. False if one stays open.
+    bool await_disconnect(ClientId client, std::chrono::milliseconds timeout);
+    /// Resets the client's connections and closes its ports.
+    void remove_client(ClientId client);
+    bool has_connected(ClientId client, const model::Server& server) const;
+
+    /// Closes the client's connections to the server, and refuses new ones until `end_outage`.
+    void begin_outage(ClientId client, const model::Server& server);
+    void end_outage();
+
+    /// Accepts, reads and writes what it can. First it waits up to `timeout` for a socket or for
+    /// one of the other descriptors.
+    void poll(std::chrono::microseconds timeout, const std::vector<int>& others);
+    /// Sends at once what `poll` would send without a request, such as heartbeats.
+    void send_unasked(const model::Server& server);
+    /// Whether a client has sent something that `poll` has yet to read, or has made room for the
+    /// rest of a long reply.
+    bool has_input() const;
+    bool has_input(ClientId client, const model::Server& server) const;
+    void add_skipped_time(Moment::duration time);
+
+    /// Those whose requests came first come first.
+    std::vector<ConnectionId> connections_of(ClientId client) const;
+    /// Null if it has been closed.
+    const Connection* find(ConnectionId id) const;
+
+    /// The request that waits to be executed, or null. It may close a connection that has ended.
+    const model::Request* request(ConnectionId id);
+    void execute(ConnectionId id);
+    /// Sends the reply.
+    void answer(ConnectionId id);
+    /// The kernel sends this signal to a process group as soon as the client writes. On loopback,
+    /// that is before its system call returns.
+    void signal_on_input(ConnectionId id, pid_t group, int signal);
+    /// Resets the connection. A reply that has not been sent is lost.
+    void cut(ConnectionId id);
+
+    /// Limits what a client may send in one trial. Starts the count again.
+    void next_trial();
+
+private:
+    struct Socket : Connection {
+        Descriptor descriptor = Descriptor();
+        std::string output = {};
+        bool is_closing = false;
+        std::uint64_t identity = 0;
+        int signal = 0;
+    };
+    struct Listener {
+        Descriptor descriptor;
+        model::Server* server = nullptr;
+        std::uint16_t port = 0;
+        bool has_connected = false;
+        bool is_down = false;
+    };
+    struct Client {
+        std::shared_ptr<const WorkerLog> log;
+        std::vector<Listener> listeners = {};
+        std::size_t received = 0;
+    };
+
+    void accept(ClientId client, Listener& listener);
+    void read(ConnectionId id);
+    void hear_server(ConnectionId id);
+    /// May close the connection.
+    void send(ConnectionId id, const model::Response& reply);
+    void close(ConnectionId id);
+    [[noreturn]] void refuse(ClientId client, const std::string& what) const;
+
+    std::map<ClientId, Client> clients_;
+    std::map<ConnectionId, Socket> sockets_;
+    std::set<std::uint16_t> ports_;
+    std::uint32_t last_client_ = 0;
+    std::uint64_t last_connection_ = 0;
+    std::uint64_t last_request_ = 0;
+};
+
+}  // namespace redeliver::tester

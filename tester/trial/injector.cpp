@@ -1,0 +1,285 @@
+#include "tester/trial/injector.h"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+#include "tester/trial/fault_controls.h"
+
+namespace redeliver::tester {
+
+Injector::Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Publisher& publisher,
+                   Supervisor& supervisor, Requests& requests, FinishRequest finish_request)
+    : trial_(trial),
+      timeline_(timeline),
+      ledger_(ledger),
+      publisher_(publisher),
+      supervisor_(supervisor),
+      requests_(requests),
+      finish_request_(std::move(finish_request)) {}
+
+void Injector::begin(Messages messages) {
+    if (messages.empty()) return;
+    for (const std::uint32_t message : ledger_.with_role(Ledger::Role::expected))
+        if (fires_at(Fault::published_twice, publish_step, message))
+            messages.insert(std::ranges::find(messages, message), message);
+    publisher_.postpone(std::move(messages));
+    for (model::Server* const server : trial_.servers.all()) {
+        const std::string moment = server == &trial_.servers.entry() ? std::string(idle_step)
+                                                                     : idle_step_of(server->name());
+        if (fires_at(Fault::short_outage, moment, 0)) begin_outage(*server, timing::short_outage);
+        if (fires_at(Fault::long_outage, moment, 0)) begin_outage(*server, timing::long_outage);
+        if (!fires_at(Fault::empty_restart, moment, 0)) continue;
+        begin_outage(*server, timing::short_outage);
+        server->reset();
+        trial_.faults.has_lost_data = trial_.has_marked_workers = true;
+        ledger_.relocate();
+        timeline_.log_tables();
+    }
+    const auto& outage = trial_.faults.outage;
+    if (publisher_.has_postponed() &&
+        (!outage || trial_.servers.at(outage->server).is_cached_by_clients()))
+        publisher_.publish_first_round();
+}
+
+bool Injector::fires_at(Fault fault, std::string_view moment, std::uint32_t message) {
+    const auto due = std::ranges::find_if(trial_.ahead, [&](const PlannedFault& each) {
+        return each.fault == fault && each.at.command == moment && each.at.message == message;
+    });
+    if (due == trial_.ahead.end()) return false;
+    trial_.mark_fired(due);
+    Event& event = timeline_.log(Event::Kind::other_fault, "", message,
+                                 fmt::format("{}: {}", fault.name, moment));
+    event.fault = fault;
+    event.sentence = usual_sentence(fault);
+    return true;
+}
+
+void Injector::inject(const WorkerFault& fault, ConnectionId id, Worker& worker) {
+    Controls controls(*this, fault, id, worker);
+    requests_.of(id).fault_after = fault.after ? &fault : nullptr;
+    if (fault.before) {
+        log(fault, id, worker);
+        return fault.before(controls);
+    }
+    if (fault.if_executed == WorkerFault::IfExecuted::needs_undo &&
+        trial_.gate.find(id)->state == Gate::Connection::State::reading)
+        controls.server().checkpoint();
+    controls.execute();
+}
+
+void Injector::inject_after(ConnectionId id, Worker& worker) {
+    const WorkerFault& fault = *std::exchange(requests_.of(id).fault_after, nullptr);
+    if (!fault.before) log(fault, id, worker);
+    Controls controls(*this, fault, id, worker);
+    fault.after(controls);
+}
+
+void Injector::log(const WorkerFault& row, ConnectionId id, const Worker& worker) {
+    const Step& step = *requests_.of(id).step;
+    const Fault fault{row.name};
+    const bool kills =
+        fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
+    const bool cuts = fault == Fault::request_lost || fault == Fault::answer_lost;
+    const Event::Kind kind = kills                    ? Event::Kind::crashed
+                             : cuts                   ? Event::Kind::cut
+                             : fault == Fault::paused ? Event::Kind::paused
+                                                      : Event::Kind::other_fault;
+    Event& event = timeline_.log(kind, worker.name, step.message,
+                                 fmt::format("{}: {}", fault.name, step.command));
+    event.fault = fault;
+    event.sentence = row.sentence;
+    timeline_.add_request(event, id);
+}
+
+bool Injector::holds(ConnectionId id) const {
+    return (trial_.faults.held && trial_.faults.held->connection == id) ||
+           (held_reply_ && held_reply_->connection == id);
+}
+
+std::optional<std::string> Injector::attend() {
+    if (std::ranges::any_of(trial_.pool.workers(),
+                            [](const Worker& worker) { return worker.child && worker.resumed_at; }))
+        return "";
+    if (server_fault_) {
+        if (now() < server_fault_->until && trial_.progress.steps < server_fault_->last_step)
+            return "";
+        server_fault_->server->heal(server_fault_->name);
+        server_fault_.reset();
+        trial_.progress.moved = now();
+    }
+    if (!held_reply_) return {};
+    const Gate::Connection* const connection = trial_.gate.find(held_reply_->connection);
+    const auto& threshold = trial_.calibration.longest_threshold;
+    const Milliseconds length = threshold ? *threshold + timing::margin : trial_.setup.patience;
+    // A worker that has taken over may retry without pause for as long as it gets 409.
+    const bool has_retried = trial_.record.steps.back().occurrence > 10;
+    if (!connection || connection->has_left || now() - held_reply_->since >= length ||
+        has_retried) {
+        const HeldReply held = *std::exchange(held_reply_, std::nullopt);
+        held.server->heal(held.name);
+        trial_.progress.moved = now();
+        if (connection) trial_.gate.answer(held.connection);
+    }
+    return "the idle threshold, to end a slow reply";
+}
+
+void Injector::end_overdue() {
+    attend();
+    const auto& outage = trial_.faults.outage;
+    if (outage && outage->left(trial_.progress, now()) <= Milliseconds::zero()) end_outage();
+}
+
+bool Injector::has_late_duplicate() const {
+    return std::ranges::any_of(trial_.ahead, [&](const PlannedFault& each) {
+        return each.fault == Fault::published_twice && each.at.command == idle_step &&
+               std::ranges::count(ledger_.with_role(Ledger::Role::expected), each.at.message) > 0;
+    });
+}
+
+void Injector::publish_late_duplicate() {
+    for (const std::uint32_t message : ledger_.with_role(Ledger::Role::expected)) {
+        if (!fires_at(Fault::published_twice, idle_step, message)) continue;
+        // The copy starts like any new message: nobody has had it, and its fetch is a step.
+        ledger_.at(message).was_touched = false;
+        for (Worker& worker : trial_.pool.workers()) worker.touched.erase(message);
+        return publisher_.publish({message});
+    }
+}
+
+void Injector::pause(ConnectionId id, Worker& worker) {
+    Gate& gate = trial_.gate;
+    // One at a time, so that another worker is there to take over.
+    if (trial_.faults.pause) resume();
+    worker.child->signal(SIGSTOP);
+    trial_.faults.pause = {worker.index, std::exchange(worker.state, Worker::State::paused)};
+    trial_.progress.jumps_in_pause = 0;
+    // A push is on its way already, so the worker has it when it wakes up.
+    if (const Gate::Connection& connection = *gate.find(id);
+        trial_.servers.style_of(*connection.server).pushes &&
+        connection.state == Gate::Connection::State::reading &&
+        gate.request(id)->meaning == model::Request::Meaning::reads) {
+        gate.execute(id);
+        finish_request_(id, worker);
+        gate.answer(id);
+    }
+    for (model::Server* const broker : trial_.servers.brokers()) {
+        broker->time_out_client(gate.port_of(worker.client, *broker));
+        // Such a broker closes the connection.
+        if (trial_.servers.style_of(*broker).pushes) trial_.disturb(worker);
+    }
+}
+
+void Injector::resume() {
+    sim::ensure(trial_.faults.pause.has_value(), "only a paused worker resumes");
+    const ActiveFaults::Pause pause = *std::exchange(trial_.faults.pause, std::nullopt);
+    Worker& worker = trial_.pool.workers().at(pause.worker);
+    if (worker.state != Worker::State::paused) return;
+    worker.state = pause.state_before;
+    worker.must_read_again = trial_.pool.has_clock() && trial_.progress.jumps_in_pause > 0;
+    worker.has_read_since_jump = false;
+    worker.overshoot = {};
+    worker.forget_polls();
+    worker.resumed_at = worker.heard = trial_.progress.moved = now();
+    trial_.memory.restart_waits();
+    trial_.progress.idle_jumps = 0;
+    timeline_.log(Event::Kind::resumed, worker.name, 0, "resumes");
+}
+
+/// If the worker woke up before its reply was there, its timeout would fire after skipped time.
+void Injector::continue_resumed() {
+    for (Worker& worker : trial_.pool.workers()) {
+        if (!worker.child || !worker.resumed_at) continue;
+        const auto is_unanswered = [&](ConnectionId id) {
+            return trial_.gate.find(id)->number != 0 && std::ranges::count(worker.waiting, id) == 0;
+        };
+        if (now() - *worker.resumed_at < timing::resume_reply &&
+            std::ranges::any_of(trial_.gate.connections_of(worker.client), is_unanswered))
+            continue;
+        if (worker.state != Worker::State::paused) worker.child->signal(SIGCONT);
+        worker.resumed_at.reset();
+        worker.heard = trial_.progress.moved = now();
+    }
+}
+
+void Injector::release_request() {
+    sim::ensure(trial_.faults.held.has_value(), "only a held request is released");
+    const ActiveFaults::HeldRequest held = *std::exchange(trial_.faults.held, std::nullopt);
+    trial_.progress.moved = now();
+    trial_.memory.restart_waits();
+    Worker& worker = trial_.pool.workers().at(held.worker);
+    if (!worker.child || worker.client != held.client) return;
+    if (held.length) {
+        timeline_.log(Event::Kind::resumed, worker.name, held.message, "goes on");
+        return;
+    }
+    timeline_.log(Event::Kind::crashed, worker.name, held.message, "is killed");
+    supervisor_.restart(worker);
+}
+
+void Injector::begin_outage(model::Server& server, Milliseconds length) {
+    // The last event is that of the fault.
+    trial_.record.events.back().server = server.name();
+    if (trial_.faults.outage) end_outage();
+    const std::size_t index = trial_.servers.index_of(server);
+    trial_.faults.has_had_outage = true;
+    trial_.faults.outage = {.server = index,
+                            .server_name = std::string(server.name()),
+                            .length = length,
+                            .began = now(),
+                            .skipped = trial_.progress.skipped,
+                            .steps = trial_.progress.steps};
+    for (Worker& worker : trial_.pool.workers()) {
+        if (!worker.child) continue;
+        worker.cut_off.emplace(index, connections_to(worker, server));
+        trial_.gate.begin_outage(worker.client, server);
+        trial_.disturb(worker);
+        std::erase_if(worker.waiting, [&](ConnectionId id) { return !trial_.gate.find(id); });
+    }
+}
+
+void Injector::end_outage() {
+    sim::ensure(trial_.faults.outage.has_value(), "only an outage that has begun ends");
+    const ActiveFaults::Outage outage = *std::exchange(trial_.faults.outage, std::nullopt);
+    // The servers' clocks have stood still for the part that passed in real time.
+    if (!trial_.do_server_clocks_run() && trial_.servers.have_own_clocks())
+        trial_.pass_server_time(std::chrono::floor<Milliseconds>(now() - outage.began));
+    trial_.gate.end_outage();
+    timeline_.log(Event::Kind::server_back, "", 0, outage.server_name + " is back").server =
+        outage.server_name;
+    for (Worker& worker : trial_.pool.workers())
+        if (worker.child && worker.broker == outage.server) trial_.disturb(worker);
+    for (const std::size_t index : outage.absent)
+        supervisor_.restart(trial_.pool.workers().at(index));
+    trial_.progress.moved = now();
+    trial_.progress.rounds = 0;
+    if (!trial_.faults.has_lost_data && publisher_.has_postponed())
+        publisher_.publish_first_round();
+}
+
+void Injector::end_all() {
+    if (trial_.faults.pause) resume();
+    trial_.gate.end_outage();
+    if (server_fault_) server_fault_->server->heal(server_fault_->name);
+    if (held_reply_ && trial_.gate.find(held_reply_->connection))
+        trial_.gate.answer(held_reply_->connection);
+    for (Worker& worker : trial_.pool.workers()) {
+        if (worker.is_spare) trial_.pool.stop(worker);
+        if (!worker.child) continue;
+        if (std::exchange(worker.resumed_at, std::nullopt)) worker.child->signal(SIGCONT);
+        // A connection that an outage has closed fails only when the worker uses it again.
+        for (const auto& [server, before] : worker.cut_off)
+            trial_.has_marked_workers |= connections_to(worker, trial_.servers.at(server)) < before;
+    }
+}
+
+std::size_t Injector::connections_to(const Worker& worker, const model::Server& server) const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        trial_.gate.connections_of(worker.client),
+        [&](ConnectionId id) { return trial_.gate.find(id)->server == &server; }));
+}
+
+}  // namespace redeliver::tester

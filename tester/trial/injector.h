@@ -1,0 +1,83 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "tester/trial/publisher.h"
+#include "tester/trial/requests.h"
+#include "tester/trial/supervisor.h"
+
+namespace redeliver::tester {
+
+/// Looks at the reply to an executed request, and sends it.
+using FinishRequest = std::function<void(ConnectionId id, Worker& worker)>;
+
+/// Carries out the rows of the fault tables, and ends the faults that last.
+class Injector {
+public:
+    Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Publisher& publisher,
+             Supervisor& supervisor, Requests& requests, FinishRequest finish_request);
+
+    /// Injects the faults that come before the first step, and hands the messages to the publisher.
+    void begin(Messages messages);
+    /// The request of a late step has been executed already. Any other request has not.
+    void inject(const WorkerFault& fault, ConnectionId id, Worker& worker);
+    /// When the reply to a request with an `Exchange::fault_after` is there.
+    void inject_after(ConnectionId id, Worker& worker);
+    /// Whether a fault keeps this connection's request or reply back.
+    bool holds(ConnectionId id) const;
+
+    /// Ends the faults that end by the machine's clock. Returns what the trial must wait for, if
+    /// one has not.
+    std::optional<std::string> attend();
+    /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
+    void continue_resumed();
+    bool has_late_duplicate() const;
+    void publish_late_duplicate();
+    void resume();
+    void release_request();
+    void end_outage();
+    /// Workers that retry at once never let the trial settle, where faults usually end.
+    void end_overdue();
+    /// Leaves the workers and servers as the next trial needs them.
+    void end_all();
+
+private:
+    class Controls;
+    /// A fault in a server that ends after a time, or after a number of steps.
+    struct ServerFault {
+        model::Server* server = nullptr;
+        std::string_view name;
+        Moment until = {};
+        std::size_t last_step = 0;
+    };
+    struct HeldReply {
+        model::Server* server = nullptr;
+        std::string_view name;
+        ConnectionId connection{};
+        Moment since = {};
+    };
+
+    /// Whether this fault is planned for a moment that is no request. It then counts as fired.
+    bool fires_at(Fault fault, std::string_view moment, std::uint32_t message);
+    void log(const WorkerFault& row, ConnectionId id, const Worker& worker);
+    void pause(ConnectionId id, Worker& worker);
+    void begin_outage(model::Server& server, Milliseconds length);
+    std::size_t connections_to(const Worker& worker, const model::Server& server) const;
+
+    TrialState& trial_;
+    Timeline& timeline_;
+    Ledger& ledger_;
+    Publisher& publisher_;
+    Supervisor& supervisor_;
+    Requests& requests_;
+    FinishRequest finish_request_;
+    std::optional<ServerFault> server_fault_;
+    std::optional<HeldReply> held_reply_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,221 @@
+#include "tester/trial/ledger.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redeliver::tester {
+
+std::vector<Location> lasting(const Locations& locations, std::uint32_t message) {
+    const auto found = locations.find(message);
+    if (found == locations.end()) return {};
+    std::vector<Location> list = found->second;
+    std::erase_if(list, [](const Location& location) {
+        return location.expires || location.state == model::Item::State::settled;
+    });
+    return list;
+}
+
+Messages Ledger::name_messages() {
+    if (trial_.is_start_up()) return {};
+    const std::uint64_t first = trial_.numbers.reserve(trial_.message_count);
+    trial_.message.begin_anew(first);
+    if (trial_.poison) trial_.poison->begin_anew(first);
+    const bool wants_single =
+        has_single_message(trial_.plan) || trial_.calibration.needs_single_messages;
+    Messages wanted;
+    for (std::uint32_t i = 0; i < trial_.message_count; ++i) {
+        const bool is_poison = trial_.poison && i == 0;
+        // Steps keep the numbers of their messages, whichever messages a trial leaves out.
+        const bool is_left_out = wants_single && (is_poison || !wanted.empty());
+        const Role role = is_left_out ? Role::left_out : is_poison ? Role::poison : Role::expected;
+        const std::uint32_t message = add(first + i, role, is_poison);
+        if (is_left_out)
+            trial_.record.unpublished.insert(message);
+        else
+            wanted.push_back(message);
+    }
+    is_single_ = wanted.size() == 1;
+    return wanted;
+}
+
+std::uint32_t Ledger::add_extra(Role role) {
+    // Only a request that shows a probe proves that a worker has taken it.
+    if (role != Role::nudge) is_single_ = false;
+    return add(trial_.numbers.reserve(1), role, false);
+}
+
+std::uint32_t Ledger::add(std::uint64_t number, Role role, bool is_poison) {
+    const std::string key = (is_poison ? *trial_.poison : trial_.message).key(number);
+    entries_.push_back({number, role});
+    trial_.record.keys.push_back(key);
+    trial_.effects.add_message(key, role == Role::expected);
+    for (model::Server* const server : trial_.servers.all()) server->expect(key);
+    const std::uint32_t message = tracker_.add(key);
+    if (is_poison) trial_.record.poison = message;
+    return message;
+}
+
+Messages Ledger::with_role(Role role) const {
+    Messages messages;
+    for (std::uint32_t i = 0; i < entries_.size(); ++i)
+        if (entries_[i].role == role) messages.push_back(i + 1);
+    return messages;
+}
+
+Messages Ledger::published() const {
+    Messages messages;
+    for (std::uint32_t i = 0; i < entries_.size(); ++i)
+        if (entries_[i].is_published) messages.push_back(i + 1);
+    return messages;
+}
+
+bool Ledger::has_messages() const { return std::ranges::any_of(entries_, &Entry::is_published); }
+
+bool Ledger::is_with_live_worker(std::uint32_t message) const {
+    return std::ranges::any_of(trial_.pool.workers(), [&](const Worker& worker) {
+        return worker.is_served() && worker.touched.contains(message);
+    });
+}
+
+Messages Ledger::relocate() {
+    using State = model::Item::State;
+    constexpr std::size_t much_data = 5000;
+    const Locations before = std::exchange(locations_, {});
+    std::size_t items = 0;
+    for (model::Server* const broker : trial_.servers.brokers()) {
+        const std::size_t server = trial_.servers.index_of(*broker);
+        const model::DeliveryStyle& style = trial_.servers.style_of(*broker);
+        model::ServerBacklog backlog = broker->backlog();
+        if (backlog.groups) groups_[server] = std::move(*backlog.groups);
+        for (const model::Place& place : backlog.places) items += place.items.size();
+        for (auto& [message, list] : tracker_.locate(backlog.places)) {
+            if (trial_.record.unpublished.contains(message)) continue;
+            for (Location& location : list) {
+                location.server = server;
+                location.is_tracked = style.is_tracked;
+                location.is_in_log = style.has_groups;
+                const bool is_read = location.state != State::untracked;
+                if (!location.is_own && (is_read || location.kind == model::Place::Kind::stream))
+                    trial_.seen.reached.insert(location.place);
+                // A retry topic, or the queue of the next service, shows no effect.
+                if (is_read && (style.has_groups || broker != &trial_.servers.entry()))
+                    trial_.effects.add_queue(location.pattern);
+                locations_[message].push_back(std::move(location));
+            }
+        }
+    }
+    has_much_data_ = items > much_data;
+    timeline_.note_change(items);
+    Messages moved = published();
+    std::erase_if(moved, [&](std::uint32_t message) {
+        return lasting(before, message) == lasting(locations_, message);
+    });
+    return moved;
+}
+
+std::vector<Location> Ledger::locations_of(std::uint32_t message) const {
+    const auto found = locations_.find(message);
+    return found == locations_.end() ? std::vector<Location>() : found->second;
+}
+
+Backlog Ledger::backlog() const {
+    const Record& record = trial_.record;
+    Backlog backlog = {.groups = groups_, .queues = trial_.effects.queues()};
+    for (std::uint32_t message = 1; message <= entries_.size(); ++message) {
+        const Entry& entry = entries_[message - 1];
+        const auto lacks = [&](const auto& place) { return !place.second.contains(message); };
+        MessageState& state = backlog.messages[message];
+        state = {.key = record.keys[message - 1],
+                 .role = entry.role,
+                 .has_effect = record.effects.contains(message),
+                 .is_ignored = !entry.has_named_step && (is_single_ || !entry.was_touched),
+                 .locations = locations_of(message)};
+        state.is_missing =
+            entry.role == Role::expected && entry.is_published &&
+            (!state.has_effect || std::ranges::any_of(record.effects_by_place, lacks));
+        for (const Worker& worker : trial_.pool.workers())
+            if (worker.is_served() && worker.touched.contains(message))
+                state.holders.push_back(worker.index);
+    }
+    return backlog;
+}
+
+std::map<std::size_t, std::vector<model::Place>> Ledger::used_places() {
+    relocate();
+    std::map<std::size_t, std::vector<model::Place>> places;
+    for (const auto& [message, list] : locations_)
+        for (const Location& each : list)
+            places[each.server].push_back(
+                {.kind = each.kind, .name = each.place, .database = each.database});
+    return places;
+}
+
+void Ledger::count_effects(const std::function<void()>& meanwhile) {
+    Record& record = trial_.record;
+    const Effects before = record.effects;
+    const std::string problem = trial_.effects.count(record, [&] {
+        trial_.attend("the --effects command");
+        if (meanwhile) meanwhile();
+    });
+    if (!problem.empty() && meanwhile && record.effects.size() < with_role(Role::expected).size())
+        trial_.give_up(problem);
+    // No producer can avoid sending again what was not acknowledged.
+    if (trial_.setup.is_producer)
+        for (auto& [message, times] : record.effects)
+            trial_.seen.has_resent |= std::exchange(times, 1) > 1;
+    log_new_effects(before);
+}
+
+void Ledger::log_new_effects(const Effects& before) {
+    const Record& record = trial_.record;
+    Messages messages;
+    for (const auto& [message, times] : record.effects)
+        if (!before.contains(message) || times > before.at(message)) messages.push_back(message);
+    std::ranges::stable_sort(messages, {}, [&](std::uint32_t message) {
+        return std::ranges::find(record.order.rbegin(), record.order.rend(), message).base();
+    });
+    for (const std::uint32_t message : messages) {
+        const auto is_by_worker = [&](const Event& event) {
+            return event.message == message && !event.who.empty() &&
+                   event.kind != Event::Kind::published;
+        };
+        const auto last = std::find_if(record.events.rbegin(), record.events.rend(), is_by_worker);
+        const std::string who = last == record.events.rend() ? "" : last->who;
+        if (!before.contains(message) || before.at(message) == 0)
+            timeline_.log(Event::Kind::took_effect, who, message, "takes effect");
+        if (record.effects.at(message) > 1)
+            timeline_.log(Event::Kind::took_effect, who, message, "takes effect again");
+    }
+}
+
+void Ledger::learn_resting_places() {
+    Calibration& known = trial_.calibration;
+    const Record& record = trial_.record;
+    for (const std::uint32_t message : with_role(Role::expected)) {
+        if (!record.effects.contains(message)) continue;
+        for (const Location& location : locations_of(message)) {
+            known.resting.insert(location.pattern);
+            if (!location.expires) known.lasting_records.insert(location.pattern);
+        }
+        if (!trial_.entry_style().is_tracked && record.settled_by.contains(message))
+            known.settles.insert(record.settled_by.at(message));
+    }
+}
+
+void Ledger::end_in_loop(std::uint32_t message) {
+    Record& record = trial_.record;
+    count_effects();
+    relocate();
+    // The trial ends early, so it says nothing about the other messages that are not done yet.
+    for (const std::uint32_t other : with_role(Role::expected))
+        if (other != message && !record.effects.contains(other)) record.unpublished.insert(other);
+    record.is_cut_short = true;
+    record.left = {message};
+    for (const Location& location : locations_of(message))
+        if (trial_.calibration.is_unfinished(location))
+            record.last_seen_in[message] = location.place;
+    record.ending = Record::Ending::unfinished;
+    trial_.is_over = true;
+}
+
+}  // namespace redeliver::tester

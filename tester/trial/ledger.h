@@ -1,0 +1,82 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/trial/timeline.h"
+
+namespace redeliver::tester {
+
+/// The messages of a trial: where each is, who has had it, and how often it has taken effect.
+class Ledger {
+public:
+    using Role = MessageState::Role;
+
+    struct Entry {
+        /// For `{n}` in its template.
+        std::uint64_t number = 0;
+        Role role = Role::expected;
+        bool is_published = false;
+        /// A request has named it. A heartbeat can pass for an inferred step, so those do not
+        /// count.
+        bool has_named_step = false;
+        /// Any process has had a step for it.
+        bool was_touched = false;
+    };
+
+    Ledger(TrialState& trial, Timeline& timeline) : trial_(trial), timeline_(timeline) {}
+
+    /// Adds the messages of the plan, and returns those that are to be published.
+    Messages name_messages();
+    /// Adds a probe or a nudge, and returns its number.
+    std::uint32_t add_extra(Role role);
+    Entry& at(std::uint32_t message) { return entries_.at(message - 1); }
+    Messages with_role(Role role) const;
+    Messages published() const;
+    bool has_messages() const;
+    /// Whether every request that is not background belongs to the trial's only message.
+    bool is_single() const { return is_single_; }
+    bool is_with_live_worker(std::uint32_t message) const;
+    MessageTracker& tracker() { return tracker_; }
+
+    /// Looks at the brokers again, and returns the messages that have moved.
+    Messages relocate();
+    const Locations& locations() const { return locations_; }
+    std::vector<Location> locations_of(std::uint32_t message) const;
+    /// Whether the brokers hold too much to look at after every write.
+    bool has_much_data() const { return has_much_data_; }
+    /// The messages and groups as `relocate` last found them.
+    Backlog backlog() const;
+    /// The places of each broker that still hold this trial's messages.
+    std::map<std::size_t, std::vector<model::Place>> used_places();
+
+    /// `meanwhile` is called while a command counts. Without it, a count that fails is ignored.
+    void count_effects(const std::function<void()>& meanwhile = {});
+    /// Where the baseline leaves its finished messages, any finished message may stay.
+    void learn_resting_places();
+    /// Ends a trial in which this message comes again and again, and gets no further.
+    void end_in_loop(std::uint32_t message);
+
+private:
+    std::uint32_t add(std::uint64_t number, Role role, bool is_poison);
+    void log_new_effects(const Effects& before);
+
+    TrialState& trial_;
+    Timeline& timeline_;
+    MessageTracker tracker_;
+    std::vector<Entry> entries_;
+    Locations locations_;
+    std::map<std::size_t, model::ConsumerGroups> groups_;
+    bool is_single_ = false;
+    bool has_much_data_ = false;
+};
+
+/// The locations of a message that only a request can change, and that still matter.
+std::vector<Location> lasting(const Locations& locations, std::uint32_t message);
+
+}  // namespace redeliver::tester

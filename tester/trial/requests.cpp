@@ -1,0 +1,258 @@
+#include "tester/trial/requests.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+namespace {
+
+using RequestRole = model::Request::Role;
+using Meaning = model::Request::Meaning;
+using Skipped = RequestHistory::Skipped;
+
+}  // namespace
+
+void Requests::observe(ConnectionId id, Worker& worker, const model::Request& request) {
+    const Gate::Connection& connection = *trial_.gate.find(id);
+    exchanges_[id] = {.number = connection.number, .shape = shape_of(request)};
+    trial_.seen.servers.emplace(connection.server->name());
+    if (connection.server == &trial_.broker_of(worker)) trial_.pool.check_reach(worker, connection);
+    if (id > worker.last_connection) trial_.pool.add_to_clock(worker, connection);
+    worker.last_connection = std::max(worker.last_connection, id);
+    check_guess(*connection.server, request);
+
+    if (trial_.is_start_up()) trial_.seen.requests.add_background(request);
+    for (const std::string& text : request.texts) trial_.numbers.avoid(text);
+    worker.has_read |= worker.style.has_groups
+                           ? request.joins_group
+                           : request.meaning == Meaning::reads ||
+                                 trial_.calibration.fetches.contains(request.name);
+    note_claim(worker, request);
+    if (!is_read(worker, request)) return;
+    worker.has_read_since_jump = true;
+    ++worker.reads;
+}
+
+void Requests::check_guess(const model::Server& server, const model::Request& request) const {
+    model::Server& entry = trial_.servers.entry();
+    if (!trial_.topology.is_entry_guessed || trial_.calibration.has_baseline || &server == &entry)
+        return;
+    const bool is_confirmed = trial_.entry_style().is_tracked && entry.inbox()->can_publish();
+    if (!is_confirmed && (trial_.setup.is_producer ? request.produces : request.joins_group))
+        throw WrongGuess(server.name());
+}
+
+void Requests::note_claim(Worker& worker, const model::Request& request) {
+    Calibration& known = trial_.calibration;
+    Progress& progress = trial_.progress;
+    const bool only_lists = request.meaning == Meaning::lists_pending;
+    if (request.idle_threshold || request.meaning == Meaning::claims || only_lists)
+        progress.has_looked = known.has_claims = true;
+    if (only_lists) {
+        progress.has_onlooker |= progress.idle_jumps > 0;
+        // What it does with these messages next is recovery, and not work that was under way.
+        for (auto& [message, hold] : worker.in_hand) hold.is_outdated = false;
+    }
+    if (!request.idle_threshold) return;
+    const Milliseconds threshold = *request.idle_threshold;
+    if (threshold > Milliseconds::zero())
+        known.longest_threshold = std::max(known.longest_threshold.value_or(threshold), threshold);
+    if (!only_lists)
+        known.shortest_threshold =
+            std::min(known.shortest_threshold.value_or(threshold), threshold);
+}
+
+/// Whether it asks for the trial's messages.
+bool Requests::is_read(const Worker& worker, const model::Request& request) const {
+    if (worker.style.is_tracked) return request.reads_published;
+    return request.role == RequestRole::waiting ||
+           (!trial_.calibration.blocks && trial_.calibration.fetches.contains(request.name));
+}
+
+void Requests::attribute(ConnectionId id, const model::Request& request) {
+    Exchange& exchange = exchanges_.at(id);
+    const RequestHistory& history = trial_.seen.requests;
+    exchange.item_ids = request.item_ids;
+    if (!request.continues_transaction) transactions_.erase(id);
+    if (request.role != RequestRole::ordinary || !ledger_.has_messages()) {
+        exchange.messages.clear();
+        return;
+    }
+    exchange.messages = ledger_.tracker().named_by(request);
+    std::erase_if(exchange.messages,
+                  [&](auto message) { return trial_.record.unpublished.contains(message); });
+    exchange.is_inferred = false;
+    if (!exchange.messages.empty()) {
+        transactions_[id] = {exchange.messages, false};
+    } else if (const auto open = transactions_.find(id); open != transactions_.end()) {
+        // What follows in a transaction is about the same message, and its commit most of all.
+        exchange.messages = open->second.messages;
+        exchange.is_inferred = open->second.is_inferred;
+    } else if (ledger_.is_single() && trial_.plan.fault && !history.is_background(exchange.shape) &&
+               history.is_inferred_step(inferred_name(request))) {
+        exchange.messages = ledger_.published();
+        exchange.is_inferred = true;
+        transactions_[id] = {exchange.messages, true};
+    }
+}
+
+bool Requests::keeps_waiting(ConnectionId id, Worker& worker, const model::Request& request) {
+    const Gate::Connection& connection = *trial_.gate.find(id);
+    worker.last_waiting = now();
+    worker.has_read |= !worker.style.has_groups;
+    trial_.calibration.blocks = true;
+    if (connection.has_left) {
+        trial_.gate.cut(id);
+        return true;
+    }
+    // The server's clock may stand still, but the client's own timeouts do not.
+    if (request.timeout && now() - connection.asked_at + connection.skipped >= *request.timeout)
+        return false;
+    if (is_read(worker, request)) worker.has_read_since_jump = worker.waits_for_messages = true;
+    worker.waiting.push_back(id);
+    return true;
+}
+
+bool Requests::is_step(ConnectionId id, const Worker& worker, const model::Request& request) {
+    const Exchange& exchange = exchanges_.at(id);
+    if (exchange.messages.empty() || request.role != RequestRole::ordinary) return false;
+    // Asking again and again for something that does not change is a poll, whatever it names.
+    const auto fruitless = fruitless_.find({worker.client, exchange.shape, exchange.messages});
+    if (fruitless != fruitless_.end() && fruitless->second.times >= 2) return false;
+    const Step last = last_step(exchange, worker, request);
+    if (last.occurrence < max_occurrences(exchange)) return true;
+    if (worker.style.redelivers && last.message == trial_.record.poison) {
+        ledger_.end_in_loop(last.message);
+        return false;
+    }
+    std::set<std::string>& frequent = trial_.calibration.frequent;
+    const bool is_delivery =
+        request.meaning == Meaning::reads || request.meaning == Meaning::claims;
+    if (!is_delivery && (trial_.is_baseline() || exchange.is_inferred))
+        frequent.insert(last.command);
+    if (!frequent.contains(last.command))
+        trial_.give_up(fmt::format(
+            "a worker sends {} for one message again and again, and gets no further", last.name()));
+    trial_.seen.requests.add_skipped(last.command, Skipped::repeated);
+    return false;
+}
+
+bool Requests::is_late_step(ConnectionId id, const Worker& worker, const Messages& moved) {
+    const model::Request& request = trial_.gate.find(id)->request;
+    const model::Response& reply = trial_.gate.find(id)->reply;
+    RequestHistory& history = trial_.seen.requests;
+    Exchange& exchange = exchanges_.at(id);
+    Messages messages = exchange.messages;
+    if (!messages.empty()) {
+        // It was taken for a poll or a repeat.
+        const auto last = fruitless_.find({worker.client, exchange.shape, messages});
+        if (last == fruitless_.end() ||
+            (!reply.changed_data && last->second.last_reply == masked(reply.content)))
+            return false;
+    } else if (messages = moved; messages.empty()) {
+        // A query or a poll also returns messages that other workers are processing.
+        messages = ledger_.tracker().named_by(reply);
+        std::erase_if(messages, [&](auto message) {
+            return ledger_.is_with_live_worker(message) || !ledger_.at(message).is_published;
+        });
+    }
+    if (messages.empty() && request.role == RequestRole::ordinary && !trial_.plan.fault &&
+        !history.is_background(exchange.shape)) {
+        const bool is_new = history.is_new(request, reply);
+        if (ledger_.is_single() && (is_new || reply.changed_data)) {
+            messages = ledger_.published();
+            exchange.is_inferred = true;
+        }
+    }
+    if (messages.empty()) return false;
+    exchange.messages = std::move(messages);
+    transactions_[id] = {exchange.messages, exchange.is_inferred};
+    const Step last = last_step(exchange, worker, request);
+    if (last.occurrence < max_occurrences(exchange)) return true;
+    history.add_skipped(last.command, Skipped::repeated);
+    return false;
+}
+
+void Requests::count_skipped(ConnectionId id, Worker& worker) {
+    const Gate::Connection& connection = *trial_.gate.find(id);
+    const model::Request& request = connection.request;
+    const Exchange& exchange = exchanges_.at(id);
+    Calibration& known = trial_.calibration;
+    RequestHistory& history = trial_.seen.requests;
+    const bool is_background = history.is_background(exchange.shape);
+    const bool is_named = !exchange.messages.empty();
+    const bool is_poll =
+        request.role != RequestRole::ordinary || known.fetches.contains(request.name);
+    constexpr std::size_t max_shapes = 10'000;
+    if (worker.polls.size() > max_shapes) worker.polls.clear();
+    const std::uint32_t repeats = ++worker.polls[exchange.shape];
+    const std::string name = is_named ? name_of(exchange, request) : request.name;
+
+    // Work that is no step still shows that the worker is busy. Only a write about a message counts
+    // for ever: anything else that repeats may be a heartbeat.
+    const bool may_have_message = !known.has_baseline || !worker.touched.empty();
+    const bool is_work = ledger_.has_messages() && !is_poll && !is_background &&
+                         (is_named ? connection.reply.changed_data
+                                   : repeats <= 3 && !trial_.progress.is_skipping() &&
+                                         (may_have_message || !trial_.pool.has_clock()));
+    if (is_work) trial_.progress.moved = now();
+    if (is_work || repeats == 1) worker.heard = now();
+    if (!is_work) worker.repeats = std::max(worker.repeats, repeats);
+    if (!is_work && is_named) worker.is_retrying = true;
+    trial_.progress.has_background |= !is_poll || request.is_script;
+    if (trial_.is_baseline() && is_work)
+        known.slowest_request = std::max(
+            known.slowest_request, std::chrono::ceil<Milliseconds>(now() - connection.asked_at));
+
+    if (is_poll || (is_named && !is_work))
+        history.add_skipped(name, Skipped::poll);
+    else if (!worker.is_ready)
+        history.add_skipped(name, Skipped::start_up);
+    else if (!is_named)
+        history.add_skipped(inferred_name(request),
+                            is_background ? Skipped::background : Skipped::no_message);
+}
+
+Step Requests::last_step(const Exchange& exchange, const Worker& worker,
+                         const model::Request& request) {
+    Step step = {.command = name_of(exchange, request),
+                 .message = exchange.messages.empty() ? 0 : exchange.messages.front(),
+                 .is_inferred = exchange.is_inferred,
+                 .service = worker.service};
+    step.occurrence = occurrences_[step];
+    return step;
+}
+
+Step Requests::next_step(const Exchange& exchange, const Worker& worker,
+                         const model::Request& request) {
+    Step step = last_step(exchange, worker, request);
+    step.occurrence = 1;
+    step.occurrence = ++occurrences_[step];
+    return step;
+}
+
+void Requests::note_fruitless(const Exchange& exchange, const Worker& worker,
+                              const model::Response& reply) {
+    Fruitless& fruitless = fruitless_[{worker.client, exchange.shape, exchange.messages}];
+    fruitless.times += exchange.fault_after ? 0 : 1;
+    fruitless.last_reply = masked(reply.content);
+}
+
+/// How many steps of one name a message may have. A batch of rows repeats one statement thousands
+/// of times, and each repeat would cost a trial for every kind of fault.
+std::uint32_t Requests::max_occurrences(const Exchange& exchange) const {
+    constexpr std::uint32_t usual = 50;
+    if (exchange.is_inferred) return 3;
+    // Retries during an outage or after skipped time are no sign of a loop.
+    return usual + 3 * trial_.progress.rounds + (trial_.faults.has_had_outage ? usual : 0);
+}
+
+std::string Requests::name_of(const Exchange& exchange, const model::Request& request) {
+    if (exchange.is_inferred) return inferred_name(request);
+    const bool has_path = request.name.find(" /") != std::string::npos;
+    return has_path ? without_path_ids(ledger_.tracker().generalised(request.name)) : request.name;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,51 @@
+#include "tester/trial/server_set.h"
+
+#include <algorithm>
+
+#include "sim/ensure.h"
+
+namespace redeliver::tester {
+
+ServerSet::ServerSet(const Topology& topology, const Setup& setup,
+                     const std::function<void()>& attend) {
+    for (const ServerSpec& spec : topology.servers) {
+        Member& member = members_.emplace_back(Member{spec.start(attend)});
+        model::Server& server = *member.server;
+        sim::ensure(server.name() == spec.name, "a server has the name of its specification");
+        all_.push_back(&server);
+        member.faults = topology.faults_of(spec, setup);
+        if (!topology.is_broker(spec)) continue;
+        sim::ensure(server.inbox() != nullptr, "a server that carries messages has an inbox");
+        brokers_.push_back(&server);
+        member.style = server.inbox()->style();
+        // What redeliver publishes itself, any broker can track. A producer reads nothing.
+        const bool is_by_command = setup.publish && spec.name == topology.entry;
+        member.style.is_tracked = !is_by_command || (member.style.is_tracked && !setup.is_producer);
+    }
+    entry_ = index_of(topology.entry);
+    sim::ensure(is_broker(entry()), "a service gets its messages from the entry");
+}
+
+std::size_t ServerSet::index_of(std::string_view name) const {
+    const auto found = std::ranges::find(all_, name, &model::Server::name);
+    sim::ensure(found != all_.end(), "the topology has every server that it names");
+    return static_cast<std::size_t>(found - all_.begin());
+}
+
+bool ServerSet::is_broker(const model::Server& server) const {
+    return std::ranges::count(brokers_, &server) > 0;
+}
+
+const model::DeliveryStyle& ServerSet::style_of(const model::Server& server) const {
+    return members_[index_of(server)].style;
+}
+
+const std::vector<const WorkerFault*>& ServerSet::faults_of(const model::Server& server) const {
+    return members_[index_of(server)].faults;
+}
+
+bool ServerSet::have_own_clocks() const {
+    return std::ranges::all_of(brokers_, &model::Server::has_own_clock);
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/topology/topology.h"
+
+namespace redeliver::tester {
+
+/// The running servers of a topology. A broker is any server that carries messages to a service.
+class ServerSet {
+public:
+    /// `attend` is called while a real server starts or answers.
+    ServerSet(const Topology& topology, const Setup& setup, const std::function<void()>& attend);
+
+    /// In the order of the topology.
+    const std::vector<model::Server*>& all() const { return all_; }
+    const std::vector<model::Server*>& brokers() const { return brokers_; }
+    /// The broker into which messages are published.
+    model::Server& entry() const { return *all_.at(entry_); }
+    model::Server& at(std::size_t index) const { return *all_.at(index); }
+    std::size_t index_of(std::string_view name) const;
+    std::size_t index_of(const model::Server& server) const { return index_of(server.name()); }
+
+    bool is_broker(const model::Server& server) const;
+    /// How it carries this test's messages. Nothing is set for a server that carries none.
+    const model::DeliveryStyle& style_of(const model::Server& server) const;
+    /// The rows of its table that its place in the topology allows.
+    const std::vector<const WorkerFault*>& faults_of(const model::Server& server) const;
+    /// False if a broker follows the machine's clock, so that no time can be skipped.
+    bool have_own_clocks() const;
+
+private:
+    struct Member {
+        std::unique_ptr<model::Server> server;
+        model::DeliveryStyle style = {};
+        std::vector<const WorkerFault*> faults = {};
+    };
+
+    std::vector<Member> members_;
+    std::vector<model::Server*> all_;
+    std::vector<model::Server*> brokers_;
+    std::size_t entry_ = 0;
+};
+
+}  // namespace redeliver::tester

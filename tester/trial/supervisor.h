@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "tester/trial/timeline.h"
+
+namespace redeliver::tester {
+
+/// Follows workers while they start, shut down and exit.
+class Supervisor {
+public:
+    Supervisor(TrialState& trial, Timeline& timeline) : trial_(trial), timeline_(timeline) {}
+
+    void start(Worker& worker);
+    /// During an outage, the new process starts when that is over.
+    void restart(Worker& worker);
+    void terminate(Worker& worker);
+    void check_for_exits();
+    /// Moves start-ups and shutdowns on. Returns what the trial must wait for, if any is not over.
+    std::optional<std::string> attend();
+
+    /// Why no message can be published yet, and what to do about it.
+    std::optional<std::string> why_cannot_publish() const;
+
+private:
+    void handle_exit(Worker& worker, const Child::End& end);
+    bool has_started(Worker& worker);
+    std::string why_not_started(const Worker& worker, std::chrono::seconds timeout) const;
+    /// Why the workers cannot be tested, if that lies with another server than the guessed entry.
+    std::optional<std::string> trouble_with_other_broker() const;
+
+    TrialState& trial_;
+    Timeline& timeline_;
+    Moment terminated_at_{};
+    Moment next_wake_{};
+    std::uint32_t restarts_ = 0;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,253 @@
+#include "tester/trial/timekeeper.h"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+
+namespace redeliver::tester {
+namespace {
+
+bool has_due_timer(const Worker& worker) {
+    const auto deadline = worker.clock->next_deadline();
+    return deadline && *deadline <= Elapsed::zero();
+}
+
+/// One thread may read a reply and hand it to another, which waits for it with a timeout. That
+/// timeout must not fire first.
+void await_hand_over(const Worker& worker) {
+    if (worker.is_spinning || !has_due_timer(worker)) return;
+    const Moment limit = now() + timing::hand_over;
+    // One look can miss a thread that wakes another and then sleeps.
+    for (int idle_looks = 0; idle_looks < 2 && now() < limit;) {
+        idle_looks = worker.child->runs() ? 0 : idle_looks + 1;
+        if (idle_looks == 0) std::this_thread::sleep_for(timing::hand_over_poll);
+    }
+}
+
+}  // namespace
+
+Timekeeper::Timekeeper(TrialState& trial, Timeline& timeline, Requests& requests,
+                       Heartbeats& heartbeats, FinishRequest finish_request)
+    : trial_(trial),
+      timeline_(timeline),
+      requests_(requests),
+      heartbeats_(heartbeats),
+      finish_request_(std::move(finish_request)) {}
+
+void Timekeeper::end_old_reads() {
+    for (Worker& worker : trial_.pool.workers())
+        if (worker.style.is_tracked) trial_.wake(worker, TrialState::Reads::with_timeout);
+}
+
+void Timekeeper::rewind() {
+    ticked_ = now();
+    trial_.server_start = sim::WallTime(std::chrono::duration_cast<sim::Duration>(
+        std::chrono::system_clock::now().time_since_epoch() + trial_.pool.ahead()));
+    for (model::Server* const server : trial_.servers.all()) server->rewind(trial_.server_start);
+}
+
+void Timekeeper::tick() {
+    const Moment moment = now();
+    const Elapsed elapsed = moment - std::exchange(ticked_, moment);
+    are_asleep_ = false;
+    heartbeats_.pass_time(std::min<Elapsed>(elapsed, timing::longest_tick));
+    if (!trial_.do_server_clocks_run()) return;
+    trial_.pass_server_time(std::chrono::duration_cast<sim::Duration>(elapsed));
+    const auto& threshold = trial_.calibration.shortest_threshold;
+    if (trial_.plan.clock != Clock::runs || !threshold) return;
+    // Once a message is old enough to be claimed, the waiting workers must get to look.
+    for (const Worker& holder : trial_.pool.workers())
+        for (const auto& [message, hold] : holder.in_hand)
+            if (moment - hold.since > *threshold + timing::threshold_rounding &&
+                trial_.sought.insert(message).second)
+                for (Worker& worker : trial_.pool.workers())
+                    trial_.wake(worker, TrialState::Reads::with_timeout);
+}
+
+Snapshot::Sleep Timekeeper::look_at_sleep() {
+    are_asleep_ = are_asleep_ || are_all_asleep();
+    if (!are_asleep_ || !trial_.pool.has_clock()) return {.are_all_asleep = are_asleep_};
+    return {.are_all_asleep = true, .next_timer = next_timer()};
+}
+
+bool Timekeeper::are_all_asleep() {
+    std::vector<Worker>& workers = trial_.pool.workers();
+    const Elapsed waited = now() - std::max(trial_.progress.last_jump, trial_.progress.moved);
+    for (Worker& worker : workers) {
+        if (!worker.is_served() || !worker.clock) continue;
+        const bool is_due = has_due_timer(worker);
+        if (is_due && waited > timing::overdue_wait && !worker.child->runs())
+            worker.clock->forget_overdue();
+        if (!is_due && !worker.child->runs()) {
+            worker.is_spinning = false;
+            continue;
+        }
+        constexpr std::uint32_t many_polls = 20;
+        const Wakefulness awake = {
+            .waited = waited,
+            .is_polling = worker.repeats > repeats_when_asleep_[worker.client] + many_polls,
+            .is_outage = trial_.faults.outage.has_value()};
+        if (!may_jump_past(worker, awake, trial_.calibration)) return false;
+    }
+    if (std::ranges::none_of(workers, &Worker::is_spinning) &&
+        (trial_.gate.has_input() ||
+         std::ranges::any_of(trial_.servers.all(), &model::Server::owes_reply)))
+        return false;
+    for (const Worker& worker : workers) repeats_when_asleep_[worker.client] = worker.repeats;
+    return true;
+}
+
+Milliseconds Timekeeper::next_timer() {
+    Elapsed next = timing::far_future;
+    for (model::Server* const broker : trial_.servers.brokers())
+        if (const auto due = broker->time_limits().next_deadline)
+            next = std::min<Elapsed>(next, *due - (trial_.server_start + trial_.server_time));
+    for (const Worker& worker : trial_.pool.workers()) {
+        if (!worker.is_served()) continue;
+        next = worker.is_spinning ? Elapsed::zero()
+                                  : std::min(next, worker.clock->next_deadline().value_or(next));
+        for (const ConnectionId id : worker.waiting)
+            if (const auto timeout = trial_.timeout_of(id)) {
+                const Gate::Connection& connection = *trial_.gate.find(id);
+                next =
+                    std::min(next, *timeout - (now() - connection.asked_at) - connection.skipped);
+            }
+    }
+    return std::max(std::chrono::ceil<Milliseconds>(next), timing::least_timer);
+}
+
+void Timekeeper::jump(const Jump& jump) {
+    switch (jump.kind) {
+    case Jump::Kind::all_clocks: return jump_all_clocks(jump);
+    case Jump::Kind::past_threshold: return jump_past_threshold(jump.length);
+    case Jump::Kind::past_expiry:
+        skip_on_servers(jump.length);
+        timeline_.log(Event::Kind::time_passed, "", 0,
+                      time_text(jump.length) + " pass in the broker");
+        return;
+    case Jump::Kind::to_end_of_read:
+        Worker& worker = trial_.pool.workers().at(jump.worker);
+        worker.was_woken = true;
+        skip_on_servers(jump.length);
+        trial_.wake(worker, TrialState::Reads::with_timeout);
+        trial_.progress.moved = now();
+    }
+}
+
+void Timekeeper::skip_on_servers(Milliseconds time) {
+    if (!trial_.servers.have_own_clocks()) return;
+    trial_.effects.keep_expiring([&] { trial_.pass_server_time(time); });
+    trial_.progress.skipped += time;
+}
+
+void Timekeeper::jump_all_clocks(const Jump& jump) {
+    WorkerPool& pool = trial_.pool;
+    Progress& progress = trial_.progress;
+    sim::ensure(pool.has_clock() && are_asleep_, "clocks jump only while all workers sleep");
+    sim::ensure(jump.length > Milliseconds::zero(), "a jump goes forward");
+    if (!progress.is_skipping()) {
+        ++progress.rounds;
+        requests_.forget_fruitless();
+    }
+    for (Worker& worker : pool.workers()) {
+        if (!worker.clock) continue;
+        if (worker.clock->has_kernel_timers()) {
+            pool.check_clock();
+            if (!pool.has_clock()) return trial_.repeat("a worker's timers run in the kernel");
+        }
+        worker.clock->prepare_for(pool.ahead() + jump.length);
+    }
+    skip_on_servers(jump.length);
+    trial_.gate.add_skipped_time(jump.length);
+    // A broker's heartbeat must be there before the workers look for it.
+    heartbeats_.pass_time(jump.length);
+    for (const model::Server* const broker : trial_.servers.brokers())
+        if (trial_.servers.style_of(*broker).pushes) trial_.gate.send_unasked(*broker);
+    std::vector<const Worker*> answered;
+    for (Worker& worker : pool.workers()) {
+        if (!worker.is_served()) continue;
+        if (std::exchange(worker.has_read_since_jump, false) || worker.waits_for_messages)
+            worker.overshoot = jump.overshoots ? jump.length : Milliseconds::zero();
+        if (jump.overshoots) {
+            worker.reads = 0;
+            worker.must_read_again = true;
+        }
+        if (time_out_reads(worker)) answered.push_back(&worker);
+        age_messages(worker);
+    }
+    pool.set_ahead(pool.ahead() + jump.length);
+    // Members fetch in the background, and an empty response ends nobody's wait.
+    for (const Worker* const worker : answered)
+        if (!worker->style.has_groups && worker->is_served()) await_hand_over(*worker);
+    for (const Worker& worker : pool.workers())
+        if (worker.clock) worker.clock->release_timeouts();
+
+    timeline_.log_jump(jump.length);
+    are_asleep_ = false;
+    ++progress.jumps;
+    ++progress.jumps_in_pause;
+    progress.jumped_after = progress.moved;
+    progress.last_jump = now();
+    trial_.poll_timeout = {};
+}
+
+/// Ends the reads that time out in a jump, so that the worker's own timeouts do not fire. Returns
+/// whether there were any.
+bool Timekeeper::time_out_reads(Worker& worker) {
+    Gate& gate = trial_.gate;
+    bool has_any = false;
+    // A fault at one of these reads may end the worker, which empties the list.
+    for (const ConnectionId id : std::vector(worker.waiting)) {
+        const auto timeout = trial_.timeout_of(id);
+        if (!timeout || now() - gate.find(id)->asked_at + gate.find(id)->skipped < *timeout)
+            continue;
+        std::erase(worker.waiting, id);
+        gate.execute(id);
+        finish_request_(id, worker);
+        has_any = true;
+    }
+    return has_any;
+}
+
+/// Another thread may be processing a message that can now be claimed, and nothing shows it.
+void Timekeeper::age_messages(Worker& worker) const {
+    const auto& stretch = trial_.memory.stretch;
+    const auto& threshold = trial_.calibration.shortest_threshold;
+    if (!stretch || !worker.style.is_tracked || !threshold ||
+        trial_.progress.skipped - stretch->began <= *threshold || worker.is_retrying ||
+        worker.is_disturbed)
+        return;
+    for (auto& [message, hold] : worker.in_hand)
+        if (hold.was_fetched && message != trial_.record.poison &&
+            !std::exchange(hold.is_old, true))
+            hold.is_outdated = worker.child->activity().threads > 1;
+}
+
+void Timekeeper::jump_past_threshold(Milliseconds time) {
+    Progress& progress = trial_.progress;
+    skip_on_servers(time);
+    ++progress.jumps;
+    ++progress.idle_jumps;
+    ++progress.jumps_in_pause;
+    progress.has_looked = false;
+    requests_.forget_fruitless();
+    if (trial_.servers.have_own_clocks())
+        timeline_.log(
+            Event::Kind::time_passed, "", 0,
+            fmt::format("{} s pass", std::chrono::ceil<std::chrono::seconds>(time).count()));
+    for (Worker& worker : trial_.pool.workers()) {
+        if (!worker.is_served()) continue;
+        worker.forget_polls();
+        trial_.wake(worker, TrialState::Reads::with_timeout);
+        for (auto& [message, hold] : worker.in_hand)
+            hold.is_outdated = worker.style.is_tracked && hold.was_fetched && !worker.is_retrying &&
+                               worker.child->activity().threads > 1;
+    }
+    if (trial_.entry_style().is_tracked) progress.moved = now();
+}
+
+}  // namespace redeliver::tester

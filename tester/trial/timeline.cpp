@@ -1,0 +1,71 @@
+#include "tester/trial/timeline.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace redeliver::tester {
+
+Event& Timeline::log(Event::Kind kind, const std::string& who, std::uint32_t message,
+                     std::string what) {
+    const auto at = trial_.time();
+    // Time is skipped in many small jumps, which become one event.
+    if (kind != Event::Kind::time_passed) page_.flush_output(trial_.record, at);
+    Event& event = trial_.record.events.emplace_back(Event{.kind = kind,
+                                                           .at = at,
+                                                           .who = who,
+                                                           .message = message,
+                                                           .what = std::move(what),
+                                                           .broker_time = trial_.server_time});
+    for (const Worker& worker : trial_.pool.workers())
+        if (worker.name == who) event.service = worker.service;
+    log_tables();
+    return event;
+}
+
+void Timeline::add_request(Event& event, ConnectionId id) const {
+    using State = Gate::Connection::State;
+    const Gate::Connection& connection = *trial_.gate.find(id);
+    const auto line_of = [](const auto& part) {
+        return part.line.empty() ? model::line_of_words(part.texts) : part.line;
+    };
+    event.server = connection.server->name();
+    const model::Request* const request =
+        connection.state == State::reading ? connection.server->request(id) : &connection.request;
+    if (request) event.request = line_of(*request);
+    if (connection.state == State::answered && !event.fault)
+        event.reply = line_of(connection.reply);
+}
+
+void Timeline::log_jump(Milliseconds time) {
+    std::vector<Event>& events = trial_.record.events;
+    const bool continues = jump_event_ > 0 && jump_event_ == events.size();
+    const auto tables = continues ? events.back().tables : nullptr;
+    if (continues) events.pop_back();
+    logged_time_ = continues ? logged_time_ + time : time;
+    log(Event::Kind::time_passed, "", 0, time_text(logged_time_) + " pass");
+    if (!events.back().tables) events.back().tables = tables;
+    jump_event_ = events.size();
+}
+
+void Timeline::note_change(std::size_t items) {
+    item_count_ = items;
+    are_tables_stale_ = true;
+}
+
+void Timeline::log_tables() {
+    if (!std::exchange(are_tables_stale_, false)) return;
+    Record& record = trial_.record;
+    if (item_count_ > PageRecorder::most_items || !page_.has_room_for_tables())
+        record.items_left_out = std::max<std::size_t>(item_count_, 1);
+    if (record.items_left_out > 0) {
+        record.events.back().tables = std::make_shared<const std::vector<model::Table>>();
+        return;
+    }
+    std::vector<model::Table> tables;
+    for (model::Server* const broker : trial_.servers.brokers())
+        std::ranges::move(broker->tables(), std::back_inserter(tables));
+    record.events.back().tables = page_.keep(std::move(tables), record.keys);
+}
+
+}  // namespace redeliver::tester

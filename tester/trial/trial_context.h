@@ -1,0 +1,74 @@
+#pragma once
+
+#include <exception>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "tester/decide/calibration.h"
+#include "tester/effects/effect_counter.h"
+#include "tester/messages/message_numbers.h"
+#include "tester/messages/message_template.h"
+#include "tester/messages/request_history.h"
+#include "tester/topology/topology.h"
+#include "tester/trial/gate.h"
+#include "tester/trial/recovery_history.h"
+#include "tester/trial/server_set.h"
+#include "tester/trial/worker_pool.h"
+
+namespace redeliver::tester {
+
+/// What all trials have shown about the workers, mostly for the summary.
+struct Observations {
+    RequestHistory requests;
+    /// The servers that any worker has connected to.
+    std::set<std::string> servers;
+    /// The addresses of those that redeliver does not stand in front of.
+    std::set<std::string> other_servers;
+    /// The streams, topics and queues that workers read, and whether each is in the entry.
+    std::map<std::string, bool> inputs;
+    /// Those that have held a message.
+    std::set<std::string> reached;
+    /// Places where only the name said that a message may stay.
+    std::set<std::string> taken_for_dead_letters;
+    /// Places that were not chosen for effects because of their name, and showed a violation.
+    std::set<EffectPlace> disputed_effects;
+    /// How long messages wait in each topic that a worker has forwarded them to.
+    std::map<std::string, Milliseconds> retry_delays;
+    /// A producer has sent a message more than once.
+    bool has_resent = false;
+    bool was_restarted = false;
+    /// The servers whose outage has made a worker exit.
+    std::set<std::string> fatal_outages;
+};
+
+/// The entry was only a guess, and a worker waits for messages on another server.
+struct WrongGuess : std::exception {
+    explicit WrongGuess(std::string_view name) : server(name) {}
+    std::string server;
+};
+
+/// Everything that outlives a trial.
+struct TrialContext {
+    const Setup& setup;
+    const Topology& topology;
+    MessageTemplate& message;
+    std::optional<MessageTemplate>& poison;
+    const ServerSet& servers;
+    Gate& gate;
+    WorkerPool& pool;
+    EffectCounter& effects;
+    MessageNumbers& numbers;
+    Calibration& calibration;
+    Shortcuts& shortcuts;
+    RecoveryHistory& recoveries;
+    Observations& seen;
+    /// Called all the time, with what the trial is waiting for. It may throw.
+    const std::function<void(std::string_view waiting_for)>& attend;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,84 @@
+#include "tester/trial/trial_state.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/ensure.h"
+
+namespace redeliver::tester {
+
+std::chrono::microseconds TrialState::time() const {
+    return std::chrono::duration_cast<std::chrono::microseconds>(now() - progress.began) +
+           progress.skipped;
+}
+
+bool TrialState::do_server_clocks_run() const {
+    return plan.clock == Clock::runs || memory.needs_running_clock ||
+           std::ranges::any_of(servers.brokers(), [&](const model::Server* broker) {
+               const model::DeliveryStyle& style = servers.style_of(*broker);
+               return !style.is_tracked || (style.has_groups && !pool.has_clock());
+           });
+}
+
+void TrialState::pass_server_time(sim::Duration time) {
+    server_time += time;
+    for (model::Server* const server : servers.all()) server->set_time(server_start + server_time);
+}
+
+bool TrialState::may_workers_be_busy() const {
+    // What is pending in a stream is removed between trials, and no worker gets it again.
+    const auto may_keep_messages = [](const Worker& worker) {
+        return !worker.style.is_tracked || worker.style.has_groups || worker.style.redelivers;
+    };
+    return memory.has_given_up_on_members || record.ending == Record::Ending::undecided ||
+           (record.ending == Record::Ending::unfinished &&
+            std::ranges::any_of(pool.workers(), may_keep_messages));
+}
+
+void TrialState::give_up(std::string why) {
+    sim::ensure(!why.empty(), "an undecided trial says why");
+    record.ending = Record::Ending::undecided;
+    record.why = std::move(why);
+    is_over = true;
+}
+
+void TrialState::repeat(std::string why) {
+    must_be_repeated = true;
+    give_up(std::move(why));
+}
+
+void TrialState::disturb(Worker& worker) {
+    worker.is_disturbed = worker.must_read_again = true;
+    worker.waits_for_messages = worker.has_read_since_jump = false;
+    worker.reads = 0;
+    worker.overshoot = {};
+    memory.restart_waits();
+    worker.forget_polls();
+    worker.heard = progress.moved = now();
+    // In real time, a member notices its broken connection only at its next heartbeat.
+    has_marked_workers |= worker.style.has_groups && !pool.has_clock();
+}
+
+void TrialState::mark_fired(std::vector<PlannedFault>::iterator fault) {
+    ahead.erase(fault);
+    record.was_struck = ahead.empty();
+}
+
+std::optional<Milliseconds> TrialState::timeout_of(ConnectionId id) {
+    const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+    return request ? request->timeout : std::nullopt;
+}
+
+void TrialState::wake(Worker& worker, Reads which) {
+    std::erase_if(worker.waiting, [&](ConnectionId id) {
+        const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+        if (!request || request->role != model::Request::Role::waiting) return true;
+        if (!request->timeout && which == Reads::with_timeout) return false;
+        gate.execute(id);
+        worker.heard = now();
+        poll_timeout = {};
+        return true;
+    });
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,248 @@
+#include "tester/trial/worker_pool.h"
+
+#include <algorithm>
+#include <csignal>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/process/not_testable.h"
+#include "tester/process/process_tree.h"
+
+namespace redeliver::tester {
+namespace {
+
+NotTestable beyond_reach(const Worker& worker) {
+    return NotTestable(
+        fmt::format("{} would survive SIGKILL, because it runs outside the command's own "
+                    "processes, as behind 'docker run' or 'sudo'. Run redeliver inside the "
+                    "container: docker run -v \"$(command -v redeliver)\":/usr/local/bin/redeliver "
+                    "IMAGE redeliver test -- COMMAND",
+                    worker.name));
+}
+
+}  // namespace
+
+void Worker::next_trial() {
+    last_turn = 0;
+    overshoot = {};
+    in_hand.clear();
+    touched.clear();
+    cut_off.clear();
+    is_retrying = is_disturbed = must_read_again = has_taken_probe = was_woken = is_armed = false;
+}
+
+WorkerPool::WorkerPool(Gate& gate, const Topology& topology, const ServerSet& servers,
+                       Options options)
+    : gate_(gate), topology_(topology), servers_(servers), options_(std::move(options)) {
+    for (const Service& service : topology_.services) {
+        const std::size_t broker = servers_.index_of(service.broker);
+        const model::DeliveryStyle& style = servers_.style_of(servers_.at(broker));
+        for (std::uint32_t i = 0; i < service.replicas + (style.has_groups ? 1 : 0); ++i) {
+            Worker& worker = workers_.emplace_back();
+            worker.service = service.name;
+            worker.index = workers_.size() - 1;
+            worker.broker = broker;
+            worker.style = style;
+            worker.replica = i;
+            worker.is_spare = i == service.replicas;
+        }
+    }
+    restore_names();
+}
+
+void WorkerPool::start(Worker& worker) {
+    static_cast<ProcessState&>(worker) = {};
+    static_cast<WorkerProcess&>(worker) = {.log = std::make_shared<WorkerLog>(worker.name)};
+    worker.fence = make_fence();
+    worker.client = gate_.add_client(worker.log);
+    // A process that is killed would take its buffered output with it.
+    Child::Command command = {
+        .words = std::ranges::find(topology_.services, worker.service, &Service::name)->command,
+        .environment = {{"PYTHONUNBUFFERED", "1"}},
+        .output = options_.on_line ? Child::Output::terminal : Child::Output::one_pipe};
+    command.fence = worker.fence.get();
+    command.without_variables = topology_.hidden_variables;
+    std::map<std::string, std::string> placeholders = {{"{name}", worker.name}};
+    // Its own broker comes first, and so gets the names that several servers offer, such as {port}.
+    std::vector<model::Server*> servers = servers_.all();
+    std::ranges::stable_partition(
+        servers, [&](const model::Server* each) { return each == &servers_.at(worker.broker); });
+    for (model::Server* const server : servers) {
+        const std::uint16_t port = gate_.listen(worker.client, *server, worker.fence.get());
+        command.environment.merge(server->environment(port));
+        placeholders.merge(server->placeholders(port));
+    }
+    for (std::string& word : command.words)
+        for (const auto& [placeholder, value] : placeholders)
+            word = replaced(std::move(word), placeholder, value);
+    worker.clock = make_clock();
+    if (worker.clock) command.environment.merge(worker.clock->environment());
+    worker.child = std::make_unique<Child>(command);
+    worker.state = Worker::State::starting;
+    worker.started = worker.heard = std::chrono::steady_clock::now();
+}
+
+void WorkerPool::stop(Worker& worker) {
+    worker.state = Worker::State::ended;
+    if (!worker.child) return;
+    find_other_servers(worker, false);
+    const bool is_gone =
+        worker.child->kill() && gate_.await_disconnect(worker.client, timing::disconnect);
+    read_output(worker);
+    if (options_.on_line) options_.on_line(std::exchange(worker.partial_line, {}));
+    worker.child.reset();
+    worker.clock.reset();
+    worker.waiting.clear();
+    worker.in_hand.clear();
+    gate_.remove_client(worker.client);
+    worker.fence.reset();
+    if (!is_gone) throw beyond_reach(worker);
+}
+
+void WorkerPool::rename(Worker& worker) {
+    worker.name = fmt::format("{}-{}", worker.service.empty() ? "worker" : worker.service,
+                              ++last_names_[worker.service]);
+}
+
+void WorkerPool::restore_names() {
+    last_names_.clear();
+    for (Worker& worker : workers_) rename(worker);
+}
+
+std::vector<pid_t> WorkerPool::clients_of(const Worker& worker) const {
+    std::vector<pid_t> clients = worker.child->processes();
+    std::erase_if(clients, [&](pid_t process) {
+        return std::ranges::none_of(gate_.connections_of(worker.client), [&](ConnectionId id) {
+            const Gate::Connection& connection = *gate_.find(id);
+            return has_connection({process}, connection.client_port, connection.server_port) ==
+                   true;
+        });
+    });
+    return clients;
+}
+
+void WorkerPool::check_clock() {
+    for (const Worker& worker : workers_) {
+        if (!worker.clock) continue;
+        const std::vector<pid_t> family = worker.child->processes();
+        // Launchers and helpers, such as a compiler, have no timers that matter.
+        std::vector<pid_t> clients = clients_of(worker);
+        if (clients.empty() && !family.empty()) clients.push_back(family.back());
+        for (const pid_t process : clients) {
+            if (is_go_program(process)) worker.clock->add_go_process(process);
+            if (std::string why = worker.clock->why_ignored_by(process); !why.empty())
+                return use_real_time(std::move(why));
+        }
+    }
+}
+
+void WorkerPool::check_waits() {
+    for (const Worker& worker : workers_) {
+        if (!worker.clock) continue;
+        std::vector<pid_t> clients = clients_of(worker);
+        // A worker that backs off has no connection, and a launcher has children.
+        if (clients.empty())
+            for (const pid_t process : worker.child->processes())
+                if (descendants_of(process).empty()) clients.push_back(process);
+        // It may be between two reads right now.
+        const bool awaits_reply = !worker.waiting.empty() || worker.has_read_since_jump;
+        for (const pid_t process : clients)
+            if (std::string why = worker.clock->why_left_behind(process, awaits_reply);
+                !why.empty())
+                return use_real_time(std::move(why));
+    }
+}
+
+void WorkerPool::find_other_servers(bool looks_at_sockets) {
+    for (Worker& worker : workers_)
+        if (worker.child) find_other_servers(worker, looks_at_sockets);
+}
+
+void WorkerPool::find_other_servers(Worker& worker, bool looks_at_sockets) {
+    std::set<Peer> peers = worker.clock ? worker.clock->peers() : std::set<Peer>();
+    std::optional<SocketUse> use;
+    if (looks_at_sockets && (!worker.clock || worker.clock->has_go_process())) {
+        const std::vector<pid_t> family = worker.child->processes();
+        const std::set<std::string> before = std::exchange(worker.sockets, sockets_of(family));
+        if (!std::ranges::includes(before, worker.sockets)) use = socket_use_of(family);
+        if (use) peers.merge(use->connected);
+    }
+    for (const Peer& peer : peers) {
+        const bool is_ours = peer.is_loopback() && gate_.has_listened_on(peer.port);
+        if (is_ours || !worker.peers.insert(peer).second) continue;
+        if (!use) use = socket_use_of(worker.child->processes());
+        if (!use->is_own_server(peer) && !peer.is_name_service())
+            other_servers_.insert(peer.text());
+    }
+}
+
+void WorkerPool::add_to_clock(Worker& worker, const Gate::Connection& connection) const {
+    if (!worker.clock || !has_clock()) return;
+    for (const pid_t process : worker.child->processes())
+        if (!worker.clock->has_tried(process) && is_go_program(process) &&
+            has_connection({process}, connection.client_port, connection.server_port) == true)
+            worker.clock->add_go_process(process);
+}
+
+std::unique_ptr<NetworkFence> WorkerPool::make_fence() const try {
+    if (!options_.allowed_ports) return {};
+    return std::make_unique<NetworkFence>(*options_.allowed_ports);
+} catch (const NotTestable& error) {
+    throw NotTestable(
+        fmt::format("{}; --no-isolation runs the worker anyway, and it can then reach real servers",
+                    error.what()));
+}
+
+std::unique_ptr<WorkerClock> WorkerPool::make_clock() const {
+    return has_clock() ? std::make_unique<WorkerClock>(ahead_) : nullptr;
+}
+
+void WorkerPool::set_ahead(std::chrono::milliseconds ahead) {
+    ahead_ = ahead;
+    for (const Worker& worker : workers_)
+        if (worker.clock) worker.clock->set_ahead(ahead);
+}
+
+void WorkerPool::read_output() {
+    for (Worker& worker : workers_)
+        if (worker.child) read_output(worker);
+}
+
+void WorkerPool::read_output(Worker& worker) const {
+    constexpr std::size_t longest_line = 65'536;
+    const std::string bytes = worker.child->read_output();
+    worker.log->append(bytes);
+    if (!options_.on_line) return;
+    for (const char c : bytes) {
+        if (c == '\n')
+            options_.on_line(std::exchange(worker.partial_line, {}));
+        else if (worker.partial_line.size() < longest_line)
+            worker.partial_line += c;
+    }
+}
+
+std::vector<int> WorkerPool::descriptors() const {
+    std::vector<int> all;
+    for (const Worker& worker : workers_)
+        if (worker.child)
+            for (const int descriptor : worker.child->descriptors()) all.push_back(descriptor);
+    return all;
+}
+
+void WorkerPool::check_reach(Worker& worker, const Gate::Connection& connection) {
+    if (std::exchange(has_checked_reach_, true)) return;
+    // The second look rules out a worker that handed the socket to a new child during the first.
+    for (int look = 0; look < 2; ++look)
+        if (has_connection(worker.child->processes(), connection.client_port,
+                           connection.server_port) != false)
+            return;
+    // Launchers pass SIGTERM on, so this is the last chance to stop what they have started.
+    for (Worker& each : workers_)
+        if (each.child) each.child->signal(SIGTERM);
+    std::this_thread::sleep_for(timing::signal_relay);
+    throw beyond_reach(worker);
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,134 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "tester/process/child.h"
+#include "tester/process/network_fence.h"
+#include "tester/process/worker_clock.h"
+#include "tester/trial/gate.h"
+#include "tester/trial/server_set.h"
+
+namespace redeliver::tester {
+
+/// What belongs to one worker process besides its `ProcessState`. It starts empty with each one.
+struct WorkerProcess {
+    /// Null unless workers are isolated.
+    std::unique_ptr<NetworkFence> fence = {};
+    /// Null if workers keep the machine's clock.
+    std::unique_ptr<WorkerClock> clock = {};
+    std::unique_ptr<Child> child = {};
+    std::shared_ptr<WorkerLog> log = {};
+    /// The end of its output, until the line is complete.
+    std::string partial_line = {};
+    /// Connections are numbered as they come. Those up to this one have had `add_to_clock`.
+    ConnectionId last_connection{};
+    /// Those that `find_other_servers` has dealt with.
+    std::set<Peer> peers = {};
+    std::set<std::string> sockets = {};
+    /// How often it has sent each shape of request since its last step or the last jump.
+    std::map<std::string, std::uint32_t> polls = {};
+    /// The process group behind each connection to a broker that pushes.
+    std::map<ConnectionId, pid_t> process_groups = {};
+    /// Its next write to that broker kills it.
+    bool is_armed = false;
+    /// Its pause is over, and it has yet to get SIGCONT.
+    std::optional<Moment> resumed_at = {};
+    /// How many connections it had to each server before that had an outage.
+    std::map<std::size_t, std::size_t> cut_off = {};
+};
+
+struct Worker : WorkerState, WorkerProcess {
+    /// Its position among the workers of its service.
+    std::uint32_t replica = 0;
+    /// Only a fault starts it.
+    bool is_spare = false;
+
+    void forget_polls() {
+        polls.clear();
+        repeats = 0;
+    }
+    /// Forgets what is only about the last trial.
+    void next_trial();
+};
+
+/// Starts and kills the workers, and reads their output.
+class WorkerPool {
+public:
+    struct Options {
+        /// If set, workers print to a pseudo-terminal, and this gets each line.
+        std::function<void(std::string_view line)> on_line = {};
+        /// Why workers keep the machine's clock. Empty if they get redeliver's.
+        std::string why_real_time = {};
+        /// If set, each process gets a network of its own, with only these ports of the machine.
+        std::optional<std::vector<std::uint16_t>> allowed_ports = {};
+    };
+
+    WorkerPool(Gate& gate, const Topology& topology, const ServerSet& servers, Options options);
+
+    std::vector<Worker>& workers() { return workers_; }
+
+    void start(Worker& worker);
+    /// Kills the process and closes its connections. Throws NotTestable if the worker survives.
+    void stop(Worker& worker);
+    void rename(Worker& worker);
+    void restore_names();
+
+    /// Whether the workers' clocks can be set ahead, and if not, why.
+    bool has_clock() const { return options_.why_real_time.empty(); }
+    const std::string& why_real_time() const { return options_.why_real_time; }
+    /// Workers that start from now on keep the machine's clock.
+    void use_real_time(std::string why) { options_.why_real_time = std::move(why); }
+    /// Calls `use_real_time` unless every process that talks to a server follows the clock.
+    void check_clock();
+    /// The same after time was skipped, for waits that have begun since the start.
+    void check_waits();
+    /// Lets the process behind this connection follow the clock, if it is a Go program.
+    void add_to_clock(Worker& worker, const Gate::Connection& connection) const;
+    /// Null unless workers are isolated. Throws NotTestable if the system does not allow that.
+    std::unique_ptr<NetworkFence> make_fence() const;
+    /// A clock at the workers' time, for another program. Null in real time.
+    std::unique_ptr<WorkerClock> make_clock() const;
+    std::chrono::milliseconds ahead() const { return ahead_; }
+    /// It may go back only while no worker is running.
+    void set_ahead(std::chrono::milliseconds ahead);
+
+    /// Looks for servers that the workers use besides redeliver's. Only the preloaded library sees
+    /// every connection. Without it, a connection must be open at a call with `looks_at_sockets`.
+    void find_other_servers(bool looks_at_sockets);
+    /// `127.0.0.1:25`, or the path of a Unix socket.
+    const std::set<std::string>& other_servers() const { return other_servers_; }
+
+    void read_output();
+    std::vector<int> descriptors() const;
+
+    /// Throws NotTestable if the connection belongs to a process that redeliver has not started.
+    void check_reach(Worker& worker, const Gate::Connection& connection);
+
+private:
+    void read_output(Worker& worker) const;
+    /// Those of its processes that have a connection to redeliver.
+    std::vector<pid_t> clients_of(const Worker& worker) const;
+    void find_other_servers(Worker& worker, bool looks_at_sockets);
+
+    Gate& gate_;
+    const Topology& topology_;
+    const ServerSet& servers_;
+    Options options_;
+    std::vector<Worker> workers_;
+    /// For each service.
+    std::map<std::string, std::uint32_t> last_names_;
+    std::chrono::milliseconds ahead_{0};
+    std::set<std::string> other_servers_;
+    bool has_checked_reach_ = false;
+};
+
+}  // namespace redeliver::tester

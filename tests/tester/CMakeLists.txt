@@ -1,0 +1,25 @@
+add_layer_tests(tester
+    SOURCES
+        campaign_test.cpp
+        child_test.cpp
+        checks_test.cpp
+        conclude_test.cpp
+        database_address_test.cpp
+        decide_test.cpp
+        decoding_test.cpp
+        effect_order_test.cpp
+        fault_choice_test.cpp
+        http_stub_test.cpp
+        message_tracker_test.cpp
+        network_fence_test.cpp
+        page_recorder_test.cpp
+        postgres_reader_test.cpp
+        process_runner_test.cpp
+        queue_trial_test.cpp
+        real_streams_test.cpp
+        redis_protocol_test.cpp
+        several_faults_test.cpp
+        statements_test.cpp
+        worker_log_test.cpp
+        worker_state_test.cpp
+        ../cli/program.cpp)

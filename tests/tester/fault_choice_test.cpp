@@ -1,0 +1,149 @@
+// Which kinds of fault `redeliver test` injects, given its options and the age of its files.
+
+#include "tester/topology/fault_choice.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/bad_input.h"
+#include "tester/topology/built_in.h"
+#include "tester/topology/option_table.h"
+#include "tester/topology/worker_file.h"
+
+namespace redeliver::tester {
+namespace fault_choice_test {
+
+using testing::AllOf;
+using testing::Contains;
+using testing::Each;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsSupersetOf;
+using testing::Not;
+using testing::ThrowsMessage;
+using testing::Truly;
+
+Options file_with(const std::string& members) {
+    return read_worker_file(R"({"command": ["true"], )" + members + "}", "worker.json");
+}
+
+FaultChoice choice_of(const Options& options) {
+    return choose_faults(options, topology_of(options));
+}
+
+FaultChoice choice_with(const std::string& members) {
+    return choice_of(file_with(R"("worker_file": 3, )" + members));
+}
+
+TEST(ChooseFaults, HasOutagesAndDuplicatesByDefault) {
+    const FaultChoice choice = choice_of({});
+    EXPECT_THAT(choice.faults, IsSupersetOf({Fault::killed_before, Fault::short_outage,
+                                             Fault::long_outage, Fault::published_twice}));
+    EXPECT_THAT(choice.faults, Not(Contains(Fault::empty_restart)));
+    EXPECT_EQ(choice.left_out, "");
+    EXPECT_EQ(choice_with("").faults, choice.faults);
+}
+
+TEST(ChooseFaults, AddsAndRemovesKinds) {
+    const FaultChoice choice =
+        choice_with(R"("with": ["empty restart", "paused"], "without": ["outage"])");
+    EXPECT_THAT(choice.faults,
+                AllOf(Contains(Fault::empty_restart), Contains(Fault::paused).Times(1),
+                      Not(Contains(Fault::short_outage)), Not(Contains(Fault::long_outage))));
+    EXPECT_THAT(choice.left_out, HasSubstr("--without leaves out: short outage, long outage"));
+    EXPECT_THAT(
+        choice_with(R"("only": ["outage"], "with": ["slow"], "without": ["long outage"])").faults,
+        ElementsAre(Fault::short_outage, Fault{"slow"}));
+}
+
+TEST(ChooseFaults, GivesOlderFilesOnlyTheNewKindsThatTheyName) {
+    for (const char* const version : {"", R"("worker_file": 2)"}) {
+        const FaultChoice choice = choice_of(file_with(version));
+        EXPECT_THAT(choice.faults, AllOf(Contains(Fault::paused), Each(Not(Truly(is_new_kind)))));
+        EXPECT_THAT(choice.left_out, HasSubstr(R"(worker.json has no "worker_file": 3)"));
+    }
+    EXPECT_THAT(choice_of(file_with(R"("with": ["outage"])")).faults,
+                AllOf(Contains(Fault::long_outage), Not(Contains(Fault::published_twice))));
+    EXPECT_THAT(choice_of(file_with(R"("only": ["published twice"])")).faults,
+                ElementsAre(Fault::published_twice));
+}
+
+TEST(ChooseFaults, TakesTheTableOfTheBrokerThatTheWorkersRead) {
+    const auto own_faults = [](const std::string& members) {
+        std::vector<std::string_view> names;
+        for (const Fault fault : choice_with(members).faults)
+            if (!general_row(fault)) names.push_back(fault.name);
+        return names;
+    };
+    EXPECT_THAT(own_faults(""), ElementsAre("failed"));
+    EXPECT_THAT(own_faults(R"("broker": "kafka")"),
+                ElementsAre("failed", "killed late", "expelled", "joined", "slow"));
+    EXPECT_THAT(own_faults(R"("broker": "rabbitmq")"),
+                ElementsAre("failed", "timed out", "cancelled", "broker restarts"));
+    EXPECT_THAT(own_faults(R"("broker": "kafka", "producer": true)"), ElementsAre("failed"));
+    EXPECT_THAT(own_faults(R"("broker": "sqs", "producer": true)"),
+                ElementsAre("failed", "failed in part", "ignored", "delivered twice"));
+}
+
+TEST(OptionTable, EveryExampleIsReadAndWrittenAgain) {
+    for (const OptionInfo& option : option_table()) {
+        if (option.key.empty() || option.key == "command" || option.key == "accept") continue;
+        const std::string member = fmt::format(R"("{}": {})", option.key, option.example);
+        const Options read = file_with(member);
+        ASSERT_TRUE(option.field.get(read)) << member;
+        EXPECT_THAT(worker_file_text(read), HasSubstr(member + ",\n"));
+        EXPECT_EQ(read_worker_file(worker_file_text(read), "again.json").setup, read.setup)
+            << member;
+    }
+}
+
+TEST(OptionTable, TypedOptionsOverrideAFile) {
+    Options options = file_with(R"("effects": "cat done", "workers": 3, "isolate": true,
+                                   "with": ["slow"], "without": ["outage", "paused"])");
+    apply_typed({{"--effects-in", {"paid"}},
+                 {"--no-isolation", {""}},
+                 {"--horizon", {"2m"}},
+                 {"--with", {"long-outage"}}},
+                options);
+    EXPECT_EQ(options.setup, (tester::Setup{.workers = 3,
+                                            .is_isolated = false,
+                                            .effects_in = "paid",
+                                            .horizon = std::chrono::seconds{120}}));
+    EXPECT_THAT(options.with, ElementsAre(Fault{"slow"}, Fault::long_outage));
+    EXPECT_THAT(options.without, ElementsAre(Fault::short_outage, Fault::paused));
+    apply_typed({{"--only", {"paused"}}}, options);
+    EXPECT_THAT(choice_of(options).faults, ElementsAre(Fault::paused));
+}
+
+TEST(OptionTable, NoFileTakesDownTheFence) {
+    EXPECT_EQ(file_with(R"("isolate": false)").setup.is_isolated, std::nullopt);
+}
+
+TEST(WorkerFile, IsWrittenInVersion3AndReadAgain) {
+    Options options = file_with(R"("with": ["empty restart"], "without": ["outage"], "jobs": 3,
+                                       "horizon_s": 60, "real_time": true)");
+    const std::string text = worker_file_text(options);
+    EXPECT_THAT(text, HasSubstr("\n  \"worker_file\": 5,\n"));
+    options = read_worker_file(text, "worker.json");
+    EXPECT_THAT(options.with, ElementsAre(Fault::empty_restart));
+    EXPECT_THAT(options.without, ElementsAre(Fault::short_outage, Fault::long_outage));
+    EXPECT_EQ(options.jobs, 3U);
+    EXPECT_EQ(options.setup.horizon, std::chrono::seconds{60});
+    EXPECT_TRUE(options.setup.is_real_time);
+    EXPECT_EQ(options.old_file, "");
+}
+
+TEST(WorkerFile, RefusesANewerVersionAndAnUnknownKind) {
+    EXPECT_THAT([] { file_with(R"("worker_file": 6)"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("/worker_file")));
+    EXPECT_THAT(
+        [] { file_with(R"("without": ["outag"])"); },
+        ThrowsMessage<scenarios::BadInput>(AllOf(HasSubstr("/without"), HasSubstr("'outage'"))));
+}
+
+}  // namespace fault_choice_test
+}  // namespace redeliver::tester
