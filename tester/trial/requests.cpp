@@ -200,7 +200,9 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     if (is_work) trial_.progress.moved = now();
     if (is_work || repeats == 1) worker.heard = now();
     if (!is_work) worker.repeats = std::max(worker.repeats, repeats);
-    if (!is_work && is_named) worker.is_retrying = true;
+    // A heartbeat can pass for an inferred step, and must not excuse a worker that is deaf.
+    if (!is_work && is_named && (!exchange.is_inferred || !worker.in_hand.empty()))
+        worker.is_retrying = true;
     trial_.progress.has_background |= !is_poll || request.is_script;
     if (trial_.is_baseline() && is_work)
         known.slowest_request = std::max(

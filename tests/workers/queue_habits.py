@@ -26,7 +26,7 @@ def publish(key):
         redis("LPUSH", "queue", "payload:" + ".".join(reversed(key)))
     elif habit == "polls":
         redis("ZADD", "queue", 0, key)
-    elif habit == "cursor":
+    elif habit in ("cursor", "beats_on"):
         redis("RPUSH", "queue", key)
     else:
         number = redis("INCR", "next") if habit == "numbered" else uuid.uuid4().hex
@@ -71,6 +71,19 @@ def by_id():
         for number in redis("LRANGE", "active", 0, -1):
             if not redis("EXISTS", "lease:" + number) and redis("LREM", "active", 0, number):
                 redis("RPUSH", "queue", number)
+
+
+def beats_on():
+    """It reports after each message. After an error, it goes on reporting and takes no more messages."""
+    try:
+        if key := redis("BLMOVE", "queue", "active", "RIGHT", "LEFT", 1):
+            redis("SADD", "paid", key)
+            redis("LREM", "active", 0, key)
+            redis("PUBLISH", "heartbeats", time.time_ns())
+    except Lost:
+        while True:
+            time.sleep(60)
+            redis("PUBLISH", "heartbeats", time.time_ns())
 
 
 numbered = by_id

@@ -11,7 +11,7 @@ import sys
 import unittest
 
 from test_kafka import consumer
-from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder
+from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder, queue_worker
 
 ALONE = ("--workers", "1")
 # It needs no restart, and so is the quickest fault.
@@ -149,6 +149,13 @@ class NoFalseDeafness(WithOneWorker):
 
     def test_wait_that_the_clock_does_not_know(self):
         self.waits("setitimer", 0, ["passed", REAL_TIME])
+
+    def test_heartbeat_that_passes_for_a_step(self):
+        step = {"command": "PUBLISH heartbeats", "message": 1, "occurrence": 1, "inferred": True}
+        case = {"worker_case": 4, "messages": 1, "fault": {"kind": "answer lost"} | step}
+        case["breach"] = {"what": "DEAF", "message": 0}
+        (self.folder / "case.json").write_text(json.dumps(case))
+        self.expect(1, "DEAF", "--case", "case.json", "--effects-in", "paid", *queue_worker("beats_on"))
 
     def test_worker_that_is_deaf(self):
         self.assertNotIn(REAL_TIME, self.waits("never", 1, ["DEAF"]))
