@@ -12,6 +12,7 @@ add_folder_library(tester
         checks/known.cpp
         decide/calibration.cpp
         decide/conclude.cpp
+        decide/cpu_account.cpp
         decide/decide.cpp
         decide/decider.cpp
         decide/groups.cpp
@@ -41,7 +42,9 @@ add_folder_library(tester
         process/peers.cpp
         process/process_tree.cpp
         process/server_socket.cpp
+        process/shared_time.cpp
         process/shell_command.cpp
+        process/thread_watch.cpp
         process/worker_clock.cpp
         process/worker_log.cpp
         servers/database_address.cpp
@@ -76,6 +79,7 @@ add_folder_library(tester
         trial/server_set.cpp
         trial/steps.cpp
         trial/supervisor.cpp
+        trial/time_flow.cpp
         trial/timekeeper.cpp
         trial/timeline.cpp
         trial/trial.cpp

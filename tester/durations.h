@@ -5,9 +5,11 @@
 namespace redeliver::tester {
 
 using Moment = std::chrono::steady_clock::time_point;
-/// Real time that has passed.
 using Elapsed = Moment::duration;
 using Milliseconds = std::chrono::milliseconds;
+
+/// The machine's clock. Trials measure their waits by the workers' time instead.
+inline Moment real_now() { return std::chrono::steady_clock::now(); }
 
 /// Every duration that a trial waits for or skips, with its reason. A server's own limits and the
 /// lengths of its faults are with that server.
@@ -38,6 +40,26 @@ inline constexpr Milliseconds poll_sleep = 10ms;
 /// While redeliver itself does not run, it may be what keeps a worker silent. So one round of the
 /// loop counts for at most this much against heartbeats.
 inline constexpr Milliseconds longest_tick = 100ms;
+
+// Time that stands still.
+
+/// CPU time up to this much takes no time, because it differs from run to run. More counts in full.
+inline constexpr Milliseconds free_cpu_time = 100ms;
+/// The same for a process that is starting, unless --start-timeout is shorter.
+inline constexpr Milliseconds free_start_time = 10s;
+/// What each poll takes of a worker that polls without a pause.
+inline constexpr std::chrono::microseconds poll_cost = 200us;
+/// Time stands still for this long while a real server works, or the --effects command. Then it
+/// keeps pace with the machine's, because either may wait for a lock of a sleeping worker.
+inline constexpr Milliseconds server_standstill = 100ms;
+inline constexpr Milliseconds count_standstill = 1s;
+/// Outside jumps, time moves by at most this much, so that a broker's heartbeats are in time.
+inline constexpr Milliseconds longest_step = 250ms;
+/// Replicas start this far apart. Otherwise their timers would race, and they would take the same
+/// names and random seeds from the clock.
+inline constexpr Milliseconds start_interval = 7ms;
+/// The first wait for a thread that runs. Later ones grow.
+inline constexpr std::chrono::microseconds first_look = 100us;
 
 // Processes.
 
@@ -99,6 +121,8 @@ inline constexpr std::chrono::seconds count_timeout = 30s;
 /// The idle stretch that shows which requests come from timers: its margin, and its limit.
 inline constexpr Milliseconds idle_watch_margin = 300ms;
 inline constexpr Milliseconds longest_idle_watch = 10s;
+/// Where sleeping costs no real time, it outlasts the usual heartbeats.
+inline constexpr Milliseconds skipped_idle_watch = 35s;
 /// A trial that leaves a message behind is slow, so a finding's repeats end early after this long.
 inline constexpr Milliseconds long_confirmation = 10s;
 
@@ -134,6 +158,9 @@ inline constexpr Milliseconds least_jump = 250ms;
 inline constexpr Milliseconds least_timer = 1ms;
 /// A jump that passes a timer by more than this may fire a timeout that real time would not.
 inline constexpr Milliseconds overshoot = 500ms;
+/// When a finding is confirmed, time moves timer by timer until the workers have done nothing new
+/// for this long, or for `Progress::enough_timers`.
+inline constexpr Milliseconds repeating = 2min;
 /// Stands for "no timer", and bounds thresholds so that multiples of them do not overflow.
 inline constexpr Milliseconds far_future = 365 * 24h;
 /// Data that expires sooner is being renewed, and data that stays longer is meant to stay.

@@ -289,7 +289,10 @@ std::string finding_text(const ToldFinding& told) {
     text += (text.empty() ? "" : ": ") + sentence(finding);
     if (!told.other_keys.empty())
         text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
-    text += finding.is_confirmed()
+    text += finding.is_race()
+                ? fmt::format("; a race, which occurred {} of {} times with fresh processes",
+                              finding.hits, finding.tries)
+            : finding.is_confirmed()
                 ? fmt::format("; {} of {} times with fresh processes", finding.hits, finding.tries)
             : finding.tries == 0 ? "; not confirmed, because the run stopped first"
                                  : fmt::format("; not confirmed in {} with fresh processes",

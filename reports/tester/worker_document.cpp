@@ -66,6 +66,7 @@ Json json_of(const ToldFinding& told) {
                  {"hits", finding.hits},
                  {"confirmed", finding.is_confirmed()},
                  {"untested_advice", advice_for(finding)}};
+    if (finding.is_race()) json.add("race", true);
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));

@@ -62,7 +62,8 @@ private:
     StepList steps_of(const TrialPlan& plan) {
         const Record record = run_(plan);
         add(record);
-        last_took_ = record.took;
+        last_took_ = record.lasted + record.skipped;
+        has_free_sleep_ = record.has_free_sleep;
         return reliable_steps(record, plan.is_single);
     }
 
@@ -90,8 +91,11 @@ private:
         if (steps.empty()) return steps;
         both_took += last_took_;
         // A timer that fired in both trials also fires in an idle period that is as long as both.
-        const auto idle = std::min<std::chrono::microseconds>(both_took + timing::idle_watch_margin,
-                                                              timing::longest_idle_watch);
+        const std::chrono::microseconds least = both_took + timing::idle_watch_margin;
+        const auto idle =
+            has_free_sleep_
+                ? std::max<std::chrono::microseconds>(least, timing::skipped_idle_watch)
+                : std::min<std::chrono::microseconds>(least, timing::longest_idle_watch);
         run_({.idle_for = std::chrono::ceil<std::chrono::milliseconds>(idle)});
         return common_steps(steps, steps_of({.is_single = true}));
     }
@@ -99,6 +103,7 @@ private:
     const RunTrial& run_;
     Baseline baseline_;
     std::chrono::microseconds last_took_{0};
+    bool has_free_sleep_ = false;
 };
 
 }  // namespace

@@ -57,6 +57,7 @@ struct Finding {
     std::vector<std::uint32_t> others = {};
 
     bool is_confirmed() const { return hits > 0; }
+    bool is_race() const { return hits > 0 && hits < tries; }
 };
 
 struct CampaignPlan {

@@ -121,7 +121,9 @@ void Findings::repeat(Finding& finding, std::uint32_t tries) const {
     finding.plan.processes = Processes::fresh;
     std::chrono::microseconds took{0};
     for (std::uint32_t i = 0; i < tries && (i < few || took < timing::long_confirmation); ++i) {
-        Record record = run_(finding.plan);
+        TrialPlan plan = finding.plan;
+        plan.confirms = true;
+        Record record = run_(plan);
         ++finding.tries;
         took += record.took;
         const std::vector<Breach> breaches = breaches_in(finding.plan, record);

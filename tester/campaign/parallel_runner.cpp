@@ -47,11 +47,8 @@ Record ParallelRunner::run(const TrialPlan& plan) {
 std::optional<Record> ParallelRunner::await_next() {
     if (threads_.empty() && !records_[next_]) {
         alone_.stop();
-        // Every job starts workers of its own. Sixteen JVMs at once would miss their start timeout.
-        constexpr int heavy_seconds = 8;
-        if (::rusage used{}; std::exchange(adapts_to_load_, false) &&
-                             ::getrusage(RUSAGE_CHILDREN, &used) == 0 &&
-                             used.ru_utime.tv_sec + used.ru_stime.tv_sec >= heavy_seconds)
+        alone_.end_baseline();
+        if (std::exchange(adapts_to_load_, false) && needs_processors())
             jobs_ = std::min(jobs_, std::max(std::thread::hardware_concurrency(), 1U));
         next_to_start_ = next_;
         const auto open = std::count_if(records_.begin() + static_cast<std::ptrdiff_t>(next_),
@@ -73,6 +70,16 @@ std::optional<Record> ParallelRunner::await_next() {
     waiting_for_.clear();
     if (failure_) return {};
     return std::move(records_[next_++]);
+}
+
+/// Every job starts workers of its own, which pays only if trials spend their time waiting.
+bool ParallelRunner::needs_processors() const {
+    // Sixteen JVMs at once would miss their start timeout.
+    constexpr int heavy_seconds = 8;
+    ::rusage used{};
+    return alone_.calibration().has_free_sleep ||
+           (::getrusage(RUSAGE_CHILDREN, &used) == 0 &&
+            used.ru_utime.tv_sec + used.ru_stime.tv_sec >= heavy_seconds);
 }
 
 void ParallelRunner::run_job(std::uint32_t meeting) try {

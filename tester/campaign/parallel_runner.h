@@ -55,6 +55,7 @@ private:
     /// What is wrong with a trial, such as `TWICE` or why it is undecided.
     std::set<std::string> troubles_of(const TrialPlan& plan, const Record& record) const;
     bool is_violation(const TrialPlan& plan, const Record& record) const;
+    bool needs_processors() const;
     /// Unless `meeting` is 0, waits until that many jobs have started their workers.
     void run_job(std::uint32_t meeting);
     void stop_jobs();

@@ -55,7 +55,7 @@ ProcessRunner::ProcessRunner(Options options)
       poison_(options_.setup.poison),
       servers_(options_.topology, options_.setup, [this] { options_.attend("the broker"); }),
       effects_(options_.setup, effects_command(options_.setup), servers_.all()),
-      pool_(gate_, options_.topology, servers_,
+      pool_(time_, gate_, options_.topology, servers_,
             {.on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
                             : std::function<void(std::string_view)>(),
@@ -84,6 +84,10 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     has_checked_clock_ = true;
 }
 
+void ProcessRunner::end_baseline() {
+    if (!before_faults_) before_faults_ = {calibration_, shortcuts_, seen_.requests};
+}
+
 void ProcessRunner::learn_from(const ProcessRunner& other) {
     const Observations& theirs = other.seen_;
     seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
@@ -100,6 +104,7 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     }
     seen_.has_resent |= theirs.has_resent;
     seen_.was_restarted |= theirs.was_restarted;
+    seen_.polls_database |= theirs.polls_database;
     calibration_.has_claims |= other.calibration_.has_claims;
     calibration_.longest_threshold =
         std::max(calibration_.longest_threshold, other.calibration_.longest_threshold);
@@ -120,6 +125,32 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
 }
 
 Record ProcessRunner::run(const TrialPlan& plan) {
+    if (plan.fault) end_baseline();
+    return plan.confirms ? confirm(plan) : run_until_unspoilt(plan);
+}
+
+/// Other trials neither teach this one anything nor learn from it.
+Record ProcessRunner::confirm(const TrialPlan& plan) {
+    Knowledge other = before_faults_.value_or(Knowledge{calibration_, shortcuts_, seen_.requests});
+    auto recoveries = std::make_shared<RecoveryHistory>();
+    const auto exchange = [&] {
+        std::swap(calibration_, other.calibration);
+        std::swap(shortcuts_, other.shortcuts);
+        std::swap(seen_.requests, other.requests);
+        std::swap(recoveries_, recoveries);
+    };
+    exchange();
+    try {
+        Record record = run_until_unspoilt(plan);
+        exchange();
+        return record;
+    } catch (...) {
+        exchange();
+        throw;
+    }
+}
+
+Record ProcessRunner::run_until_unspoilt(const TrialPlan& plan) {
     while (true) {
         must_repeat_ = false;
         Record record = run_once(plan);
@@ -188,6 +219,7 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     }
     if (!message_.is_ordered()) record.order.clear();
     calibration_.has_baseline = true;
+    calibration_.has_free_sleep = record.has_free_sleep;
     return record;
 }
 
@@ -214,16 +246,20 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
     Record before = run_trial(plan, 0);
     if (before.ending == Record::Ending::undecided) return before;
     // The fault cannot fire again, but it keeps this trial from counting as a baseline.
-    Record record = run_trial(
-        {.fault = plan.fault, .processes = plan.processes, .clock = plan.clock}, messages);
+    Record record = run_trial({.fault = plan.fault,
+                               .processes = plan.processes,
+                               .clock = plan.clock,
+                               .confirms = plan.confirms},
+                              messages);
     can_keep_ = false;
     record.was_struck = before.was_struck;
     record.ended.insert(record.ended.begin(), before.ended.begin(), before.ended.end());
     record.logs = std::move(before.logs);
-    for (Event& event : record.events) event.at += before.took;
+    for (Event& event : record.events) event.at += before.lasted + before.skipped;
     record.events.insert(record.events.begin(), before.events.begin(), before.events.end());
-    for (OutputLine& line : record.output) line.at += before.took;
+    for (OutputLine& line : record.output) line.at += before.lasted + before.skipped;
     record.output.insert(record.output.begin(), before.output.begin(), before.output.end());
+    record.lasted += before.lasted;
     record.took += before.took;
     return record;
 }
@@ -231,8 +267,8 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
 Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches) {
     Trial trial(
-        {options_.setup, options_.topology, message_, poison_, servers_, gate_, pool_, effects_,
-         numbers_, calibration_, shortcuts_, *recoveries_, seen_, options_.attend},
+        {options_.setup, options_.topology, message_, poison_, servers_, time_, gate_, pool_,
+         effects_, numbers_, calibration_, shortcuts_, *recoveries_, seen_, options_.attend},
         plan, messages);
     if (matches_batches) trial.match_batches();
     Record record = trial.run();
@@ -280,7 +316,7 @@ bool ProcessRunner::has_outrun_a_timer(const Record& record, std::uint32_t messa
 void ProcessRunner::start_all() {
     stop();
     pool_.restore_names();
-    pool_.set_ahead({});
+    time_.reset();
     // Message numbers never repeat, and no message needs this many ids.
     constexpr std::uint64_t ids_per_message = 100;
     for (model::Server* const broker : servers_.brokers())

@@ -32,6 +32,8 @@ public:
 
     /// Takes the place of the trials without faults, which another runner has run.
     void copy_baseline(const ProcessRunner& other);
+    /// Call it before `learn_from` brings what trials with faults have shown.
+    void end_baseline();
     /// Adds what another runner of the same workers has observed since.
     void learn_from(const ProcessRunner& other);
 
@@ -58,6 +60,8 @@ public:
     std::vector<std::string> refusals() const;
 
 private:
+    Record confirm(const TrialPlan& plan);
+    Record run_until_unspoilt(const TrialPlan& plan);
     Record run_once(const TrialPlan& plan);
     void start_and_check_clock();
     Record run_trial(const TrialPlan& plan, std::uint32_t messages, bool matches_batches = false);
@@ -73,7 +77,8 @@ private:
     MessageTemplate message_;
     std::optional<MessageTemplate> poison_;
     ServerSet servers_;
-    Gate gate_;
+    SharedTime time_;
+    Gate gate_{time_};
     EffectCounter effects_;
     WorkerPool pool_;
     MessageNumbers numbers_;
@@ -81,6 +86,13 @@ private:
     Shortcuts shortcuts_;
     std::shared_ptr<RecoveryHistory> recoveries_ = std::make_shared<RecoveryHistory>();
     Observations seen_;
+    /// What was known before the first trial with a fault. Confirmations begin with it.
+    struct Knowledge {
+        Calibration calibration;
+        Shortcuts shortcuts;
+        RequestHistory requests;
+    };
+    std::optional<Knowledge> before_faults_;
 
     std::set<std::string> other_refusals_;
     bool has_checked_clock_ = false;

@@ -93,7 +93,8 @@ private:
         const TrialPlan plan = {.fault = recorded.fault,
                                 .then = recorded.then,
                                 .processes = Processes::fresh,
-                                .clock = recorded.clock};
+                                .clock = recorded.clock,
+                                .confirms = true};
         Record record = run({.processes = Processes::fresh});
         if (has_single_message(plan)) find_injection_points(run, record);
         if (plan.fault || plan.clock == Clock::runs) record = run(plan);

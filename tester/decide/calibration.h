@@ -41,6 +41,8 @@ struct Calibration {
     bool has_hidden_keys = false;
     /// Whether idle workers wait in a blocking read.
     bool blocks = false;
+    /// Whether time passes at once while they sleep.
+    bool has_free_sleep = false;
 
     /// The idle thresholds of the workers' claims.
     std::optional<Milliseconds> longest_threshold = {};

@@ -42,8 +42,8 @@ bool Decider::choose() {
     const Messages left = left_for_readers();
     if (trial_.faults.pause) {
         // The others get the chance to take over what the paused worker holds.
-        const bool needs_jump =
-            !left.empty() || (trial_.plan.entry.is_tracked && trial_.progress.jumps_in_pause == 0);
+        const bool needs_jump = !left.empty() || (trial_.plan.entry.is_tracked &&
+                                                  rest_of_pause() > Milliseconds::zero());
         if (has_readers() && (may_be_working(false) || (needs_jump && offers_recovery(left))))
             return true;
         memory_.has_given_up_on_members = false;

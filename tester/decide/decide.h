@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -11,7 +12,10 @@
 namespace redeliver::tester {
 
 /// Serve the workers, and ask again.
-struct Wait {};
+struct Wait {
+    /// Nothing changes sooner, unless a worker does something. Not every wait knows that.
+    std::optional<Milliseconds> length = {};
+};
 
 /// Add a fact to the snapshot, and ask again.
 struct Look {

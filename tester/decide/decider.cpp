@@ -16,7 +16,7 @@ bool Decider::act(decltype(Decision::action) action, std::string reason) {
 bool Decider::give_up(std::string why) { return act(End{End::Kind::undecided}, std::move(why)); }
 
 bool Decider::waits(Elapsed limit, const std::string& what) {
-    return quiet() < limit && act(Wait(), what);
+    return quiet() < limit && act(Wait{std::chrono::ceil<Milliseconds>(limit - quiet())}, what);
 }
 
 bool Decider::waits_once(const std::string& name, Elapsed limit, Elapsed short_limit,
@@ -30,8 +30,18 @@ bool Decider::waits_once(const std::string& name, Elapsed limit, Elapsed short_l
 bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& what) {
     if (!are_all_asleep()) return act(Wait(), what);
     most = std::min(most, trial_.limits.longest_jump.value_or(most));
-    if (std::ranges::any_of(trial_.workers, &WorkerView::has_hidden_timers))
-        most = std::min(most, trial_.limits.longest_blind_jump.value_or(most));
+    const bool is_blind = std::ranges::any_of(trial_.workers, &WorkerView::has_hidden_timers);
+    if (is_blind) most = std::min(most, trial_.limits.longest_blind_jump.value_or(most));
+    if (trial_.plan.confirms && !trial_.progress.is_repeating()) {
+        // A worker that spins shows no timer at all.
+        const bool spins = std::ranges::any_of(trial_.workers, [](const WorkerView& worker) {
+            return worker.is_served() && worker.is_spinning;
+        });
+        if (is_blind || spins)
+            most = std::min(most, timing::least_jump);
+        else
+            least = timing::least_timer;
+    }
     const Milliseconds timer = trial_.sleep->next_timer;
     const Milliseconds length = std::min(std::max(timer, least), most);
     return act(Jump{.length = length, .overshoots = length - timer > timing::overshoot}, what);

@@ -67,6 +67,7 @@ private:
 
     // recovery.cpp: messages that somebody must take over.
     bool offers_recovery(const Messages& left);
+    Milliseconds rest_of_pause() const;
     std::string place_of(std::uint32_t number);
     bool awaits_horizon(Awaited awaited, const std::string& what,
                         const std::string& situation = {});

@@ -16,9 +16,8 @@ bool Decider::offers_recovery(const Messages& left) {
     if (!trial_.has_clock) return offers_recovery_in_real_time(left);
     if (trial_.faults.pause && (left.empty() || readers().empty())) {
         // Nobody can take anything over, but the pause must still outlast leases and thresholds.
-        const Milliseconds length =
-            known_.longest_threshold.value_or(timing::assumed_threshold) + timing::margin;
-        return trial_.progress.jumps_in_pause == 0 && jump(length, length, {});
+        const Milliseconds length = rest_of_pause();
+        return length > Milliseconds::zero() && jump(length, length, {});
     }
     if (readers().empty()) return false;
     const MessageState& first = message(left.front());
@@ -27,6 +26,14 @@ bool Decider::offers_recovery(const Messages& left) {
     return awaits_horizon(Awaited::recovery,
                           fmt::format("a worker to recover {} from '{}'", first.key, place),
                           fmt::format("{} {}", first.holders.empty() ? "dead" : "live", place));
+}
+
+/// It is one jump, unless time moves timer by timer.
+Milliseconds Decider::rest_of_pause() const {
+    const Progress& progress = trial_.progress;
+    if (progress.jumps_in_pause > 0 && !(trial_.plan.confirms && trial_.has_clock)) return {};
+    return known_.longest_threshold.value_or(timing::assumed_threshold) + timing::margin -
+           (progress.skipped - trial_.faults.pause.value().skipped);
 }
 
 std::string Decider::place_of(std::uint32_t number) {

@@ -6,6 +6,17 @@ Milliseconds Progress::clock_time(Moment now, bool has_clock) const {
     return has_clock ? skipped : skipped + std::chrono::floor<Milliseconds>(now - began);
 }
 
+void Progress::note_novelty() {
+    jumps_at_novelty = jumps;
+    skipped_at_novelty = skipped;
+}
+
+bool Progress::is_repeating() const {
+    return rounds > max_rounds ||
+           (is_skipping() && (jumps - jumps_at_novelty >= enough_timers ||
+                              skipped - skipped_at_novelty >= timing::repeating));
+}
+
 Milliseconds ActiveFaults::Outage::left(const Progress& progress, Moment now) const {
     // Workers that retry through another server without a pause would never let time be skipped.
     constexpr std::size_t max_steps = 40;

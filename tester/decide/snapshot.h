@@ -22,6 +22,8 @@ namespace redeliver::tester {
 struct Progress {
     /// After so many `rounds`, workers are taken to retry without end.
     static constexpr std::uint32_t max_rounds = 20;
+    /// After so many jumps with nothing new, workers are taken to repeat themselves.
+    static constexpr std::uint32_t enough_timers = 500;
 
     Moment began = {};
     /// When a worker last made progress, and when the last step was.
@@ -37,6 +39,10 @@ struct Progress {
     /// How often jumps have begun again after progress.
     std::uint32_t rounds = 0;
     std::uint32_t jumps_in_pause = 0;
+    /// The values of `jumps` and `skipped` when workers last made progress, or sent a kind of
+    /// request that was new in this trial.
+    std::uint32_t jumps_at_novelty = 0;
+    Milliseconds skipped_at_novelty{0};
 
     // In real time, where only the servers' clocks jump.
 
@@ -51,6 +57,8 @@ struct Progress {
 
     /// Whether time has been skipped since the last progress.
     bool is_skipping() const { return jumped_after == moved; }
+    void note_novelty();
+    bool is_repeating() const;
     /// The time that counts for waits: what was skipped, or in real time all of it.
     Milliseconds clock_time(Moment now, bool has_clock) const;
 };
@@ -60,6 +68,8 @@ struct ActiveFaults {
     struct Pause {
         std::size_t worker = 0;
         WorkerState::State state_before = WorkerState::State::working;
+        /// How much time had been skipped when it began.
+        Milliseconds skipped{0};
     };
     struct Outage {
         std::size_t server = 0;
@@ -211,6 +221,8 @@ struct Snapshot {
         bool has_fault = false;
         bool is_baseline = false;
         bool is_fresh = false;
+        /// It must show that a finding is real, so no jump may be its cause.
+        bool confirms = false;
         bool is_ordered = false;
         bool has_poison = false;
         /// The style of the server into which messages are published.

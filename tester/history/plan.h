@@ -59,6 +59,9 @@ struct TrialPlan {
     std::vector<PlannedFault> then = {};
     Processes processes = Processes::kept;
     Clock clock = Clock::stands;
+    /// It repeats a finding. Time moves timer by timer, and nothing is used that other trials with
+    /// faults have shown.
+    bool confirms = false;
     /// Only the first so many, or 0 for all.
     std::uint32_t messages = 0;
     std::uint32_t workers = 0;

@@ -192,6 +192,10 @@ struct Record {
     std::set<std::uint32_t> unpublished = {};
     /// One for each process that took part.
     std::vector<std::shared_ptr<const WorkerLog>> logs = {};
+    /// Whether time passed at once when the workers last slept.
+    bool has_free_sleep = false;
+    /// On the workers' clock without its jumps, and on the machine's.
+    std::chrono::microseconds lasted{0};
     std::chrono::microseconds took{0};
 };
 

@@ -109,6 +109,7 @@ Child::Child(const Command& command)
     while (keeper_ > 0 && ::recv(control_.get(), &report, sizeof report, 0) < 0 && errno == EINTR) {
     }
     program_ = report.pid;
+    threads_ = ThreadWatch(keeper_);
     if (report.status == 0) return;
     kill();
     throw NotTestable(fmt::format("cannot start {}: {}", command.words.front(),
@@ -185,8 +186,6 @@ Activity Child::activity() const {
     activity.awaits_one_reply = awaits_socket && activity.threads == 1;
     return activity;
 }
-
-bool Child::runs() const { return keeper_ > 0 && is_any_thread_running(keeper_); }
 
 void Child::mark_sleepers_as_background() {
     for (const auto& [id, doing] : threads_of(processes()))

@@ -11,6 +11,7 @@
 
 #include "tester/process/activity.h"
 #include "tester/process/descriptor.h"
+#include "tester/process/thread_watch.h"
 
 namespace redeliver::tester {
 
@@ -66,8 +67,8 @@ public:
     bool kill();
 
     Activity activity() const;
-    /// The same as `activity().runs`, and much quicker.
-    bool runs() const;
+    /// Much quicker than `activity`.
+    ThreadWatch& threads() { return threads_; }
     /// Threads that sleep now are background threads from now on.
     void mark_sleepers_as_background();
     std::vector<pid_t> processes() const;
@@ -88,6 +89,7 @@ private:
     Channel output_;
     Channel errors_;
     std::optional<End> end_;
+    ThreadWatch threads_{0};
     std::set<pid_t> background_threads_;
 };
 

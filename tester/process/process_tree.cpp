@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -69,13 +70,22 @@ struct SystemCall {
     std::array<std::uint64_t, 6> arguments = {};
 };
 
-SystemCall system_call_of(const std::string& thread) {
-    // `7 0x7ffd0 0x1 0x4e20 ...`, or `running`.
-    std::istringstream words(text_of(thread + "/syscall"));
+/// From `7 0x7ffd0 0x1 0x4e20 ...`, or `running`.
+SystemCall system_call_in(std::string_view text) {
+    const auto take = [&](auto& number, int base) {
+        const char* const end = text.data() + text.size();
+        const auto [next, error] = std::from_chars(text.data(), end, number, base);
+        text = {next, end};
+        if (text.starts_with(" 0x")) text.remove_prefix(3);
+    };
     SystemCall call;
-    if (!(words >> call.number)) return {};
-    for (std::uint64_t& argument : call.arguments) words >> std::hex >> argument;
+    take(call.number, 10);
+    for (std::uint64_t& argument : call.arguments) take(argument, 16);
     return call;
+}
+
+SystemCall system_call_of(const std::string& thread) {
+    return system_call_in(text_of(thread + "/syscall"));
 }
 
 bool has_timeout(const SystemCall& call) {
@@ -190,15 +200,16 @@ std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
     return threads;
 }
 
-bool is_any_thread_running(pid_t ancestor) {
-    std::vector<pid_t> family;
-    add_children(fmt::format("/proc/{0}/task/{0}", ancestor), family);
-    for (std::size_t i = 0; i < family.size(); ++i)
-        for (const std::string& thread : entries_of(family[i], "task")) {
-            if (is_running(thread)) return true;
-            add_children(thread, family);
-        }
-    return false;
+std::vector<pid_t> children_of(pid_t process, pid_t thread) {
+    std::vector<pid_t> children;
+    add_children(fmt::format("/proc/{}/task/{}", process, thread), children);
+    return children;
+}
+
+bool may_end_by_itself(std::string_view system_call) {
+    const SystemCall call = system_call_in(system_call);
+    return system_call.starts_with("running") || has_timeout(call) || has_rare_timeout(call) ||
+           call.number == SYS_connect || call.number == SYS_flock || call.number == SYS_fcntl;
 }
 
 std::vector<pid_t> threads_in_timed_waits(pid_t process) {

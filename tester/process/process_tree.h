@@ -29,8 +29,10 @@ struct ThreadState {
 
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 
-/// Cheaper than `threads_of`, for a caller that asks a thousand times a second.
-bool is_any_thread_running(pid_t ancestor);
+std::vector<pid_t> children_of(pid_t process, pid_t thread);
+/// Whether a thread with this line in its file `syscall` waits for a timeout, for another machine
+/// or for a lock that any program may hold.
+bool may_end_by_itself(std::string_view system_call);
 /// The threads that are in a system call with a timeout.
 std::vector<pid_t> threads_in_timed_waits(pid_t process);
 /// Whether it waits for a timer that does not show in `threads_in_timed_waits`. A timeout of a

@@ -22,11 +22,27 @@ constexpr const char* page_name = "redeliver-worker-clock";
 
 }  // namespace
 
-WorkerClock::WorkerClock(Duration ahead)
-    : file_(page_name, std::string(sizeof(ClockPage), 0)),
+WorkerClock::WorkerClock(SharedTime& time, Duration lead)
+    : time_(time),
+      file_(page_name, std::string(sizeof(ClockPage), 0)),
       page_(*static_cast<ClockPage*>(file_.data())) {
-    set_ahead(ahead);
+    const auto read = [](::clockid_t clock) {
+        ::timespec value{};
+        ::clock_gettime(clock, &value);
+        return std::chrono::seconds(value.tv_sec) + Duration(value.tv_nsec);
+    };
+    for (const ::clockid_t clock : {CLOCK_MONOTONIC_RAW, CLOCK_BOOTTIME, CLOCK_TAI})
+        page_.offsets.at(static_cast<std::size_t>(clock)) =
+            (read(clock) - read(CLOCK_MONOTONIC)).count();
+    page_.offsets[CLOCK_REALTIME] = page_.offsets[CLOCK_REALTIME_COARSE] =
+        Duration(time_.to_time_of_day_).count();
+    page_.standing = (time_.standing_ + lead).time_since_epoch().count();
+    follow();
+    end_jump();
+    time_.clocks_.push_back(this);
 }
+
+WorkerClock::~WorkerClock() { std::erase(time_.clocks_, this); }
 
 std::map<std::string, std::string> WorkerClock::environment() const {
     static const MemoryFile library("worker-clock.so", worker_clock_library());
@@ -37,7 +53,8 @@ void WorkerClock::add_go_process(pid_t process) {
     if (has_tried(process)) return;
     tried_.push_back(process);
     page_.has_changed_vdso = true;
-    if (auto clock = GoClock::install(process, Duration(page_.ahead)))
+    time_.run();
+    if (auto clock = GoClock::install(process, Duration(page_.ahead + page_.drift)))
         go_clocks_.push_back(std::move(*clock));
 }
 
@@ -80,17 +97,53 @@ std::set<Peer> WorkerClock::peers() const {
     return all;
 }
 
+bool WorkerClock::has_unknown_timer(ThreadWatch& threads) const {
+    std::vector<pid_t> waiting;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (const pid_t thread = wait.thread; thread != 0) waiting.push_back(thread);
+    return has_kernel_timers() ||
+           threads.has_unknown_timer(
+               [](pid_t process) {
+                   return mapping_of(process, page_name) && !is_go_program(process);
+               },
+               [&](pid_t thread) { return std::ranges::count(waiting, thread) > 0; });
+}
+
+void WorkerClock::follow() {
+    const std::int64_t shared = time_.standing_.time_since_epoch().count();
+    page_.standing_limit = shared + Duration(timing::free_cpu_time).count();
+    for (std::int64_t own = page_.standing;
+         own < shared && !page_.standing.compare_exchange_weak(own, shared);) {}
+    page_.drift = time_.drift_.count();
+    page_.stands = time_.stands_;
+}
+
+bool WorkerClock::wake_due() {
+    const std::int64_t now = monotonic_time().count();
+    bool has_any = false;
+    for (ClockPage::Wait& wait : page_.waits) {
+        if (wait.thread == 0 || wait.deadline > now) continue;
+        // A thread that was killed in its wait has left it behind.
+        if (const int process = wait.process;
+            process != 0 && ::tgkill(process, wait.thread, ClockPage::wake_signal) != 0)
+            wait.thread = wait.process = 0;
+        else
+            has_any = true;
+    }
+    return has_any;
+}
+
 void WorkerClock::prepare_for(Duration ahead) {
     page_.is_moving = 1;
     page_.holds_timeouts = true;
     page_.ahead = ahead.count();
-    for (const GoClock& clock : go_clocks_) clock.set_ahead(ahead);
+    for (const GoClock& clock : go_clocks_) clock.set_ahead(ahead + time_.drift_);
 }
 
-void WorkerClock::set_ahead(Duration ahead) {
-    page_.ahead = ahead.count();
+void WorkerClock::end_jump() {
+    page_.ahead = Duration(time_.ahead_).count();
     for (const GoClock& clock : go_clocks_) {
-        clock.set_ahead(ahead);
+        clock.set_ahead(time_.ahead_ + time_.drift_);
         clock.wake();
     }
     page_.is_moving = 0;
@@ -99,30 +152,41 @@ void WorkerClock::set_ahead(Duration ahead) {
 
 void WorkerClock::release_timeouts() {
     page_.holds_timeouts = false;
+    // While the clock runs, a slice may now end too late.
+    const Duration soon = monotonic_time() + Duration(time_.stands_ ? 0 : ClockPage::longest_slice);
     for (const ClockPage::Wait& wait : page_.waits)
-        if (const int process = wait.process;
-            process != 0 && until(wait) < Duration(ClockPage::longest_slice))
+        if (const int process = wait.process; process != 0 && Duration(wait.deadline) <= soon)
             ::tgkill(process, wait.thread, ClockPage::wake_signal);
 }
 
-WorkerClock::Duration WorkerClock::until(const ClockPage::Wait& wait) const {
-    return Duration(wait.deadline - page_.ahead) -
-           std::chrono::steady_clock::now().time_since_epoch();
+WorkerClock::Duration WorkerClock::monotonic_time() const {
+    return Duration(page_.ahead) +
+           (time_.stands_ ? Duration(page_.standing) : time_.now().time_since_epoch());
 }
 
 std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
+    const Duration now =
+        Duration(page_.ahead) + (time_.stands_ ? time_.standing_ : time_.now()).time_since_epoch();
     std::optional<Duration> next;
     for (const ClockPage::Wait& wait : page_.waits)
-        if (wait.thread != 0) next = std::min(next.value_or(Duration::max()), until(wait));
+        if (wait.thread != 0)
+            next = std::min(next.value_or(Duration::max()), Duration(wait.deadline) - now);
     for (const GoClock& clock : go_clocks_)
         if (const auto deadline = clock.next_deadline())
             next = std::min(next.value_or(*deadline), *deadline);
     return next;
 }
 
+bool WorkerClock::has_due_wait() const {
+    return std::ranges::any_of(page_.waits, [now = monotonic_time().count()](const auto& wait) {
+        return wait.thread != 0 && wait.deadline <= now;
+    });
+}
+
 void WorkerClock::forget_overdue() {
+    const std::int64_t now = monotonic_time().count();
     for (ClockPage::Wait& wait : page_.waits)
-        if (wait.thread != 0 && until(wait) < Duration::zero()) wait.thread = wait.process = 0;
+        if (wait.thread != 0 && wait.deadline <= now) wait.thread = wait.process = 0;
 }
 
 bool WorkerClock::is_waiting(pid_t thread) const {

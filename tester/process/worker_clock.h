@@ -12,18 +12,23 @@
 #include "tester/process/go_clock.h"
 #include "tester/process/memory_file.h"
 #include "tester/process/peers.h"
+#include "tester/process/shared_time.h"
+#include "tester/process/thread_watch.h"
 #include "tester/process/worker_clock_page.h"
 
 namespace redeliver::tester {
 
-/// The clock of one worker and of every process that it starts. It runs at the machine's speed, and
-/// can be set ahead. The worker must be started with `environment()`.
+/// The clock of one worker and of every process that it starts. It shows the shared time. The
+/// worker must be started with `environment()`.
 class WorkerClock {
 public:
     using Duration = std::chrono::nanoseconds;
 
-    /// Throws NotTestable.
-    explicit WorkerClock(Duration ahead);
+    /// It shows `lead` more until the shared time has caught up. Throws NotTestable.
+    WorkerClock(SharedTime& time, Duration lead);
+    ~WorkerClock();
+    WorkerClock(const WorkerClock&) = delete;
+    WorkerClock& operator=(const WorkerClock&) = delete;
 
     std::map<std::string, std::string> environment() const;
     /// Lets a Go process of this worker follow the clock, if the system allows that.
@@ -35,27 +40,37 @@ public:
     /// The same for a worker that has followed the clock so far, and may have begun a wait that the
     /// clock does not know. A worker that `awaits_reply` is rightly blocked on a socket.
     std::string why_left_behind(pid_t process, bool awaits_reply) const;
+    /// Whether one of these sleeping threads may wake up at a time that this clock does not know.
+    bool has_unknown_timer(ThreadWatch& threads) const;
     /// Where the processes with the preloaded library have connected.
     std::set<Peer> peers() const;
-    /// Whether the worker has set timers that `set_ahead` does not bring forward.
+    std::size_t peer_count() const { return page_.peer_count; }
+    /// Whether the worker has set timers that no jump can bring forward.
     bool has_kernel_timers() const { return page_.has_kernel_timers; }
 
-    /// Moves the clock, so that no reply reaches the worker at the old time. Threads that poll for
-    /// replies go on at `set_ahead` with this time, and waits time out at `release_timeouts`.
+    /// Takes over the shared time, apart from its jumps.
+    void follow();
+    /// Signals the threads whose waits have timed out, and returns whether there are any.
+    bool wake_due();
+
+    /// Begins a jump, so that no reply reaches the worker at the old time. Threads that poll for
+    /// replies go on at `end_jump`, and waits time out at `release_timeouts`.
     void prepare_for(Duration ahead);
-    void set_ahead(Duration ahead);
+    void end_jump();
     void release_timeouts();
 
-    /// The time until the first of the worker's waits times out. It is negative if a thread has yet
-    /// to notice its deadline.
+    /// The shared time until the first of the worker's waits times out.
     std::optional<Duration> next_deadline() const;
+    bool has_due_wait() const;
     /// Forgets deadlines that have passed. Call it when their threads must be gone.
     void forget_overdue();
 
 private:
-    Duration until(const ClockPage::Wait& wait) const;
+    /// As the worker reads it.
+    Duration monotonic_time() const;
     bool is_waiting(pid_t thread) const;
 
+    SharedTime& time_;
     MemoryFile file_;
     ClockPage& page_;
     std::vector<GoClock> go_clocks_;

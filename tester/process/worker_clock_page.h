@@ -33,8 +33,17 @@ struct ClockPage {
         ::sockaddr_storage address;
     };
 
-    /// How far the worker's clocks are ahead of the machine's.
+    /// The worker's monotonic clock shows `ahead`, which is the sum of all jumps, plus either
+    /// `standing` or the machine's clock and `drift`.
     std::atomic<std::int64_t> ahead;
+    std::atomic<bool> stands;
+    /// A loop that spins on the clock must see it move. So each reading adds a microsecond, up to
+    /// `standing_limit`, and a nanosecond from there on.
+    std::atomic<std::int64_t> standing;
+    std::atomic<std::int64_t> standing_limit;
+    std::atomic<std::int64_t> drift;
+    /// While it stands: from the monotonic clock to each of the others, by their ids.
+    std::array<std::int64_t, 12> offsets;
     /// While this futex is 1, no wait returns. A worker then sees a reply and the new time
     /// together.
     std::atomic<int> is_moving;

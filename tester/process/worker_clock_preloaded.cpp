@@ -1,6 +1,6 @@
-// Preloaded into workers. Their clocks are ahead of the machine's by what the ClockPage says. Every
-// wait with a timeout is cut into slices, and a signal ends the slice when the clock has passed the
-// timeout. It also notes the timers that it cannot bring forward, and where the worker connects.
+// Preloaded into workers. Their clocks show what the ClockPage says. Every wait with a timeout is
+// cut into slices, and a signal ends the slice when the clock has passed the timeout. It also notes
+// the timers that it cannot bring forward, and where the worker connects.
 //
 // It is built without the C++ library, and uses whichever C library the worker has.
 
@@ -122,7 +122,24 @@ Nanoseconds machine_time(::clockid_t clock) {
 }
 
 Nanoseconds ahead() { return page ? page->ahead.load() : 0; }
-Nanoseconds now(::clockid_t clock) { return machine_time(clock) + ahead(); }
+
+Nanoseconds offset_of(::clockid_t clock) {
+    const auto index = static_cast<std::size_t>(clock);
+    return index < page->offsets.size() ? page->offsets[index] : 0;
+}
+
+Nanoseconds now(::clockid_t clock) {
+    if (!page) return machine_time(clock);
+    return ahead() +
+           (page->stands ? page->standing + offset_of(clock) : machine_time(clock) + page->drift);
+}
+
+/// The same for the worker's own readings.
+Nanoseconds read_clock(::clockid_t clock) {
+    if (page && page->stands)
+        page->standing += page->standing < page->standing_limit ? microsecond : 1;
+    return now(clock);
+}
 
 bool counts_cpu_time(::clockid_t clock) {
     return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
@@ -185,7 +202,8 @@ public:
             if (int free = 0; slot(i)->thread.compare_exchange_strong(free, thread))
                 slot_ = slot(i);
         if (!slot_) return;
-        slot_->deadline = now(CLOCK_MONOTONIC) + left();
+        slot_->deadline =
+            page->stands ? deadline_ - offset_of(clock_) : now(CLOCK_MONOTONIC) + left();
         slot_->process = handles_wake_signal() ? static_cast<int>(kernel(SYS_getpid)) : 0;
     }
     explicit Wait(Nanoseconds timeout) : Wait(CLOCK_MONOTONIC, now(CLOCK_MONOTONIC) + timeout) {}
@@ -193,7 +211,8 @@ public:
         slice_end = nullptr;
         if (!slot_) return;
         slot_->process = 0;
-        if (!is_cut_short_) slot_->thread = 0;
+        slot_->deadline = std::numeric_limits<Nanoseconds>::max();
+        slot_->thread = 0;
     }
     Wait(const Wait&) = delete;
     Wait& operator=(const Wait&) = delete;
@@ -203,8 +222,9 @@ public:
     /// 0 once the wait has timed out.
     Nanoseconds slice() const {
         const Nanoseconds time = std::min(left(), ClockPage::longest_slice);
-        const bool is_held = page->holds_timeouts && ahead() != ahead_at_start_;
-        return is_held ? ClockPage::longest_slice : time;
+        if (page->holds_timeouts && ahead() != ahead_at_start_) return ClockPage::longest_slice;
+        if (time == 0 || !page->stands) return time;
+        return slot_ && slot_->process != 0 ? ClockPage::longest_slice : millisecond;
     }
     /// Returns the end of the next slice on the machine's clock.
     const ::timespec* begin_slice() {
@@ -213,17 +233,34 @@ public:
         return &end_;
     }
 
-    /// Whether a slice that has timed out was not the last. The caller then reports a spurious
-    /// wake-up, and the deadline stays visible until the thread waits again.
-    bool is_cut_short() { return is_cut_short_ = slice() > 0; }
-
 private:
     ::clockid_t clock_;
     Nanoseconds deadline_;
     Nanoseconds ahead_at_start_ = ahead();
     ClockPage::Wait* slot_ = nullptr;
     ::timespec end_{};
-    bool is_cut_short_ = false;
+};
+
+/// Libraries such as librdkafka block all signals in their threads.
+class Wakeable {
+public:
+    Wakeable() {
+        ::sigemptyset(&signal_);
+        ::sigaddset(&signal_, ClockPage::wake_signal);
+        ::sigset_t before;
+        was_blocked_ = handles_wake_signal() &&
+                       ::pthread_sigmask(SIG_UNBLOCK, &signal_, &before) == 0 &&
+                       ::sigismember(&before, ClockPage::wake_signal) == 1;
+    }
+    ~Wakeable() {
+        if (was_blocked_) ::pthread_sigmask(SIG_BLOCK, &signal_, nullptr);
+    }
+    Wakeable(const Wakeable&) = delete;
+    Wakeable& operator=(const Wakeable&) = delete;
+
+private:
+    ::sigset_t signal_{};
+    bool was_blocked_ = false;
 };
 
 /// Calls `poll(timeout, signal_mask)` until it returns anything but 0 or the time is over. Signals
@@ -276,6 +313,7 @@ int select_in_slices(const Wait& wait, int size, const std::array<::fd_set*, 3>&
 template <class Attempt>
 int acquire_in_slices(::clockid_t clock, const ::timespec* time, Attempt attempt) {
     if (!is_timed(time)) return attempt(time);
+    const Wakeable wakeable;
     Wait wait(clock, count(*time));
     while (true) {
         was_woken = false;
@@ -285,13 +323,14 @@ int acquire_in_slices(::clockid_t clock, const ::timespec* time, Attempt attempt
     }
 }
 
-/// Returns after one slice. Waiting again in here could miss a notification.
+/// Reports a spurious wake-up after one slice. Waiting again in here could miss a notification.
 template <class Attempt>
 int wait_one_slice(::clockid_t clock, const ::timespec* time, int timed_out, Attempt attempt) {
     if (!is_timed(time)) return attempt(time);
+    const Wakeable wakeable;
     Wait wait(clock, count(*time));
     const int result = attempt(wait.begin_slice());
-    return result == timed_out && wait.is_cut_short() ? 0 : result;
+    return result == timed_out && wait.slice() > 0 ? 0 : result;
 }
 
 /// Launchers have no connection, and their timers do not matter.
@@ -328,25 +367,25 @@ extern "C" {
 int clock_gettime(::clockid_t clock, ::timespec* time) noexcept {
     const int result = read_machine_clock(clock, time);
     const Nanoseconds unseen = clock == CLOCK_MONOTONIC ? std::exchange(unseen_step, 0) : 0;
-    if (result == 0 && !counts_cpu_time(clock)) *time = split(count(*time) + ahead() - unseen);
+    if (result == 0 && page && !counts_cpu_time(clock)) *time = split(read_clock(clock) - unseen);
     return result;
 }
 
 int gettimeofday(::timeval* time, void* zone) noexcept {
     if (zone) kernel(SYS_gettimeofday, 0, address(zone));
-    const ::timespec exact = split(now(CLOCK_REALTIME));
+    const ::timespec exact = split(read_clock(CLOCK_REALTIME));
     *time = {exact.tv_sec, exact.tv_nsec / microsecond};
     return 0;
 }
 
 std::time_t time(std::time_t* copy) noexcept {
-    const std::time_t seconds = now(CLOCK_REALTIME) / second;
+    const std::time_t seconds = read_clock(CLOCK_REALTIME) / second;
     if (copy) *copy = seconds;
     return seconds;
 }
 
 int timespec_get(::timespec* time, int base) noexcept {
-    *time = split(now(CLOCK_REALTIME));
+    *time = split(read_clock(CLOCK_REALTIME));
     return base;
 }
 
@@ -487,7 +526,8 @@ int timerfd_settime(int file, int flags, const ::itimerspec* timer, ::itimerspec
     if (is_timed(&timer->it_value)) {
         page->has_kernel_timers = true;
         if ((flags & TFD_TIMER_ABSTIME) != 0)
-            real.it_value = split(std::max<Nanoseconds>(count(timer->it_value) - ahead(), 1));
+            real.it_value = split(std::max<Nanoseconds>(
+                count(timer->it_value) - now(CLOCK_MONOTONIC) + machine_time(CLOCK_MONOTONIC), 1));
     }
     return static_cast<int>(
         with_errno(kernel(SYS_timerfd_settime, file, flags, address(&real), address(old))));
@@ -541,10 +581,11 @@ long syscall(long number, ...) noexcept {
     const bool is_absolute = operation == FUTEX_WAIT_BITSET;
     const ::clockid_t clock =
         (words[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+    const Wakeable wakeable;
     Wait wait(clock, count(*time) + (is_absolute ? 0 : now(clock)));
     const ::timespec slice = split(wait.slice());
     const long result = call(address(is_absolute ? wait.begin_slice() : &slice));
-    return result < 0 && errno == ETIMEDOUT && wait.is_cut_short() ? 0 : result;
+    return result < 0 && errno == ETIMEDOUT && wait.slice() > 0 ? 0 : result;
 }
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name,misc-const-correctness)

@@ -121,6 +121,8 @@ public:
         return !orphans_.empty();
     }
 
+    bool has_own_clock() override { return false; }
+
     bool owes_reply() const override {
         // A server that never answers must not stop the workers' time for ever.
         const auto oldest = std::chrono::steady_clock::now() - std::chrono::seconds{2};

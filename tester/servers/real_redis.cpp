@@ -1,5 +1,6 @@
 #include "tester/servers/real_redis.h"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <thread>
@@ -50,7 +51,6 @@ class RealBackend final : public wire::Backend {
 public:
     explicit RealBackend(std::function<void()> attend) : attend_(std::move(attend)) {
         start();
-        is_valkey_ = ask(0, {"INFO", "server"}).find("valkey_version") != std::string::npos;
         // A server that is linked statically ignores the preloaded clock.
         const auto seconds = [&] {
             const std::vector<std::string> time = wire::strings_in(ask(0, {"TIME"}));
@@ -152,7 +152,17 @@ private:
         bool has_subscribed = false;
     };
 
+    /// Another job may take the port before the server does, or still hold the socket that chose
+    /// it.
     void start() {
+        constexpr int attempts = 5;
+        for (int i = 0; i < attempts; ++i)
+            if (starts_on_free_port()) return;
+        fail("did not start");
+    }
+
+    bool starts_on_free_port() {
+        port_ = 0;
         listen_on_loopback(port_);
         // Nothing can be written to /proc, and there is no dump.rdb to load.
         Child::Command command = {
@@ -174,13 +184,19 @@ private:
                 "cannot start redis-server or valkey-server: install one of them, such as Debian's "
                 "package redis-server");
         const auto deadline = std::chrono::steady_clock::now() + command_timeout;
-        while (!ServerSocket::to_loopback("127.0.0.1", port_)) {
-            if (process_->end() || std::chrono::steady_clock::now() > deadline)
-                fail("did not start");
+        std::optional<ServerSocket> socket;
+        while (!(socket = ServerSocket::to_loopback("127.0.0.1", port_))) {
+            if (process_->end()) return false;
+            if (std::chrono::steady_clock::now() > deadline) fail("did not start");
             attend_();
             std::this_thread::sleep_for(5ms);
         }
-        own_ = connect();
+        own_ = Link{std::move(*socket)};
+        const std::string info = exchange(*own_, {"INFO", "server"}).bytes;
+        is_valkey_ = info.find("valkey_version") != std::string::npos;
+        return std::ranges::any_of(process_->processes(), [&](pid_t each) {
+            return info.find(fmt::format("process_id:{}\r", each)) != std::string::npos;
+        });
     }
 
     Link connect() {

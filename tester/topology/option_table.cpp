@@ -131,7 +131,7 @@ const std::vector<OptionInfo>& option_table() {
         {"--restart", "", "restarts", "restart a worker that exits, as a supervisor would", "true",
          field(&Setup::is_supervised, Type::flag)},
         {"--patience", "SECONDS", "patience_s",
-         "how long a trial waits for a busy worker, in real time (default 10, or 90 with"
+         "how long a trial waits for a busy worker, on the workers' clock (default 10, or 90 with"
          " --publish)",
          "10", field(&Setup::patience, Type::number, 1, most_patience)},
         {"--start-timeout", "SECONDS", "start_timeout_s",
@@ -167,8 +167,8 @@ const std::vector<OptionInfo>& option_table() {
          {},
          "--random"},
         {"--jobs", "N", "jobs",
-         "trials to run side by side (default: up to 8, or 1 with --postgres or "
-         "--effects)",
+         "trials to run side by side (default: one for each core, up to 8 if trials must wait, or "
+         "1 with --postgres or --effects)",
          "4", field(&Options::jobs, Type::number, 1, 64), Scope::campaign},
         {"--seconds", "N", "seconds", "stop after this long, and report what was found", "600",
          field(&Options::seconds, Type::number, 1, 1'000'000), Scope::campaign},

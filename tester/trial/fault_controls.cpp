@@ -28,7 +28,7 @@ void Injector::Controls::inject_for(Milliseconds time, std::size_t steps) {
     std::optional<ServerFault>& active = injector_.server_fault_;
     if (active) active->server->heal(active->name);
     inject();
-    active = {&server_, fault_.name, now() + time, trial_.progress.steps + steps};
+    active = {&server_, fault_.name, trial_.now() + time, trial_.progress.steps + steps};
 }
 
 void Injector::Controls::disturb_all() {
@@ -90,12 +90,12 @@ void Injector::Controls::hold(std::optional<Milliseconds> length) {
 void Injector::Controls::hold_reply() {
     std::optional<HeldReply>& held = injector_.held_reply_;
     if (held && trial_.gate.find(held->connection)) trial_.gate.answer(held->connection);
-    held = {&server_, fault_.name, id_, now()};
+    held = {&server_, fault_.name, id_, trial_.now()};
     // The worker's own timeout follows the machine's clock, so the servers' must do so too.
     trial_.plan.clock = Clock::runs;
     // Messages grow old only from here on.
     for (Worker& worker : trial_.pool.workers())
-        for (auto& [message, hold] : worker.in_hand) hold.since = now();
+        for (auto& [message, hold] : worker.in_hand) hold.since = trial_.now();
     trial_.sought.clear();
 }
 

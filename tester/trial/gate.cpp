@@ -91,16 +91,16 @@ void Gate::end_outage() {
             if (std::exchange(listener.is_down, false)) listen_again(listener.descriptor);
 }
 
-bool Gate::has_input() const {
+bool Gate::has_input(ClientId client, const std::vector<int>& others) const {
     std::vector<::pollfd> events;
     for (const auto& [id, socket] : sockets_)
-        if (!socket.has_left)
+        if (socket.client == client && !socket.has_left)
             events.push_back({socket.descriptor.get(),
                               static_cast<short>(POLLIN | (socket.output.empty() ? 0 : POLLOUT)),
                               0});
-    for (const auto& [id, client] : clients_)
-        for (const Listener& listener : client.listeners)
-            if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    for (const Listener& listener : clients_.at(client).listeners)
+        if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
     return ::poll(events.data(), events.size(), 0) > 0;
 }
 
@@ -251,7 +251,7 @@ const model::Request* Gate::request(ConnectionId id) try {
     if (request && (socket.number == 0 || socket.identity != request->identity)) {
         socket.identity = request->identity;
         socket.number = ++last_request_;
-        socket.asked_at = std::chrono::steady_clock::now();
+        socket.asked_at = time_.now();
         socket.skipped = {};
     }
     if (!request) socket.number = 0;

@@ -15,6 +15,7 @@
 #include "tester/decide/worker_state.h"
 #include "tester/process/descriptor.h"
 #include "tester/process/network_fence.h"
+#include "tester/process/shared_time.h"
 #include "tester/process/worker_log.h"
 
 namespace redeliver::tester {
@@ -46,6 +47,8 @@ public:
         std::uint16_t server_port = 0;
     };
 
+    explicit Gate(SharedTime& time) : time_(time) {}
+
     /// The log has the client's name, and is attached to errors.
     ClientId add_client(std::shared_ptr<const WorkerLog> log);
     /// Returns the port, which is inside the fence if there is one.
@@ -68,8 +71,8 @@ public:
     /// Sends at once what `poll` would send without a request, such as heartbeats.
     void send_unasked(const model::Server& server);
     /// Whether a client has sent something that `poll` has yet to read, or has made room for the
-    /// rest of a long reply.
-    bool has_input() const;
+    /// rest of a long reply. Input on one of the other descriptors counts too.
+    bool has_input(ClientId client, const std::vector<int>& others) const;
     bool has_input(ClientId client, const model::Server& server) const;
     void add_skipped_time(Moment::duration time);
 
@@ -121,6 +124,7 @@ private:
     void close(ConnectionId id);
     [[noreturn]] void refuse(ClientId client, const std::string& what) const;
 
+    SharedTime& time_;
     std::map<ClientId, Client> clients_;
     std::map<ConnectionId, Socket> sockets_;
     std::set<std::uint16_t> ports_;

@@ -105,11 +105,11 @@ std::optional<std::string> Injector::attend() {
                             [](const Worker& worker) { return worker.child && worker.resumed_at; }))
         return "";
     if (server_fault_) {
-        if (now() < server_fault_->until && trial_.progress.steps < server_fault_->last_step)
+        if (trial_.now() < server_fault_->until && trial_.progress.steps < server_fault_->last_step)
             return "";
         server_fault_->server->heal(server_fault_->name);
         server_fault_.reset();
-        trial_.progress.moved = now();
+        trial_.progress.moved = trial_.now();
     }
     if (!held_reply_) return {};
     const Gate::Connection* const connection = trial_.gate.find(held_reply_->connection);
@@ -117,11 +117,11 @@ std::optional<std::string> Injector::attend() {
     const Milliseconds length = threshold ? *threshold + timing::margin : trial_.setup.patience;
     // A worker that has taken over may retry without pause for as long as it gets 409.
     const bool has_retried = trial_.record.steps.back().occurrence > 10;
-    if (!connection || connection->has_left || now() - held_reply_->since >= length ||
+    if (!connection || connection->has_left || trial_.now() - held_reply_->since >= length ||
         has_retried) {
         const HeldReply held = *std::exchange(held_reply_, std::nullopt);
         held.server->heal(held.name);
-        trial_.progress.moved = now();
+        trial_.progress.moved = trial_.now();
         if (connection) trial_.gate.answer(held.connection);
     }
     return "the idle threshold, to end a slow reply";
@@ -130,7 +130,7 @@ std::optional<std::string> Injector::attend() {
 void Injector::end_overdue() {
     attend();
     const auto& outage = trial_.faults.outage;
-    if (outage && outage->left(trial_.progress, now()) <= Milliseconds::zero()) end_outage();
+    if (outage && outage->left(trial_.progress, trial_.now()) <= Milliseconds::zero()) end_outage();
 }
 
 bool Injector::has_late_duplicate() const {
@@ -155,7 +155,8 @@ void Injector::pause(ConnectionId id, Worker& worker) {
     // One at a time, so that another worker is there to take over.
     if (trial_.faults.pause) resume();
     worker.child->signal(SIGSTOP);
-    trial_.faults.pause = {worker.index, std::exchange(worker.state, Worker::State::paused)};
+    trial_.faults.pause = {worker.index, std::exchange(worker.state, Worker::State::paused),
+                           trial_.progress.skipped};
     trial_.progress.jumps_in_pause = 0;
     // A push is on its way already, so the worker has it when it wakes up.
     if (const Gate::Connection& connection = *gate.find(id);
@@ -183,7 +184,7 @@ void Injector::resume() {
     worker.has_read_since_jump = false;
     worker.overshoot = {};
     worker.forget_polls();
-    worker.resumed_at = worker.heard = trial_.progress.moved = now();
+    worker.resumed_at = worker.heard = trial_.progress.moved = trial_.now();
     trial_.memory.restart_waits();
     trial_.progress.idle_jumps = 0;
     timeline_.log(Event::Kind::resumed, worker.name, 0, "resumes");
@@ -196,19 +197,19 @@ void Injector::continue_resumed() {
         const auto is_unanswered = [&](ConnectionId id) {
             return trial_.gate.find(id)->number != 0 && std::ranges::count(worker.waiting, id) == 0;
         };
-        if (now() - *worker.resumed_at < timing::resume_reply &&
+        if (trial_.now() - *worker.resumed_at < timing::resume_reply &&
             std::ranges::any_of(trial_.gate.connections_of(worker.client), is_unanswered))
             continue;
         if (worker.state != Worker::State::paused) worker.child->signal(SIGCONT);
         worker.resumed_at.reset();
-        worker.heard = trial_.progress.moved = now();
+        worker.heard = trial_.progress.moved = trial_.now();
     }
 }
 
 void Injector::release_request() {
     sim::ensure(trial_.faults.held.has_value(), "only a held request is released");
     const ActiveFaults::HeldRequest held = *std::exchange(trial_.faults.held, std::nullopt);
-    trial_.progress.moved = now();
+    trial_.progress.moved = trial_.now();
     trial_.memory.restart_waits();
     Worker& worker = trial_.pool.workers().at(held.worker);
     if (!worker.child || worker.client != held.client) return;
@@ -229,7 +230,7 @@ void Injector::begin_outage(model::Server& server, Milliseconds length) {
     trial_.faults.outage = {.server = index,
                             .server_name = std::string(server.name()),
                             .length = length,
-                            .began = now(),
+                            .began = trial_.now(),
                             .skipped = trial_.progress.skipped,
                             .steps = trial_.progress.steps};
     for (Worker& worker : trial_.pool.workers()) {
@@ -246,7 +247,7 @@ void Injector::end_outage() {
     const ActiveFaults::Outage outage = *std::exchange(trial_.faults.outage, std::nullopt);
     // The servers' clocks have stood still for the part that passed in real time.
     if (!trial_.do_server_clocks_run() && trial_.servers.have_own_clocks())
-        trial_.pass_server_time(std::chrono::floor<Milliseconds>(now() - outage.began));
+        trial_.pass_server_time(std::chrono::floor<Milliseconds>(trial_.now() - outage.began));
     trial_.gate.end_outage();
     timeline_.log(Event::Kind::server_back, "", 0, outage.server_name + " is back").server =
         outage.server_name;
@@ -254,7 +255,7 @@ void Injector::end_outage() {
         if (worker.child && worker.broker == outage.server) trial_.disturb(worker);
     for (const std::size_t index : outage.absent)
         supervisor_.restart(trial_.pool.workers().at(index));
-    trial_.progress.moved = now();
+    trial_.progress.moved = trial_.now();
     trial_.progress.rounds = 0;
     if (!trial_.faults.has_lost_data && publisher_.has_postponed())
         publisher_.publish_first_round();

@@ -15,13 +15,14 @@ void Observer::begin() {
 Snapshot Observer::take(std::optional<std::string> busy_with) {
     const Progress& progress = trial_.progress;
     Snapshot snapshot = {
-        .now = now(),
+        .now = trial_.now(),
         .plan = {.patience = trial_.setup.patience,
                  .is_start_up = trial_.is_start_up(),
                  .idle_for = trial_.plan.idle_for,
                  .has_fault = trial_.plan.fault.has_value(),
                  .is_baseline = trial_.is_baseline(),
                  .is_fresh = trial_.plan.processes == Processes::fresh,
+                 .confirms = trial_.plan.confirms,
                  .is_ordered = trial_.message.is_ordered(),
                  .has_poison = trial_.poison.has_value(),
                  .entry = trial_.entry_style()},
@@ -120,13 +121,13 @@ bool Observer::add(const Look& look, Snapshot& snapshot) {
         snapshot.has_checked_clock = true;
         break;
     case Look::Fact::effects: {
-        const Moment began = now();
+        const Moment began = trial_.now();
         if (!count_effects(look)) return false;
         snapshot = take();
         snapshot.count.at = began;
     }
     }
-    snapshot.now = now();
+    snapshot.now = trial_.now();
     return true;
 }
 
@@ -168,15 +169,19 @@ Milliseconds Observer::latest_expiry(const Backlog& backlog) const {
     return latest;
 }
 
+void Observer::count_while_serving() {
+    from_.ledger.count_effects([this, began = real_now()] { serve_(began); });
+}
+
 bool Observer::count_effects(const Look& look) {
     const Progress& progress = trial_.progress;
     const Effects& effects = trial_.record.effects;
     const Moment moved = progress.moved;
     const Elapsed quiet = std::min<Elapsed>(trial_.quiet(), trial_.setup.patience);
     const std::size_t known = effects.size();
-    from_.ledger.count_effects(serve_);
+    count_while_serving();
     counted_for_ = {moved, progress.jumps};
-    next_count_ = now() + look.interval;
+    next_count_ = trial_.now() + look.interval;
     const bool is_undisturbed = !trial_.is_over && progress.moved == moved;
     if (effects.size() > known) {
         from_.commits.note_work();
@@ -198,7 +203,7 @@ std::optional<Snapshot> Observer::take_last(const Messages& left) {
     // Readers that have finished everything without a jump have just been counted.
     const bool has_members = std::ranges::any_of(
         trial_.pool.workers(), [](const Worker& worker) { return worker.style.has_groups; });
-    if (!left.empty() || progress.jumps > 0 || has_members) from_.ledger.count_effects(serve_);
+    if (!left.empty() || progress.jumps > 0 || has_members) count_while_serving();
     if (trial_.is_over || progress.moved != moved) return {};
     Snapshot snapshot = take();
     snapshot.backlog = backlog();

@@ -27,7 +27,7 @@ public:
     };
 
     /// `serve` keeps the workers going while a command counts the effects.
-    Observer(TrialState& trial, Sources sources, std::function<void()> serve)
+    Observer(TrialState& trial, Sources sources, std::function<void(Moment began)> serve)
         : trial_(trial), from_(sources), serve_(std::move(serve)) {}
 
     /// Remembers the consumer groups that are there before the first message.
@@ -47,11 +47,12 @@ private:
     model::TimeLimits time_limits() const;
     Backlog backlog() const;
     Milliseconds latest_expiry(const Backlog& backlog) const;
+    void count_while_serving();
     bool count_effects(const Look& look);
 
     TrialState& trial_;
     Sources from_;
-    std::function<void()> serve_;
+    std::function<void(Moment began)> serve_;
     std::set<std::string> first_groups_;
     bool has_counted_ = false;
     Moment next_count_{};

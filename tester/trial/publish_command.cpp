@@ -37,32 +37,33 @@ PublishCommand::PublishCommand(TrialState& trial, Timeline& timeline, Ledger& le
         ledger_.at(message).is_published = true;
     }
     std::string text = replaced(*setup.publish, "{keys}", keys);
-    Child::Command command = {
-        .words = {}, .fence = fence_.get(), .without_variables = trial_.topology.hidden_variables};
+    Child::Command command = {.words = {},
+                              .fence = program_.fence.get(),
+                              .without_variables = trial_.topology.hidden_variables};
     for (model::Server* const server : trial_.servers.all()) {
         if (server != &trial_.servers.entry() && !server->is_cached_by_clients()) continue;
-        const std::uint16_t port = trial_.gate.listen(client_, *server, fence_.get());
+        const std::uint16_t port = trial_.gate.listen(client_, *server, program_.fence.get());
         command.environment.merge(server->environment(port));
         for (const auto& [placeholder, value] : server->placeholders(port))
             text = replaced(std::move(text), placeholder, value);
     }
     if (setup.postgres && setup.is_producer)
         command.environment.merge(DatabaseAddress(*setup.postgres).environment());
-    if (clock_) command.environment.merge(clock_->environment());
+    if (program_.clock) command.environment.merge(program_.clock->environment());
     command.words = {"/bin/sh", "-c", text};
-    child_ = std::make_unique<Child>(command);
+    program_.child = std::make_unique<Child>(command);
     // Its writes cannot be seen, and a producer should find all of its work at once.
-    if (setup.is_producer) first_write_ = now();
+    if (setup.is_producer) first_write_ = trial_.now();
 }
 
 bool PublishCommand::serve() {
     trial_.waiting_for = log_->worker();
-    const auto end = child_->end();
+    const auto end = program_.child->end();
     if (end) trial_.gate.poll({}, {});
-    log_->append(child_->read_output());
+    log_->append(program_.child->read_output());
     execute_requests();
     check(end);
-    const bool is_overdue = first_write_ && now() - *first_write_ > timing::publisher_hold;
+    const bool is_overdue = first_write_ && trial_.now() - *first_write_ > timing::publisher_hold;
     if (!has_released_workers_ && (end || is_overdue)) {
         learn_ids();
         has_released_workers_ = true;
@@ -82,7 +83,7 @@ void PublishCommand::execute_requests() {
             gate.execute(id);
             const bool has_written = gate.find(id)->reply.changed_data;
             gate.answer(id);
-            if (has_written && !first_write_) first_write_ = now();
+            if (has_written && !first_write_) first_write_ = trial_.now();
             if (has_written && has_released_workers_) learn_ids();
         }
 }
@@ -101,7 +102,7 @@ void PublishCommand::check(const std::optional<Child::End>& end) const {
             log_);
     const auto timeout =
         std::max(setup.start_timeout.value_or(timing::start_timeout), setup.patience);
-    if (!end && now() - started_ > timeout)
+    if (!end && trial_.now() - started_ > timeout)
         throw NotTestable(fmt::format("the --publish command did not finish within {} s: it must "
                                       "close its connections and exit",
                                       timeout.count()),
@@ -114,7 +115,7 @@ void PublishCommand::learn_ids() {
     std::set<std::string>& common_ids = trial_.seen.requests.common_ids();
     ledger_.tracker().learn_ids(before_, after, common_ids);
     ledger_.relocate();
-    trial_.progress.moved = trial_.progress.last_step = now();
+    trial_.progress.moved = trial_.progress.last_step = trial_.now();
     if (trial_.setup.is_producer || !holds_workers()) return;
 
     bool is_seen_in_line = false;

@@ -16,7 +16,9 @@ public:
     PublishCommand(const PublishCommand&) = delete;
     PublishCommand& operator=(const PublishCommand&) = delete;
 
-    std::vector<int> descriptors() const { return child_->descriptors(); }
+    std::vector<int> descriptors() const { return program_.child->descriptors(); }
+    Program& program() { return program_; }
+    ClientId client() const { return client_; }
     /// Returns false once the command has finished. Throws NotTestable if it fails.
     bool serve();
     /// Workers wait from its first write until the ids of the messages are learnt.
@@ -32,12 +34,10 @@ private:
     Ledger& ledger_;
     Messages messages_;
     std::shared_ptr<WorkerLog> log_ = std::make_shared<WorkerLog>("the --publish command");
-    std::unique_ptr<NetworkFence> fence_ = trial_.pool.make_fence();
-    /// Libraries stamp a job with the publisher's time.
-    std::unique_ptr<WorkerClock> clock_ = trial_.pool.make_clock();
+    /// It has the workers' time, because libraries stamp a job with the publisher's.
+    Program program_ = {.fence = trial_.pool.make_fence(), .clock = trial_.pool.make_clock()};
     ClientId client_ = trial_.gate.add_client(log_);
-    Moment started_ = now();
-    std::unique_ptr<Child> child_;
+    Moment started_ = trial_.now();
     /// What the entry held before the writes whose ids are not learnt yet.
     std::vector<model::Place> before_;
     std::optional<Moment> first_write_;

@@ -25,7 +25,7 @@ void Publisher::publish_first_round() {
 
 void Publisher::publish(const Messages& messages) {
     sim::ensure(!command_, "only one --publish command runs at a time");
-    trial_.progress.moved = now();
+    trial_.progress.moved = trial_.now();
     if (trial_.setup.publish)
         command_.emplace(trial_, timeline_, ledger_, messages);
     else
@@ -63,7 +63,7 @@ void Publisher::publish_next() {
     }
     entry.is_published = true;
     last_turn_ = ++trial_.turn_count;
-    trial_.progress.moved = trial_.progress.last_step = now();
+    trial_.progress.moved = trial_.progress.last_step = trial_.now();
     timeline_.log(Event::Kind::published, "producer", message, "published");
     ledger_.relocate();
     timeline_.log_tables();
@@ -81,11 +81,11 @@ std::vector<int> Publisher::descriptors() const {
 void Publisher::serve_command() {
     if (!command_ || command_->serve()) return;
     command_.reset();
-    trial_.progress.moved = now();
+    trial_.progress.moved = trial_.now();
     // The outage must last for its whole time after the messages have arrived.
     if (auto& outage = trial_.faults.outage;
         outage && trial_.servers.at(outage->server).is_cached_by_clients())
-        outage->began = now();
+        outage->began = trial_.now();
 }
 
 }  // namespace redeliver::tester

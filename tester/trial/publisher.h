@@ -31,6 +31,8 @@ public:
     void publish_next();
 
     bool runs_command() const { return command_.has_value(); }
+    /// Null unless it runs.
+    PublishCommand* command() { return command_ ? &*command_ : nullptr; }
     bool holds_workers() const { return command_ && command_->holds_workers(); }
     std::vector<int> descriptors() const;
     void serve_command();

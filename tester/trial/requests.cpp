@@ -12,6 +12,8 @@ using RequestRole = model::Request::Role;
 using Meaning = model::Request::Meaning;
 using Skipped = RequestHistory::Skipped;
 
+constexpr std::size_t max_shapes = 10'000;
+
 }  // namespace
 
 void Requests::observe(ConnectionId id, Worker& worker, const model::Request& request) {
@@ -23,6 +25,8 @@ void Requests::observe(ConnectionId id, Worker& worker, const model::Request& re
     worker.last_connection = std::max(worker.last_connection, id);
     check_guess(*connection.server, request);
 
+    if (shapes_.size() < max_shapes && shapes_.insert(exchanges_[id].shape).second)
+        trial_.progress.note_novelty();
     if (trial_.is_start_up()) trial_.seen.requests.add_background(request);
     for (const std::string& text : request.texts) trial_.numbers.avoid(text);
     worker.has_read |= worker.style.has_groups
@@ -100,7 +104,7 @@ void Requests::attribute(ConnectionId id, const model::Request& request) {
 
 bool Requests::keeps_waiting(ConnectionId id, Worker& worker, const model::Request& request) {
     const Gate::Connection& connection = *trial_.gate.find(id);
-    worker.last_waiting = now();
+    worker.last_waiting = trial_.now();
     worker.has_read |= !worker.style.has_groups;
     trial_.calibration.blocks = true;
     if (connection.has_left) {
@@ -108,7 +112,8 @@ bool Requests::keeps_waiting(ConnectionId id, Worker& worker, const model::Reque
         return true;
     }
     // The server's clock may stand still, but the client's own timeouts do not.
-    if (request.timeout && now() - connection.asked_at + connection.skipped >= *request.timeout)
+    if (request.timeout &&
+        trial_.now() - connection.asked_at + connection.skipped >= *request.timeout)
         return false;
     if (is_read(worker, request)) worker.has_read_since_jump = worker.waits_for_messages = true;
     worker.waiting.push_back(id);
@@ -185,7 +190,6 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     const bool is_named = !exchange.messages.empty();
     const bool is_poll =
         request.role != RequestRole::ordinary || known.fetches.contains(request.name);
-    constexpr std::size_t max_shapes = 10'000;
     if (worker.polls.size() > max_shapes) worker.polls.clear();
     const std::uint32_t repeats = ++worker.polls[exchange.shape];
     const std::string name = is_named ? name_of(exchange, request) : request.name;
@@ -197,16 +201,23 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
                          (is_named ? connection.reply.changed_data
                                    : repeats <= 3 && !trial_.progress.is_skipping() &&
                                          (may_have_message || !trial_.pool.has_clock()));
-    if (is_work) trial_.progress.moved = now();
-    if (is_work || repeats == 1) worker.heard = now();
+    if (is_work) trial_.progress.moved = trial_.now();
+    if (is_work || repeats == 1) worker.heard = trial_.now();
     if (!is_work) worker.repeats = std::max(worker.repeats, repeats);
+    if (!is_work && repeats > 3) {
+        worker.account.add_poll();
+        // A pool checks its connections with statements that name no table.
+        trial_.seen.polls_database |=
+            !connection.server->has_own_clock() && request.name.find(' ') != std::string::npos;
+    }
     // A heartbeat can pass for an inferred step, and must not excuse a worker that is deaf.
     if (!is_work && is_named && (!exchange.is_inferred || !worker.in_hand.empty()))
         worker.is_retrying = true;
     trial_.progress.has_background |= !is_poll || request.is_script;
     if (trial_.is_baseline() && is_work)
-        known.slowest_request = std::max(
-            known.slowest_request, std::chrono::ceil<Milliseconds>(now() - connection.asked_at));
+        known.slowest_request =
+            std::max(known.slowest_request,
+                     std::chrono::ceil<Milliseconds>(trial_.now() - connection.asked_at));
 
     if (is_poll || (is_named && !is_work))
         history.add_skipped(name, Skipped::poll);

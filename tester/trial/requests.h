@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -82,6 +83,8 @@ private:
     TrialState& trial_;
     Ledger& ledger_;
     std::map<ConnectionId, Exchange> exchanges_;
+    /// Of all requests in this trial.
+    std::set<std::string> shapes_;
     std::map<ConnectionId, Transaction> transactions_;
     /// By the first step of each name.
     std::map<Step, std::uint32_t> occurrences_;

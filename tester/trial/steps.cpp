@@ -1,6 +1,7 @@
 #include "tester/trial/steps.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "tester/trial/write_trap.h"
 
@@ -49,10 +50,10 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
         exchange.step = step;
         ledger_.at(step.message).has_named_step |= !step.is_inferred;
         if (Milliseconds& gap = trial_.calibration.gap; trial_.is_baseline() && !step.is_inferred)
-            gap = std::max(gap, std::chrono::ceil<Milliseconds>(now() - progress.last_step));
-        progress.moved = progress.last_step = now();
+            gap = std::max(gap, std::chrono::ceil<Milliseconds>(trial_.now() - progress.last_step));
+        progress.moved = progress.last_step = trial_.now();
         worker.last_turn = ++trial_.turn_count;
-        worker.is_ready = true;
+        if (!std::exchange(worker.is_ready, true)) worker.account = {};
         worker.reads = 0;
     }
     const auto due = std::ranges::find_if(trial_.ahead, [&](const PlannedFault& planned) {
@@ -160,7 +161,7 @@ void Steps::finish(ConnectionId id, Worker& worker, const Locations& before,
         if (traits.is_fetch) known.fetches.insert(step.command);
         known.slowest_request =
             std::max(known.slowest_request,
-                     std::chrono::ceil<Milliseconds>(now() - trial_.progress.last_step));
+                     std::chrono::ceil<Milliseconds>(trial_.now() - trial_.progress.last_step));
     }
     note_progress(id, worker);
     if (!trial_.effects.runs_a_command() && !ledger_.has_much_data()) ledger_.count_effects();
@@ -236,12 +237,13 @@ void Steps::note_holder(Worker& worker, std::uint32_t message, bool is_fetch, bo
     const bool is_new = worker.touched.insert(message).second;
     if (is_fetch || is_new)
         worker.in_hand[message] = {
-            .since = now(), .waited = worker.waited, .was_fetched = is_fetch};
+            .since = trial_.now(), .waited = worker.waited, .was_fetched = is_fetch};
     const auto hold = worker.in_hand.find(message);
     if (hold == worker.in_hand.end()) return;
     if (trial_.is_baseline() && hold->second.was_fetched && !is_fetch &&
         trial_.progress.jumps == 0) {
-        const Elapsed held = now() - hold->second.since - (worker.waited - hold->second.waited);
+        const Elapsed held =
+            trial_.now() - hold->second.since - (worker.waited - hold->second.waited);
         trial_.calibration.hold =
             std::max(trial_.calibration.hold, std::chrono::ceil<Milliseconds>(held));
     }
@@ -269,7 +271,7 @@ void Steps::note_progress(ConnectionId id, Worker& worker) {
     }
     worker.forget_polls();
     worker.is_retrying = false;
-    progress.moved = progress.last_step = worker.heard = now();
+    progress.moved = progress.last_step = worker.heard = trial_.now();
 }
 
 }  // namespace redeliver::tester

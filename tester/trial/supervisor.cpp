@@ -17,13 +17,13 @@ void Supervisor::restart(Worker& worker) {
     trial_.pool.stop(worker);
     if (trial_.faults.outage) return trial_.faults.outage->absent.push_back(worker.index);
     start(worker);
-    trial_.progress.moved = now();
+    trial_.progress.moved = trial_.now();
 }
 
 void Supervisor::terminate(Worker& worker) {
     worker.child->signal(SIGTERM);
     worker.state = Worker::State::leaving;
-    terminated_at_ = now();
+    terminated_at_ = trial_.now();
 }
 
 void Supervisor::check_for_exits() {
@@ -49,7 +49,7 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
         return trial_.repeat("a worker wrote something else before the step of a planned kill");
     }
     timeline_.log(Event::Kind::ended, worker.name, 0, "exits with " + text(end));
-    trial_.progress.moved = now();
+    trial_.progress.moved = trial_.now();
     const bool was_leaving = worker.state == Worker::State::leaving;
     trial_.pool.stop(worker);
     if (!worker.cut_off.empty() && !was_leaving) {
@@ -80,21 +80,24 @@ std::optional<std::string> Supervisor::attend() {
             const Milliseconds grace =
                 ignores_sigterm ? trial_.calibration.work_time() + timing::short_termination_grace
                                 : timing::termination_grace;
-            if (now() - terminated_at_ > grace) {
+            if (trial_.now() - terminated_at_ > grace) {
                 ignores_sigterm = true;
                 restart(worker);
-            } else if (now() > next_wake_) {
+            } else if (trial_.now() > next_wake_) {
                 trial_.wake(worker, TrialState::Reads::all);
-                next_wake_ = now() + timing::termination_wake;
+                next_wake_ = trial_.now() + timing::termination_wake;
             }
             awaited = worker.name + " to exit after SIGTERM";
         } else if (worker.state == Worker::State::starting) {
             // Newcomers go last, so that it does not matter how long they took to start.
-            if (trial_.quiet() > timing::longest_turn_wait ||
-                std::ranges::none_of(workers, [](const Worker& other) {
-                    return other.is_ready && other.owes_request(now(), false);
-                }))
+            const auto owes_request = [&](const Worker& other) {
+                return other.is_ready && other.owes_request(trial_.now(), false);
+            };
+            if (trial_.now() >= worker.started && (trial_.quiet() > timing::longest_turn_wait ||
+                                                   std::ranges::none_of(workers, owes_request))) {
                 worker.state = Worker::State::working;
+                trial_.poll_timeout = {};
+            }
             awaited = awaited.value_or("");
         } else if (worker.is_served() && !has_started(worker)) {
             awaited = worker.name + " to start";
@@ -108,18 +111,22 @@ bool Supervisor::has_started(Worker& worker) {
     const auto has_connected = [&](const model::Server* server) {
         return trial_.gate.has_connected(worker.client, *server);
     };
-    if (!worker.connected && has_connected(&trial_.broker_of(worker))) worker.connected = now();
-    Start start = start_of_consumer(worker, now());
+    if (!worker.connected && has_connected(&trial_.broker_of(worker)))
+        worker.connected = trial_.now();
+    Start start = start_of_consumer(worker, trial_.now());
     if (trial_.setup.is_producer)
         start = std::max(
-            start, start_of_producer(worker, now(),
+            start, start_of_producer(worker, trial_.now(),
                                      std::ranges::any_of(trial_.servers.all(), has_connected)));
-    worker.is_ready =
-        start == Start::done || (start == Start::unless_it_runs && !worker.child->runs());
-    if (worker.is_ready) trial_.progress.moved = now();
+    worker.is_ready = start == Start::done ||
+                      (start == Start::unless_it_runs && !worker.child->threads().look().runs);
+    if (worker.is_ready) {
+        trial_.progress.moved = trial_.now();
+        if (!worker.account.is_paying()) worker.account = {};
+    }
     const auto timeout =
         trial_.setup.start_timeout.value_or(std::max(timing::start_timeout, trial_.setup.patience));
-    if (!worker.is_ready && now() - worker.started > timeout)
+    if (!worker.is_ready && trial_.now() - worker.started > timeout)
         trial_.give_up(why_not_started(worker, timeout));
     return worker.is_ready;
 }

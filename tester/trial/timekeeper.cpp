@@ -11,28 +11,21 @@
 namespace redeliver::tester {
 namespace {
 
-bool has_due_timer(const Worker& worker) {
-    const auto deadline = worker.clock->next_deadline();
-    return deadline && *deadline <= Elapsed::zero();
-}
-
 /// One thread may read a reply and hand it to another, which waits for it with a timeout. That
 /// timeout must not fire first.
 void await_hand_over(const Worker& worker) {
-    if (worker.is_spinning || !has_due_timer(worker)) return;
-    const Moment limit = now() + timing::hand_over;
-    // One look can miss a thread that wakes another and then sleeps.
-    for (int idle_looks = 0; idle_looks < 2 && now() < limit;) {
-        idle_looks = worker.child->runs() ? 0 : idle_looks + 1;
-        if (idle_looks == 0) std::this_thread::sleep_for(timing::hand_over_poll);
-    }
+    if (worker.is_spinning || !worker.clock->has_due_wait()) return;
+    const Moment limit = real_now() + timing::hand_over;
+    while (worker.child->threads().look().runs && real_now() < limit)
+        std::this_thread::sleep_for(timing::hand_over_poll);
 }
 
 }  // namespace
 
-Timekeeper::Timekeeper(TrialState& trial, Timeline& timeline, Requests& requests,
+Timekeeper::Timekeeper(TrialState& trial, TimeFlow& flow, Timeline& timeline, Requests& requests,
                        Heartbeats& heartbeats, FinishRequest finish_request)
     : trial_(trial),
+      flow_(flow),
       timeline_(timeline),
       requests_(requests),
       heartbeats_(heartbeats),
@@ -44,17 +37,19 @@ void Timekeeper::end_old_reads() {
 }
 
 void Timekeeper::rewind() {
-    ticked_ = now();
+    ticked_ = trial_.now();
     trial_.server_start = sim::WallTime(std::chrono::duration_cast<sim::Duration>(
-        std::chrono::system_clock::now().time_since_epoch() + trial_.pool.ahead()));
+        trial_.shared_time.time_of_day().time_since_epoch()));
     for (model::Server* const server : trial_.servers.all()) server->rewind(trial_.server_start);
 }
 
 void Timekeeper::tick() {
-    const Moment moment = now();
+    const Moment moment = trial_.now();
     const Elapsed elapsed = moment - std::exchange(ticked_, moment);
     are_asleep_ = false;
-    heartbeats_.pass_time(std::min<Elapsed>(elapsed, timing::longest_tick));
+    flow_.forget_look();
+    heartbeats_.pass_time(
+        trial_.shared_time.stands() ? elapsed : std::min<Elapsed>(elapsed, timing::longest_tick));
     if (!trial_.do_server_clocks_run()) return;
     trial_.pass_server_time(std::chrono::duration_cast<sim::Duration>(elapsed));
     const auto& threshold = trial_.calibration.shortest_threshold;
@@ -71,18 +66,25 @@ void Timekeeper::tick() {
 Snapshot::Sleep Timekeeper::look_at_sleep() {
     are_asleep_ = are_asleep_ || are_all_asleep();
     if (!are_asleep_ || !trial_.pool.has_clock()) return {.are_all_asleep = are_asleep_};
-    return {.are_all_asleep = true, .next_timer = next_timer()};
+    const bool spins = std::ranges::any_of(trial_.pool.workers(), [](const Worker& worker) {
+        return worker.is_served() && worker.is_spinning;
+    });
+    return {.are_all_asleep = true,
+            .next_timer = spins ? timing::least_timer : flow_.next_timer(true)};
 }
 
 bool Timekeeper::are_all_asleep() {
     std::vector<Worker>& workers = trial_.pool.workers();
-    const Elapsed waited = now() - std::max(trial_.progress.last_jump, trial_.progress.moved);
+    const Elapsed waited =
+        trial_.now() - std::max(trial_.progress.last_jump, trial_.progress.moved);
+    flow_.look();
     for (Worker& worker : workers) {
-        if (!worker.is_served() || !worker.clock) continue;
-        const bool is_due = has_due_timer(worker);
-        if (is_due && waited > timing::overdue_wait && !worker.child->runs())
-            worker.clock->forget_overdue();
-        if (!is_due && !worker.child->runs()) {
+        if (!worker.is_served()) continue;
+        if (!worker.clock) {
+            if (trial_.gate.has_input(worker.client, std::vector<int>())) return false;
+            continue;
+        }
+        if (!worker.is_awake) {
             worker.is_spinning = false;
             continue;
         }
@@ -94,30 +96,10 @@ bool Timekeeper::are_all_asleep() {
         if (!may_jump_past(worker, awake, trial_.calibration)) return false;
     }
     if (std::ranges::none_of(workers, &Worker::is_spinning) &&
-        (trial_.gate.has_input() ||
-         std::ranges::any_of(trial_.servers.all(), &model::Server::owes_reply)))
+        std::ranges::any_of(trial_.servers.all(), &model::Server::owes_reply))
         return false;
     for (const Worker& worker : workers) repeats_when_asleep_[worker.client] = worker.repeats;
     return true;
-}
-
-Milliseconds Timekeeper::next_timer() {
-    Elapsed next = timing::far_future;
-    for (model::Server* const broker : trial_.servers.brokers())
-        if (const auto due = broker->time_limits().next_deadline)
-            next = std::min<Elapsed>(next, *due - (trial_.server_start + trial_.server_time));
-    for (const Worker& worker : trial_.pool.workers()) {
-        if (!worker.is_served()) continue;
-        next = worker.is_spinning ? Elapsed::zero()
-                                  : std::min(next, worker.clock->next_deadline().value_or(next));
-        for (const ConnectionId id : worker.waiting)
-            if (const auto timeout = trial_.timeout_of(id)) {
-                const Gate::Connection& connection = *trial_.gate.find(id);
-                next =
-                    std::min(next, *timeout - (now() - connection.asked_at) - connection.skipped);
-            }
-    }
-    return std::max(std::chrono::ceil<Milliseconds>(next), timing::least_timer);
 }
 
 void Timekeeper::jump(const Jump& jump) {
@@ -134,7 +116,7 @@ void Timekeeper::jump(const Jump& jump) {
         worker.was_woken = true;
         skip_on_servers(jump.length);
         trial_.wake(worker, TrialState::Reads::with_timeout);
-        trial_.progress.moved = now();
+        trial_.progress.moved = trial_.now();
     }
 }
 
@@ -151,15 +133,17 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
     sim::ensure(jump.length > Milliseconds::zero(), "a jump goes forward");
     if (!progress.is_skipping()) {
         ++progress.rounds;
+        progress.note_novelty();
         requests_.forget_fruitless();
     }
     for (Worker& worker : pool.workers()) {
         if (!worker.clock) continue;
+        worker.account.pay(jump.length);
         if (worker.clock->has_kernel_timers()) {
             pool.check_clock();
             if (!pool.has_clock()) return trial_.repeat("a worker's timers run in the kernel");
         }
-        worker.clock->prepare_for(pool.ahead() + jump.length);
+        worker.clock->prepare_for(trial_.shared_time.ahead() + jump.length);
     }
     skip_on_servers(jump.length);
     trial_.gate.add_skipped_time(jump.length);
@@ -179,7 +163,7 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
         if (time_out_reads(worker)) answered.push_back(&worker);
         age_messages(worker);
     }
-    pool.set_ahead(pool.ahead() + jump.length);
+    trial_.shared_time.set_ahead(trial_.shared_time.ahead() + jump.length);
     // Members fetch in the background, and an empty response ends nobody's wait.
     for (const Worker* const worker : answered)
         if (!worker->style.has_groups && worker->is_served()) await_hand_over(*worker);
@@ -191,7 +175,7 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
     ++progress.jumps;
     ++progress.jumps_in_pause;
     progress.jumped_after = progress.moved;
-    progress.last_jump = now();
+    progress.last_jump = trial_.now();
     trial_.poll_timeout = {};
 }
 
@@ -203,7 +187,7 @@ bool Timekeeper::time_out_reads(Worker& worker) {
     // A fault at one of these reads may end the worker, which empties the list.
     for (const ConnectionId id : std::vector(worker.waiting)) {
         const auto timeout = trial_.timeout_of(id);
-        if (!timeout || now() - gate.find(id)->asked_at + gate.find(id)->skipped < *timeout)
+        if (!timeout || trial_.now() - gate.find(id)->asked_at + gate.find(id)->skipped < *timeout)
             continue;
         std::erase(worker.waiting, id);
         gate.execute(id);
@@ -247,7 +231,7 @@ void Timekeeper::jump_past_threshold(Milliseconds time) {
             hold.is_outdated = worker.style.is_tracked && hold.was_fetched && !worker.is_retrying &&
                                worker.child->activity().threads > 1;
     }
-    if (trial_.entry_style().is_tracked) progress.moved = now();
+    if (trial_.entry_style().is_tracked) progress.moved = trial_.now();
 }
 
 }  // namespace redeliver::tester

@@ -6,28 +6,28 @@
 #include "tester/decide/decide.h"
 #include "tester/trial/heartbeats.h"
 #include "tester/trial/injector.h"
+#include "tester/trial/time_flow.h"
 
 namespace redeliver::tester {
 
-/// Moves the clocks of the workers and the servers. Between two jumps, every worker runs until it
-/// sleeps again.
+/// Lets the clocks of the workers and the servers jump. Between two jumps, every worker runs until
+/// it sleeps again.
 class Timekeeper {
 public:
-    Timekeeper(TrialState& trial, Timeline& timeline, Requests& requests, Heartbeats& heartbeats,
-               FinishRequest finish_request);
+    Timekeeper(TrialState& trial, TimeFlow& flow, Timeline& timeline, Requests& requests,
+               Heartbeats& heartbeats, FinishRequest finish_request);
 
     /// Sets the servers' clocks to the workers'.
     void rewind();
     /// A read may date from before time was skipped, when its worker still held a lock.
     void end_old_reads();
-    /// Follows the machine's clock. Call it after each poll.
+    /// Lets the servers follow the workers' time. Call it after each poll.
     void tick();
     Snapshot::Sleep look_at_sleep();
     void jump(const Jump& jump);
 
 private:
     bool are_all_asleep();
-    Milliseconds next_timer();
     void skip_on_servers(Milliseconds time);
     void jump_all_clocks(const Jump& jump);
     bool time_out_reads(Worker& worker);
@@ -35,6 +35,7 @@ private:
     void jump_past_threshold(Milliseconds time);
 
     TrialState& trial_;
+    TimeFlow& flow_;
     Timeline& timeline_;
     Requests& requests_;
     Heartbeats& heartbeats_;

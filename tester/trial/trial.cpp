@@ -16,11 +16,14 @@ Trial::Trial(const TrialContext& context, const TrialPlan& plan, std::uint32_t m
     : state_{context, plan, messages, faults_of(plan)},
       injector_(state_, timeline_, ledger_, publisher_, supervisor_, requests_,
                 [this](ConnectionId id, Worker& worker) { finish_request(id, worker); }),
-      timekeeper_(state_, timeline_, requests_, heartbeats_,
+      timekeeper_(state_, flow_, timeline_, requests_, heartbeats_,
                   [this](ConnectionId id, Worker& worker) { finish_request(id, worker); }),
       observer_(state_,
                 {ledger_, requests_, commits_, publisher_, supervisor_, injector_, timekeeper_},
-                [this] { serve(); }) {}
+                [this](Moment began) {
+                    serve();
+                    flow_.pass_while_counting(began);
+                }) {}
 
 /// Other trials may be waiting for the result of this one's thorough wait.
 Trial::~Trial() {
@@ -44,9 +47,11 @@ Record Trial::run() {
             if (!decision->reason.empty()) state_.waiting_for = decision->reason;
             std::visit([&](const auto& action) { carry_out(action, decision->reason); },
                        decision->action);
+        } else {
+            flow_.pass({});
         }
         share_recoveries();
-        if (now() - state_.progress.began > limit && !state_.is_over)
+        if (real_now() - began_ > limit && !state_.is_over)
             state_.give_up(fmt::format("the workers were still busy after {} s", limit.count()));
     }
     finish();
@@ -55,7 +60,8 @@ Record Trial::run() {
 
 void Trial::begin() {
     Progress& progress = state_.progress;
-    progress.began = progress.moved = progress.last_step = state_.memory.without_orphans = now();
+    progress.began = progress.moved = progress.last_step = state_.memory.without_orphans =
+        state_.now();
     state_.memory.shortcuts = state_.shortcuts;
     timekeeper_.rewind();
     state_.gate.next_trial();
@@ -83,8 +89,8 @@ void Trial::finish() {
     state_.has_marked_workers |= state_.may_workers_be_busy();
     record.has_worker_clock = state_.pool.has_clock();
     record.skipped = state_.progress.skipped;
-    record.took =
-        std::chrono::duration_cast<std::chrono::microseconds>(now() - state_.progress.began);
+    record.lasted = state_.time() - record.skipped;
+    record.took = std::chrono::duration_cast<std::chrono::microseconds>(real_now() - began_);
 }
 
 /// Serves whatever is there. Leaves the poll timeout at 0 if more may be there at once.
@@ -102,7 +108,7 @@ void Trial::poll() {
     std::ranges::copy(publisher_.descriptors(), std::back_inserter(descriptors));
     gate.poll(state_.poll_timeout, descriptors);
     const auto since_jump =
-        std::chrono::ceil<std::chrono::microseconds>(now() - state_.progress.last_jump);
+        std::chrono::ceil<std::chrono::microseconds>(state_.now() - state_.progress.last_jump);
     state_.poll_timeout = state_.progress.is_skipping()
                               ? std::clamp<std::chrono::microseconds>(
                                     since_jump / 3, timing::shortest_poll, timing::quiet_poll)
@@ -202,9 +208,10 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
 bool Trial::take_turn() {
     Gate& gate = state_.gate;
     const std::vector<Turn>& turns = state_.turns;
-    if (turns.empty() && !publisher_.has_next()) return false;
+    if ((turns.empty() && !publisher_.has_next()) || !flow_.is_at_rest()) return false;
     const auto owes_request = [&](const Worker& worker) {
-        return worker.owes_request(now(), std::ranges::count(turns, &worker, &Turn::worker) > 0);
+        return worker.owes_request(state_.now(),
+                                   std::ranges::count(turns, &worker, &Turn::worker) > 0);
     };
     if (state_.plan.clock == Clock::stands && !publisher_.goes_first() &&
         std::ranges::any_of(state_.pool.workers(), owes_request))
@@ -227,7 +234,7 @@ bool Trial::take_turn() {
     // A request that was served after this one had been queued may have changed what it will do.
     const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
     if (!request || request->item_ids != requests_.of(id).item_ids) return true;
-    worker.waited += now() - std::max(gate.find(id)->asked_at, state_.progress.began);
+    worker.waited += state_.now() - std::max(gate.find(id)->asked_at, state_.progress.began);
     if (const WorkerFault* const fault = steps_.begin(id, worker, *request, Steps::Timing::early))
         injector_.inject(*fault, id, worker);
     else
@@ -244,7 +251,7 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
     if (exchange.number != connection.number) exchange = {.number = connection.number};
     if (std::exchange(exchange.is_finished, true) ||
         connection.request.role == model::Request::Role::setup) {
-        if (!worker.is_ready) worker.heard = now();
+        if (!worker.is_ready) worker.heard = state_.now();
         return gate.answer(id);
     }
 
@@ -274,12 +281,16 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
 /// Nothing while there is more to serve.
 std::optional<Decision> Trial::next_decision() {
     if (state_.is_over || state_.poll_timeout.count() == 0 || !state_.turns.empty() ||
-        publisher_.has_next())
+        publisher_.has_next() || !flow_.is_at_rest())
         return {};
+    if (state_.shared_time.stands()) state_.poll_timeout = timing::first_look;
+    const Moment moved = state_.progress.moved;
     std::optional<std::string> busy_with =
         publisher_.runs_command() ? std::optional<std::string>("") : injector_.attend();
     if (!busy_with) busy_with = supervisor_.attend();
-    if (state_.is_over) return {};
+    // A process may have been started or woken since the look.
+    if (state_.progress.moved != moved) state_.poll_timeout = {};
+    if (state_.is_over || state_.poll_timeout.count() == 0) return {};
     Snapshot snapshot = observer_.take(std::move(busy_with));
     // Each fact is asked for once before the effects are counted, and once after.
     const std::size_t most_looks = 2 * (snapshot.workers.size() + 5);
@@ -292,7 +303,7 @@ std::optional<Decision> Trial::next_decision() {
     }
 }
 
-void Trial::carry_out(const Wait& /*wait*/, const std::string& /*reason*/) {}
+void Trial::carry_out(const Wait& wait, const std::string& /*reason*/) { flow_.pass(wait.length); }
 
 void Trial::carry_out(const Look& /*look*/, const std::string& /*reason*/) {
     sim::ensure(false, "a look is over before a decision is carried out");

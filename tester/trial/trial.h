@@ -44,7 +44,7 @@ private:
     void finish_request(ConnectionId id, Worker& worker);
 
     std::optional<Decision> next_decision();
-    static void carry_out(const Wait& wait, const std::string& reason);
+    void carry_out(const Wait& wait, const std::string& reason);
     static void carry_out(const Look& look, const std::string& reason);
     void carry_out(const Jump& jump, const std::string& reason);
     void carry_out(const Probe& probe, const std::string& reason);
@@ -52,6 +52,7 @@ private:
     void carry_out(const End& end, const std::string& reason);
     void share_recoveries();
 
+    Moment began_ = real_now();
     TrialState state_;
     Timeline timeline_{state_};
     Ledger ledger_{state_, timeline_};
@@ -61,6 +62,7 @@ private:
     CommitWatch commits_{state_, ledger_};
     Steps steps_{state_, timeline_, ledger_, requests_, commits_};
     Heartbeats heartbeats_{state_, timeline_, ledger_};
+    TimeFlow flow_{state_, publisher_};
     Injector injector_;
     Timekeeper timekeeper_;
     Observer observer_;

@@ -42,6 +42,9 @@ struct Observations {
     /// A producer has sent a message more than once.
     bool has_resent = false;
     bool was_restarted = false;
+    /// Workers ask a database the same again and again. They may wait for its clock, which is the
+    /// machine's.
+    bool polls_database = false;
     /// The servers whose outage has made a worker exit.
     std::set<std::string> fatal_outages;
 };
@@ -59,6 +62,7 @@ struct TrialContext {
     MessageTemplate& message;
     std::optional<MessageTemplate>& poison;
     const ServerSet& servers;
+    SharedTime& shared_time;
     Gate& gate;
     WorkerPool& pool;
     EffectCounter& effects;

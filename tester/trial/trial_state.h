@@ -13,8 +13,6 @@
 
 namespace redeliver::tester {
 
-inline Moment now() { return std::chrono::steady_clock::now(); }
-
 /// A step that waits to be let through.
 struct Turn {
     ConnectionId connection{};
@@ -51,6 +49,7 @@ struct TrialState : TrialContext {
     /// The workers are in a state that could affect the next trial.
     bool has_marked_workers = false;
 
+    Moment now() const { return shared_time.now(); }
     bool is_start_up() const { return message_count == 0; }
     bool is_baseline() const { return !plan.fault && plan.clock == Clock::stands; }
     const model::DeliveryStyle& entry_style() const { return servers.style_of(servers.entry()); }

@@ -27,15 +27,21 @@ NotTestable beyond_reach(const Worker& worker) {
 void Worker::next_trial() {
     last_turn = 0;
     overshoot = {};
+    if (!account.is_paying()) account = {};
     in_hand.clear();
     touched.clear();
     cut_off.clear();
     is_retrying = is_disturbed = must_read_again = has_taken_probe = was_woken = is_armed = false;
 }
 
-WorkerPool::WorkerPool(Gate& gate, const Topology& topology, const ServerSet& servers,
-                       Options options)
-    : gate_(gate), topology_(topology), servers_(servers), options_(std::move(options)) {
+WorkerPool::WorkerPool(SharedTime& time, Gate& gate, const Topology& topology,
+                       const ServerSet& servers, Options options)
+    : time_(time),
+      gate_(gate),
+      topology_(topology),
+      servers_(servers),
+      options_(std::move(options)) {
+    if (!has_clock()) time_.run();
     for (const Service& service : topology_.services) {
         const std::size_t broker = servers_.index_of(service.broker);
         const model::DeliveryStyle& style = servers_.style_of(servers_.at(broker));
@@ -54,7 +60,8 @@ WorkerPool::WorkerPool(Gate& gate, const Topology& topology, const ServerSet& se
 
 void WorkerPool::start(Worker& worker) {
     static_cast<ProcessState&>(worker) = {};
-    static_cast<WorkerProcess&>(worker) = {.log = std::make_shared<WorkerLog>(worker.name)};
+    static_cast<WorkerProcess&>(worker) = {};
+    worker.log = std::make_shared<WorkerLog>(worker.name);
     worker.fence = make_fence();
     worker.client = gate_.add_client(worker.log);
     // A process that is killed would take its buffered output with it.
@@ -77,16 +84,18 @@ void WorkerPool::start(Worker& worker) {
     for (std::string& word : command.words)
         for (const auto& [placeholder, value] : placeholders)
             word = replaced(std::move(word), placeholder, value);
-    worker.clock = make_clock();
+    const Elapsed lead = time_.stands() ? worker.replica * timing::start_interval : Elapsed();
+    worker.clock = make_clock(lead);
     if (worker.clock) command.environment.merge(worker.clock->environment());
     worker.child = std::make_unique<Child>(command);
     worker.state = Worker::State::starting;
-    worker.started = worker.heard = std::chrono::steady_clock::now();
+    worker.started = worker.heard = time_.now() + lead;
 }
 
 void WorkerPool::stop(Worker& worker) {
     worker.state = Worker::State::ended;
-    if (!worker.child) return;
+    // A process that could not be started has left its clock.
+    if (!worker.child) return worker.clock.reset();
     find_other_servers(worker, false);
     const bool is_gone =
         worker.child->kill() && gate_.await_disconnect(worker.client, timing::disconnect);
@@ -161,7 +170,12 @@ void WorkerPool::find_other_servers(bool looks_at_sockets) {
 }
 
 void WorkerPool::find_other_servers(Worker& worker, bool looks_at_sockets) {
+    if (worker.clock && !looks_at_sockets && worker.clock->peer_count() == worker.peer_count)
+        return;
+    const std::size_t peer_count = worker.clock ? worker.clock->peer_count() : 0;
     std::set<Peer> peers = worker.clock ? worker.clock->peers() : std::set<Peer>();
+    // An address is counted before it is written.
+    if (peers.size() == peer_count) worker.peer_count = peer_count;
     std::optional<SocketUse> use;
     if (looks_at_sockets && (!worker.clock || worker.clock->has_go_process())) {
         const std::vector<pid_t> family = worker.child->processes();
@@ -195,14 +209,13 @@ std::unique_ptr<NetworkFence> WorkerPool::make_fence() const try {
                     error.what()));
 }
 
-std::unique_ptr<WorkerClock> WorkerPool::make_clock() const {
-    return has_clock() ? std::make_unique<WorkerClock>(ahead_) : nullptr;
+std::unique_ptr<WorkerClock> WorkerPool::make_clock(Elapsed lead) const {
+    return has_clock() ? std::make_unique<WorkerClock>(time_, lead) : nullptr;
 }
 
-void WorkerPool::set_ahead(std::chrono::milliseconds ahead) {
-    ahead_ = ahead;
-    for (const Worker& worker : workers_)
-        if (worker.clock) worker.clock->set_ahead(ahead);
+void WorkerPool::use_real_time(std::string why) {
+    options_.why_real_time = std::move(why);
+    time_.run();
 }
 
 void WorkerPool::read_output() {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "tester/decide/cpu_account.h"
 #include "tester/process/child.h"
 #include "tester/process/network_fence.h"
 #include "tester/process/worker_clock.h"
@@ -19,13 +20,27 @@
 
 namespace redeliver::tester {
 
-/// What belongs to one worker process besides its `ProcessState`. It starts empty with each one.
-struct WorkerProcess {
+/// A worker or the --publish command.
+struct Program {
     /// Null unless workers are isolated.
     std::unique_ptr<NetworkFence> fence = {};
     /// Null if workers keep the machine's clock.
     std::unique_ptr<WorkerClock> clock = {};
     std::unique_ptr<Child> child = {};
+
+    // What `TimeFlow` has seen at its last look, and when.
+    CpuAccount account = {};
+    Elapsed cpu_time{};
+    Moment looked_at = real_now();
+    bool is_awake = true;
+    /// It has had SIGSTOP, so its timers cannot fire.
+    bool is_stopped = false;
+    /// Since when it has slept although one of its waits has timed out.
+    std::optional<Moment> overdue_since = {};
+};
+
+/// What belongs to one worker process besides its `ProcessState`. It starts empty with each one.
+struct WorkerProcess : Program {
     std::shared_ptr<WorkerLog> log = {};
     /// The end of its output, until the line is complete.
     std::string partial_line = {};
@@ -33,6 +48,7 @@ struct WorkerProcess {
     ConnectionId last_connection{};
     /// Those that `find_other_servers` has dealt with.
     std::set<Peer> peers = {};
+    std::size_t peer_count = 0;
     std::set<std::string> sockets = {};
     /// How often it has sent each shape of request since its last step or the last jump.
     std::map<std::string, std::uint32_t> polls = {};
@@ -72,7 +88,8 @@ public:
         std::optional<std::vector<std::uint16_t>> allowed_ports = {};
     };
 
-    WorkerPool(Gate& gate, const Topology& topology, const ServerSet& servers, Options options);
+    WorkerPool(SharedTime& time, Gate& gate, const Topology& topology, const ServerSet& servers,
+               Options options);
 
     std::vector<Worker>& workers() { return workers_; }
 
@@ -86,7 +103,7 @@ public:
     bool has_clock() const { return options_.why_real_time.empty(); }
     const std::string& why_real_time() const { return options_.why_real_time; }
     /// Workers that start from now on keep the machine's clock.
-    void use_real_time(std::string why) { options_.why_real_time = std::move(why); }
+    void use_real_time(std::string why);
     /// Calls `use_real_time` unless every process that talks to a server follows the clock.
     void check_clock();
     /// The same after time was skipped, for waits that have begun since the start.
@@ -96,10 +113,7 @@ public:
     /// Null unless workers are isolated. Throws NotTestable if the system does not allow that.
     std::unique_ptr<NetworkFence> make_fence() const;
     /// A clock at the workers' time, for another program. Null in real time.
-    std::unique_ptr<WorkerClock> make_clock() const;
-    std::chrono::milliseconds ahead() const { return ahead_; }
-    /// It may go back only while no worker is running.
-    void set_ahead(std::chrono::milliseconds ahead);
+    std::unique_ptr<WorkerClock> make_clock(Elapsed lead = {}) const;
 
     /// Looks for servers that the workers use besides redeliver's. Only the preloaded library sees
     /// every connection. Without it, a connection must be open at a call with `looks_at_sockets`.
@@ -119,6 +133,7 @@ private:
     std::vector<pid_t> clients_of(const Worker& worker) const;
     void find_other_servers(Worker& worker, bool looks_at_sockets);
 
+    SharedTime& time_;
     Gate& gate_;
     const Topology& topology_;
     const ServerSet& servers_;
@@ -126,7 +141,6 @@ private:
     std::vector<Worker> workers_;
     /// For each service.
     std::map<std::string, std::uint32_t> last_names_;
-    std::chrono::milliseconds ahead_{0};
     std::set<std::string> other_servers_;
     bool has_checked_reach_ = false;
 };

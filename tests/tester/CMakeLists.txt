@@ -20,6 +20,7 @@ add_layer_tests(tester
         redis_protocol_test.cpp
         several_faults_test.cpp
         statements_test.cpp
+        time_test.cpp
         worker_log_test.cpp
         worker_state_test.cpp
         ../cli/program.cpp)

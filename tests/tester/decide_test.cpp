@@ -169,6 +169,27 @@ const std::vector<Row> rows = {
     {"lets a lone pause outlast the threshold",
      [](Scene& s) { s.paused().pending().known.longest_threshold = 30s; },
      "jump 31000 ms, overshooting"},
+    {"confirms a pause timer by timer",
+     [](Scene& s) {
+         s.paused().pending().skipped(10s).trial.plan.confirms = true;
+         s.trial.progress.jumps_in_pause = 1;
+     },
+     "jump 100 ms"},
+    {"confirms an outage timer by timer",
+     [](Scene& s) { s.outage(60s).skipped(30s).trial.plan.confirms = true; },
+     "jump 100 ms: the outage of Redis to end"},
+    {"confirms with short jumps where timers are hidden",
+     [](Scene& s) {
+         s.outage(60s).skipped(30s).trial.plan.confirms = true;
+         s.worker().has_hidden_timers = true;
+     },
+     "jump 250 ms: the outage of Redis to end"},
+    {"jumps further once the workers repeat themselves",
+     [](Scene& s) {
+         s.outage(60s).skipped(30s).trial.plan.confirms = true;
+         s.trial.progress.jumps = Progress::enough_timers;
+     },
+     "jump 1000 ms, overshooting: the outage of Redis to end"},
     {"resumes after that", [](Scene& s) { s.paused().pending().trial.progress.jumps_in_pause = 1; },
      "resume"},
     {"lets another worker take over in a pause",

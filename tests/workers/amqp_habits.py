@@ -57,6 +57,14 @@ def calls_itself(channel, method, order):
         right(channel, method, order)
 
 
+def computes(channel, method, order):
+    """Uses the processor for ARGUMENT seconds, and never waits."""
+    end = time.process_time() + float(ARGUMENT)
+    while time.process_time() < end:
+        pass
+    right(channel, method, order)
+
+
 def blocks(channel, method, order):
     charge(order)
     time.sleep(float(ARGUMENT))

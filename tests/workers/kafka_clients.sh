@@ -23,6 +23,9 @@ build_clients() {
         (cd java && mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=jars) &&
         (cd java && javac -classpath 'jars/*' Worker.java)
 }
+install_requirements() { python3 -m venv . && bin/pip install --requirement "$here/requirements.txt"; }
+install_once python "$(<"$here/requirements.txt")" install_requirements
+export WORKERS_PYTHON=$installed/bin/python3
 install_once kafka-clients "$(find "$here/kafka_clients" -type f -exec sha256sum {} + | sort)" build_clients
 
 export REDELIVER KAFKA_CLIENTS=$installed

@@ -90,6 +90,8 @@ numbered = by_id
 if keys:
     for each in keys:
         publish(each)
+    while "AWAITS_RESULTS" in os.environ and not redis("SISMEMBER", "paid", keys[-1]):
+        time.sleep(0.1)
     sys.exit()
 while True:
     with contextlib.suppress(Lost):

@@ -38,8 +38,8 @@ class Libraries(unittest.TestCase):
     def install_python(self, name, requirements="requirements.txt"):
         self.install(name, "python3 -m venv venv", f"venv/bin/pip install --requirement {requirements}")
 
-    def check(self, form, findings, *options, maybe=frozenset(), **variables):
-        """Runs test.sh to its end, and expects exactly these findings, apart from those in `maybe`."""
+    def check(self, form, findings, *options, **variables):
+        """Runs test.sh to its end, and expects exactly these findings."""
         began = time.monotonic()
         done = subprocess.run(
             ["./test.sh", form, "--json", *options],
@@ -57,7 +57,7 @@ class Libraries(unittest.TestCase):
             file=sys.stderr,
         )
         confirmed = {each["what"] for each in report["findings"] if each["confirmed"]}
-        self.assertEqual(confirmed - maybe, findings, done.stdout)
+        self.assertEqual(confirmed, findings, done.stdout)
         return report
 
     def check_both_forms(self):
@@ -108,8 +108,7 @@ class Libraries(unittest.TestCase):
 
     def test_faststream_0_6_3_never_claims(self):
         self.install_python("faststream", "requirements-old.txt")
-        # It also goes deaf if an outage hits its first read, which depends on the speed of the machine.
-        self.check("right", {"STUCK"}, maybe={"DEAF"})
+        self.check("right", {"STUCK"})
 
     def test_huey(self):
         self.install_python("huey")

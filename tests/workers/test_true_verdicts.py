@@ -138,6 +138,11 @@ class HeartbeatsAtLength(WithOneWorker):
         texts = ["STUCK", "misses its heartbeats", "two heartbeat timeouts of 1 s"]
         self.gives(1, texts, *QUICK, *on_rabbitmq("blocks", "4"), SETTINGS="?heartbeat=1")
 
+    def test_cpu_time_counts_against_the_timeout(self):
+        texts = ["STUCK", "misses its heartbeats", "two heartbeat timeouts of 1 s"]
+        self.gives(1, texts, *QUICK, *on_rabbitmq("computes", "3"), SETTINGS="?heartbeat=1")
+        self.gives(0, ["passed"], *QUICK, *on_rabbitmq("computes", "0.3"), SETTINGS="?heartbeat=1")
+
 
 class NoFalseDeafness(WithOneWorker):
     def test_bytes_that_are_still_in_the_kernel(self):
@@ -156,6 +161,10 @@ class NoFalseDeafness(WithOneWorker):
         case["breach"] = {"what": "DEAF", "message": 0}
         (self.folder / "case.json").write_text(json.dumps(case))
         self.expect(1, "DEAF", "--case", "case.json", "--effects-in", "paid", *queue_worker("beats_on"))
+
+    def test_publisher_that_waits_for_the_result(self):
+        options = ("--effects-in", "paid", "--only", "published-twice")
+        self.gives(0, ["passed"], *options, *queue_worker("by_id"), AWAITS_RESULTS="1")
 
     def test_worker_that_is_deaf(self):
         self.assertNotIn(REAL_TIME, self.waits("never", 1, ["DEAF"]))

@@ -11,7 +11,7 @@ import {checkWorker, checkWorkerAsync, programPath, WorkerTestError} from "redel
 
 const slow = {skip: Boolean(process.env.SHORT)};
 const worker = path.resolve("node_modules/redeliver/examples/quickstart/worker.mjs");
-const quick = ["--only", "published-twice", "--messages", "1", "--workers", "1"];
+const quick = ["--only", "killed-after", "--messages", "1", "--workers", "1"];
 const correct = [...quick, "--", "node", worker];
 const faulty = [...quick, "--first", "--", "node", worker, "wrong"];
 const endless = ["--random", "10000", "--jobs", "1", "--", "node", worker];
@@ -100,7 +100,7 @@ for (const name of Object.keys(runners)) {
     test(`${name}: a faulty worker fails with the finding and its page`, options, () => {
         const {status, output} = runUnder(name, faulty);
         assert.equal(status, 1, output);
-        assert.match(output, /TWICE +o-\d+: it is published a second time/);
+        assert.match(output, /TWICE +o-\d+: its worker is killed after INCR/);
         assert.match(fs.readFileSync(output.match(/page +(\/.*html)/)[1], "utf8"), /<html/);
     });
 

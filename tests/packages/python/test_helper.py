@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from redeliver import WorkerTestError, check_worker, program_path
 
-QUICK = ["--only", "published-twice", "--messages", "1", "--workers", "1"]
+QUICK = ["--only", "killed-after", "--messages", "1", "--workers", "1"]
 
 
 def python(*args):
@@ -67,7 +67,7 @@ def test_a_faulty_worker_fails_pytest_with_the_finding_and_its_page(worker):
     write_test([*QUICK, "--first", "--", *worker, "wrong"])
     run = python("-m", "pytest", "test_it.py")
     assert run.returncode == 1
-    assert re.search(r"TWICE +o-1: it is published a second time", run.stdout), run.stdout
+    assert re.search(r"TWICE +o-1: its worker is killed after INCR", run.stdout), run.stdout
     assert "<html" in Path(re.search(r"page +(/.*)", run.stdout)[1]).read_text()
 
 

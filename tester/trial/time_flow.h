@@ -1,0 +1,58 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "tester/trial/publisher.h"
+
+namespace redeliver::tester {
+
+/// Lets the workers' time pass between steps and jumps.
+///
+/// Time stands still while a thread runs or a request is in flight, and then moves to the next
+/// timer and no further. If a sleeping worker may be waiting for something that redeliver does not
+/// see, it moves no faster than the machine's clock.
+class TimeFlow {
+public:
+    TimeFlow(TrialState& trial, Publisher& publisher) : trial_(trial), publisher_(publisher) {}
+
+    /// Call it after each poll, and after anything else that may wake a worker.
+    void forget_look() { state_.reset(); }
+    /// Whether the next step or decision may come. It always may while time runs by itself.
+    bool is_at_rest();
+    /// Sets `is_awake` of each worker, unless that has been done since the last poll.
+    void look();
+    /// Lets up to `wanted` pass, or sets how long the next poll waits until some can.
+    void pass(std::optional<Milliseconds> wanted);
+    /// The same while the --effects command runs, which it has done since `began`.
+    void pass_while_counting(Moment began);
+    /// The time until the next timer of a worker, and of a server if `counts_servers`.
+    Milliseconds next_timer(bool counts_servers);
+
+private:
+    enum class State : std::uint8_t {
+        busy,
+        /// A worker sleeps, and the time that its work has taken has yet to pass.
+        behind,
+        at_rest
+    };
+
+    void look_at(Program& program, ClientId client, bool is_ready);
+    bool has_reply_due(const Worker& worker);
+    bool is_real_server_working();
+    bool may_skip();
+    void move(Milliseconds wanted, bool keeps_pace);
+
+    TrialState& trial_;
+    Publisher& publisher_;
+    std::optional<State> state_;
+    /// The most that may pass for the workers that are awake, and the least for those that sleep.
+    std::optional<Milliseconds> most_;
+    Milliseconds least_{0};
+    // On the machine's clock.
+    std::optional<Moment> busy_since_;
+    std::optional<Moment> server_working_since_;
+    std::optional<Moment> waiting_since_;
+};
+
+}  // namespace redeliver::tester
