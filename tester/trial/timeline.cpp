@@ -6,9 +6,16 @@
 
 namespace redeliver::tester {
 
+/// Much happens while the clock stands still, and a page orders events and output by their times.
+std::chrono::microseconds Timeline::next_moment() const {
+    const std::vector<Event>& events = trial_.record.events;
+    if (events.empty()) return trial_.time();
+    return std::max(trial_.time(), events.back().at + std::chrono::microseconds{1});
+}
+
 Event& Timeline::log(Event::Kind kind, const std::string& who, std::uint32_t message,
                      std::string what) {
-    const auto at = trial_.time();
+    const auto at = next_moment();
     // Time is skipped in many small jumps, which become one event.
     if (kind != Event::Kind::time_passed) page_.flush_output(trial_.record, at);
     Event& event = trial_.record.events.emplace_back(Event{.kind = kind,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -27,10 +28,12 @@ public:
     void log_tables();
 
     void skip_output() { page_.skip_output(trial_.record); }
-    void read_output() { page_.read_output(trial_.record, trial_.time()); }
-    void flush_output() { page_.flush_output(trial_.record, trial_.time()); }
+    void read_output() { page_.read_output(trial_.record, next_moment()); }
+    void flush_output() { page_.flush_output(trial_.record, next_moment()); }
 
 private:
+    std::chrono::microseconds next_moment() const;
+
     TrialState& trial_;
     PageRecorder page_;
     std::size_t item_count_ = 0;
