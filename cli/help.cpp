@@ -337,10 +337,12 @@ Examples:
 Kinds of fault: killed-before and killed-after (SIGKILL), request-lost and answer-lost (the
 connection breaks), paused, terminated (SIGTERM), renamed (killed, and restarted under another
 {name}), failed (HTTP 503), outage (a server is down for 3 s and for a minute; or name short-outage
-or long-outage) and published-twice. These run only if --with or --only names them: slow (a late
-HTTP response), forgotten (a failover loses the step), memory-full and empty-restart. Kafka
-consumers also get killed-late (after an auto-commit), expelled, joined and slow by default. RabbitMQ
-adds timed-out, cancelled and broker-restarts, and SQS failed-in-part, ignored and delivered-twice.
+or long-outage), published-twice, rolling-deployment and break-during-recovery. These run only if
+--with or --only names them: slow (a late HTTP response), call-never-answered, forgotten (a failover
+loses the step), memory-full and empty-restart. Kafka adds killed-late (after an auto-commit),
+expelled, joined, slow and leader-moves, and with --with no-committed-offset and offset-out-of-range.
+RabbitMQ adds timed-out, cancelled, broker-restarts and blocked, and SQS failed-in-part, ignored,
+delivered-twice and blocked. silent-connection needs --with, except on Kafka and RabbitMQ.
 
 The clocks of Python, Node, Ruby, JVM and Go workers skip ahead together with the broker's, so you
 can test with your production timeouts.

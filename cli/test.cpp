@@ -37,6 +37,7 @@ public:
     }
 
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
+        setup_ = so_far.setup;
         if (options_.is_json) return;
         if (!so_far.setup.is_redis()) print("broker", so_far.broker);
         print(reports::baseline_line(first, so_far.summary, streams_.look));
@@ -55,7 +56,7 @@ public:
     void on_confirmed(const tester::Finding& finding, double seconds) override {
         if (options_.is_json || std::exchange(has_first_, true)) return;
         const std::uint32_t message = finding.breach.message;
-        const std::string key = message == 0 ? "" : shown_key(options_.setup, message) + " ";
+        const std::string key = message == 0 ? "" : shown_key(setup_, message) + " ";
         print("first",
               fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
                           key, std::ceil(seconds), reports::sentence(finding)));
@@ -81,6 +82,8 @@ private:
     const TestOptions& options_;
     Streams& streams_;
     TestProgress progress_;
+    /// With what the run has found out itself.
+    tester::Setup setup_;
     bool has_first_ = false;
 };
 
@@ -195,7 +198,7 @@ private:
         if (std::filesystem::exists(*options_.accepted) || campaign.tried.empty()) return;
         const tester::KnownBreaches all = accepting_everything(campaign);
         write_file(std::filesystem::absolute(*options_.accepted),
-                   all.text(options_.old_file.empty()));
+                   all.text(options_.fault_generation));
         words_.notes.push_back(fmt::format("wrote {} to {}: the next run accepts these violations",
                                            reports::counted(all.size(), "line"),
                                            *options_.accepted));

@@ -134,6 +134,8 @@ struct Place {
     std::uint32_t database = 0;
     std::optional<std::chrono::milliseconds> expires_in = {};
     std::vector<Item> items = {};
+    /// A library keeps its own state here, so it shows no effect unless the user says so.
+    bool is_internal = false;
 };
 
 /// A table for each place, and one table for all places that hold a single value.

@@ -82,6 +82,9 @@ struct TimeLimits {
 /// Kafka's usual poll interval of 5 minutes, and a retry after 10.
 inline constexpr std::chrono::seconds horizon_with_heartbeats = std::chrono::minutes{15};
 
+/// Linux gives up a connection whose bytes are not acknowledged for this long (`tcp_retries2`).
+inline constexpr std::chrono::seconds tcp_retransmission_timeout{925};
+
 /// The side of a server where workers can wait for messages.
 class Inbox {
 public:
@@ -100,7 +103,8 @@ public:
     /// All streams, topics or queues in which the workers wait for messages.
     virtual std::vector<std::string> inputs() const = 0;
     /// Returns the item that holds the message. With bodies, the first field is `@key`.
-    virtual Item publish(const MessageFields& fields) = 0;
+    /// `input` is one of `inputs`, or empty for the usual place.
+    virtual Item publish(const MessageFields& fields, const std::string& input) = 0;
     /// From the next `reset` on, it gives no message an id below this number. Workers may
     /// deduplicate by id, and their database remembers earlier runs.
     virtual void start_ids_at(std::uint64_t /*number*/) {}
@@ -127,6 +131,10 @@ public:
     /// gets its first message.
     virtual bool is_cached_by_clients() const { return false; }
 
+    /// Whether it needs a second port for each worker, so that clients can be sent to another node.
+    virtual bool has_second_node() const { return false; }
+    virtual void set_second_port(std::uint16_t /*port*/, std::uint16_t /*second*/) {}
+
     // A connection has one request at a time: `request`, then `execute`, then `reply`. All of these
     // may throw ProtocolViolation.
 
@@ -145,6 +153,9 @@ public:
     /// What the server sends without a request: handshakes and notifications. It is never held.
     virtual Response unasked(ConnectionId /*connection*/) { return {}; }
     virtual void close(ConnectionId connection) = 0;
+    /// Like `close`, but the server is not told. It hears nothing more, not even what was fed and
+    /// not yet executed, and keeps what the connection holds until its own timeout.
+    virtual void abandon(ConnectionId connection) { close(connection); }
     /// The process that had this port has ended, and its connections are closed.
     virtual void client_gone(std::uint16_t /*port*/) {}
 
@@ -161,6 +172,8 @@ public:
 
     // Faults. model/worker_fault.h describes the table that names them.
 
+    /// False for a row of its table that means nothing to these workers.
+    virtual bool has_use_for(std::string_view /*fault*/) const { return true; }
     /// Starts a fault, just before the connection's request is executed.
     virtual void inject(std::string_view /*fault*/, ConnectionId /*connection*/) {}
     /// Ends a fault that lasts.

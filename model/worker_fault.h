@@ -11,7 +11,8 @@ namespace redeliver::model {
 
 class Server;
 
-/// What a fault can do to the worker and the request at which it fires.
+/// What a fault can do to the worker and the request at which it fires. One that fires while the
+/// workers are idle has neither, and may use only the members that need neither.
 class FaultControls {
 public:
     virtual ~FaultControls() = default;
@@ -30,6 +31,8 @@ public:
     /// The worker will see an error. It may back off, so the trial checks that it reads again.
     virtual void disturb() = 0;
     virtual void disturb_all() = 0;
+    /// As in an outage, workers may exit and leave the rest to their supervisor.
+    virtual void allow_exits() = 0;
 
     /// SIGKILL. Another process takes the worker's place.
     virtual void kill() = 0;
@@ -53,6 +56,20 @@ public:
     virtual void hold_request_and_kill() = 0;
     /// Sends the reply only when others may have claimed the message, and then heals the server.
     virtual void hold_reply() = 0;
+    /// Drops all bytes of the worker's connections to the server, and closes none. While the
+    /// workers are idle, it does that to all of them.
+    virtual void silence() = 0;
+    /// The request is never executed or answered, and its connection stays open.
+    virtual void ignore() = 0;
+    /// The next trial gets new processes, because these may notice the fault only later.
+    virtual void replace_workers_afterwards() = 0;
+
+    // While the workers are idle.
+
+    /// Resets their connections to the server, and again at each kind of request that follows.
+    virtual void break_recovery() = 0;
+    /// Replaces one worker after the other, and publishes some messages after each SIGTERM.
+    virtual void roll_out() = 0;
 };
 
 struct WorkerFault {
@@ -65,6 +82,8 @@ struct WorkerFault {
         consumer_step,
         /// The same, except for fetches and commits.
         consumer_work,
+        /// A request to a server that carries no messages, such as a service or a database.
+        call,
         /// It is planned only for moments that are no request.
         none
     };
@@ -81,6 +100,8 @@ struct WorkerFault {
     void (*before)(FaultControls&) = nullptr;
     /// What it does in place of sending the reply. Null just sends it.
     void (*after)(FaultControls&) = nullptr;
+    /// If set, it is also tried before the first message is published.
+    void (*when_idle)(FaultControls&) = nullptr;
     Site site = Site::own_request;
     IfExecuted if_executed = IfExecuted::too_late;
     Needs needs = Needs::nothing;
@@ -90,7 +111,41 @@ struct WorkerFault {
     bool needs_clock = false;
     /// A correct, ordinarily configured worker survives it, so it needs no --with.
     bool is_default = true;
+    /// Files keep the kinds that there were when they were written. Commit 41af4f6 had generation
+    /// 1, and afdbe1a generation 2. No older file could name the broker of a fault of Kafka,
+    /// RabbitMQ or SQS, so those of afdbe1a count as 1.
+    int generation = 1;
 };
+
+inline constexpr int newest_fault_generation = 3;
+
+/// For any broker. Its clients survive that only if they have heartbeats or timeouts by default.
+constexpr WorkerFault silent_connection(bool is_default) {
+    return {.name = "silent connection",
+            .sentence = "the connections to the broker go silent {}",
+            .before = [](FaultControls& controls) { controls.silence(); },
+            .when_idle = [](FaultControls& controls) { controls.silence(); },
+            .site = WorkerFault::Site::any_step,
+            .if_executed = WorkerFault::IfExecuted::fires,
+            .needs = WorkerFault::Needs::messages,
+            .needs_clock = true,
+            .is_default = is_default,
+            .generation = 3};
+}
+
+/// For a broker whose clients need several requests before they get messages.
+inline constexpr WorkerFault break_during_recovery = {
+    .name = "break during recovery",
+    .sentence = "the connections to the broker break {}, and again at each request of the recovery",
+    .when_idle =
+        [](FaultControls& controls) {
+            controls.allow_exits();
+            controls.break_recovery();
+        },
+    .site = WorkerFault::Site::none,
+    .needs = WorkerFault::Needs::consumers,
+    .needs_clock = true,
+    .generation = 3};
 
 /// For `WorkerFault::before`: the server gets the request wrong, and its worker may notice.
 inline void inject_and_disturb(FaultControls& controls) {

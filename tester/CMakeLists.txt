@@ -44,6 +44,7 @@ add_folder_library(tester
         process/server_socket.cpp
         process/shared_time.cpp
         process/shell_command.cpp
+        process/tcp_timeouts.cpp
         process/thread_watch.cpp
         process/worker_clock.cpp
         process/worker_log.cpp
@@ -75,8 +76,11 @@ add_folder_library(tester
         trial/page_recorder.cpp
         trial/publish_command.cpp
         trial/publisher.cpp
+        trial/recovery_breaks.cpp
         trial/requests.cpp
+        trial/rollout.cpp
         trial/server_set.cpp
+        trial/silent_sockets.cpp
         trial/steps.cpp
         trial/supervisor.cpp
         trial/time_flow.cpp

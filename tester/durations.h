@@ -139,6 +139,8 @@ inline constexpr Milliseconds lock_suspicion = 50ms;
 inline constexpr Milliseconds lock_check = 250ms;
 /// A worker gets SIGCONT when the reply to its request is there, or after this long.
 inline constexpr Milliseconds resume_reply = 200ms;
+/// A worker gets this long to recover once TCP has given up its silent connection.
+inline constexpr Milliseconds after_tcp_timeout = 1min;
 /// Outlasts the 5 s after which Kafka's clients commit by default.
 inline constexpr Milliseconds auto_commit = 7s;
 /// While a request is held, the others get this long in real time before the first jump.
@@ -211,6 +213,8 @@ inline constexpr Milliseconds commit_by_timer = 700ms;
 inline constexpr Milliseconds rebalance = 20s;
 /// A poison message may keep the messages behind it waiting for this long.
 inline constexpr Milliseconds longest_hold_up = 1min;
+/// Between two events that happen while the clock stands still.
+inline constexpr std::chrono::microseconds event_gap = 1us;
 
 }  // namespace timing
 }  // namespace redeliver::tester

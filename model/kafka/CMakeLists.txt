@@ -55,6 +55,7 @@ add_folder_library(kafka_wire
         wire/offset_requests.cpp
         wire/protocol.cpp
         wire/protocol_steps.cpp
+        wire/refusals.cpp
         wire/request.cpp
         wire/schema_tables.cpp
         wire/topic_requests.cpp

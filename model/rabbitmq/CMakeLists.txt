@@ -26,4 +26,5 @@ add_folder_library(rabbitmq_wire
         wire/server.cpp
         wire/server_messages.cpp
         wire/server_topology.cpp
+        wire/work_queues.cpp
     USES rabbitmq_core parts nlohmann_json::nlohmann_json pcre2::pcre2)

@@ -68,7 +68,7 @@ std::string_view advice_on_loss(const Window& window) {
         return "Commit an offset only when that record and all records before it are done, and "
                "everything produced for them is acknowledged. Turn auto-commit off, or store "
                "offsets only after the work.";
-    if (window.has({Fault::terminated}))
+    if (window.has({Fault::terminated, Fault{"rolling deployment"}}))
         return "On SIGTERM, stop fetching and finish the messages in progress. Leave the others "
                "unacknowledged, and do not delete a consumer that still has pending messages.";
     if (window.step.is_fetch)
@@ -111,6 +111,9 @@ std::string_view advice_on_deafness(const Window& window) {
     if (window.faults.empty())
         return "Catch errors for each message inside the consumer loop. Move a message that "
                "always fails to a dead-letter queue.";
+    if (window.has({Fault{"break during recovery"}}))
+        return "Retry the whole recovery after an error at any of its requests, and not only the "
+               "connection. If a library does the recovery, try its latest version.";
     if (window.has({Fault{"timed out"}, Fault{"cancelled"}}))
         return "The connection stays open when the broker closes a channel or cancels a consumer. "
                "Watch for both, and consume again or exit.";
@@ -146,7 +149,20 @@ std::string_view advice_for(const tester::Finding& finding) {
         return "Retry after an error that can pass, and set aside only records that can never "
                "succeed. If another program reads that topic, start it in the same command, or use "
                "--accept.";
+    if (promise == Promise::none_lost && resets_offset(finding.plan))
+        return "Set auto.offset.reset to earliest, and make the effect idempotent. Alert on a lag "
+               "that comes near the topic's retention.";
+    const bool hangs = promise == Promise::none_deaf || promise == Promise::none_stuck;
+    if (hangs && window.has({Fault{"call never answered"}}))
+        return "Give every call a timeout, and treat a timeout like any other error.";
+    if (hangs && window.has({Fault{"silent connection"}}))
+        return "Turn on heartbeats, a read timeout or TCP keepalive in the client, and reconnect "
+               "when they fail. If they are on, try the library's latest version.";
     switch (promise) {
+    case Promise::none_late:
+        return "A message that nobody settles waits for the broker's timeout. Give back what you "
+               "will not process, also on SIGTERM, and keep that timeout and your retry delays "
+               "below the limit.";
     case Promise::none_twice: return advice_on_duplicate(window);
     case Promise::none_lost: return advice_on_loss(window);
     case Promise::none_stuck: return advice_on_stuck_message(window);

@@ -35,13 +35,14 @@ std::string fault_table(const std::vector<tester::Tried>& trials,
                         const Look& look) {
     constexpr std::size_t margin = 11;
     constexpr std::size_t gap = 3;
-    constexpr std::size_t fault_width = 15;
+    std::size_t fault_width = 15;
     std::set<tester::Fault> faults;
     std::vector<std::string> names;
     std::map<std::pair<std::string, tester::Fault>, Outcomes> cells;
     for (const tester::Tried& tried : trials) {
         const std::string name = column_of(tried);
         faults.insert(tried.fault.fault);
+        fault_width = std::max(fault_width, tried.fault.fault.name.size());
         if (std::ranges::count(names, name) == 0) names.push_back(name);
         cells[{name, tried.fault.fault}].insert(tried.outcome);
     }
@@ -62,7 +63,10 @@ std::string fault_table(const std::vector<tester::Tried>& trials,
             for (std::size_t row = 0; row < rows.size(); ++row) rows[row].push_back(column[row]);
         }
         Columns table(std::move(columns));
-        for (std::vector<Cell>& row : rows) table.add(std::move(row));
+        for (std::vector<Cell>& row : rows)
+            if (std::any_of(row.begin() + 1, row.end(),
+                            [](const Cell& cell) { return !cell.text.empty(); }))
+                table.add(std::move(row));
         text += table.render(look);
     }
     return text;

@@ -11,6 +11,7 @@
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/topology/setup.h"
 
 namespace redeliver::reports {
 namespace {
@@ -135,7 +136,7 @@ std::string moment_of(const tester::PlannedFault& planned) {
                              : at.occurrence > 1
                                  ? fmt::format("the {} {}", ordinal(at.occurrence), at.name())
                                  : at.name();
-    return is_new_kind(planned.fault) ? "at " + step : step;
+    return fires_outside_requests(planned.fault) ? "at " + step : step;
 }
 
 /// The server that an outage is about, or nothing for the broker.
@@ -157,7 +158,45 @@ std::string_view pattern_of(const tester::PlannedFault& planned, const tester::F
         if (event.fault == planned.fault &&
             (finding.plan.then.empty() || event.what.ends_with(planned.at.command)))
             return event.sentence;
-    return usual_sentence(planned.fault);
+    return first_row(planned.fault).sentence;
+}
+
+/// `, up to queue.declare`: how far a worker that has failed got in its recovery.
+std::string last_break_of(const Record& record) {
+    const std::string worker = !record.deaf.empty() ? record.deaf.front().name : "";
+    const auto last = record.last_breaks.find(worker);
+    return last == record.last_breaks.end() ? "" : ", up to " + last->second;
+}
+
+/// The faults of a finding.
+std::string cause_of(const tester::Finding& finding) {
+    std::string text;
+    for (const tester::PlannedFault& planned : faults_of(finding.plan)) {
+        std::string happens(pattern_of(planned, finding));
+        const std::string server = server_of(planned.at, finding.record);
+        const bool is_cached = finding.record.cached_servers.contains(server);
+        happens = tester::replaced(
+            happens, "{}",
+            is_cached ? "when new workers get their first message" : moment_of(planned));
+        if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
+            happens.replace(0, any.size(),
+                            server.empty()     ? "the broker"
+                            : server == "HTTP" ? "the HTTP stub"
+                            : is_cached        ? "the " + server
+                                               : server);
+        }
+        if (planned.fault == tester::Fault::paused && finding.record.paused_for.count() > 0)
+            happens = tester::replaced(
+                happens, " while others",
+                fmt::format(" for {} while others", tester::time_text(finding.record.paused_for)));
+        if (planned.fault.name == "break during recovery") happens += last_break_of(finding.record);
+        text += (text.empty() ? "" : "; then ") + happens;
+    }
+    if (text.empty())
+        text = finding.breach.promise == Promise::none_deaf && finding.record.poison > 0
+                   ? "the poison message arrives"
+                   : "without any fault";
+    return text;
 }
 
 /// What happens to the message or the worker.
@@ -183,6 +222,15 @@ std::string consequence_of(const tester::Finding& finding) {
     if (promise == Promise::none_stuck && record.outlasts_heartbeats)
         return "the work on it blocks the connection, so its worker misses its heartbeats and is "
                "disconnected at every attempt";
+    if (promise == Promise::none_late)
+        return fmt::format("it takes effect after {}, and --within allows {}",
+                           tester::time_text(finding.delay()),
+                           tester::time_text(record.within.value()));
+    if (resets_offset(finding.plan) &&
+        (promise == Promise::none_lost || promise == Promise::none_twice))
+        return promise == Promise::none_lost
+                   ? "the next owner of the partition starts at its end, and skips it"
+                   : "the next owner of the partition reads it again";
     if (record.has_new_group && (promise == Promise::none_lost || promise == Promise::none_twice))
         return fmt::format("a worker starts in another consumer group, which {}",
                            promise == Promise::none_lost ? "skips it" : "processes it again");
@@ -240,6 +288,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look) {
     std::string text = trial_tables(result, words, look);
+    if (result.slowest) text += labelled("delay", delay_text(*result.slowest), look);
     std::string_view label = "not tested";
     for (const tester::Gap& gap : words.gaps)
         if (gap.kind != tester::Gap::Kind::option && gap.kind != tester::Gap::Kind::inputs)
@@ -308,30 +357,15 @@ std::string output_lines(const tester::WorkerLog& log) {
 }
 
 std::string sentence(const tester::Finding& finding) {
-    std::string text;
-    for (const tester::PlannedFault& planned : faults_of(finding.plan)) {
-        std::string happens(pattern_of(planned, finding));
-        const std::string server = server_of(planned.at, finding.record);
-        const bool is_cached = finding.record.cached_servers.contains(server);
-        happens.replace(
-            happens.find("{}"), 2,
-            is_cached ? "when new workers get their first message" : moment_of(planned));
-        if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
-            happens.replace(0, any.size(),
-                            server.empty()     ? "the broker"
-                            : server == "HTTP" ? "the HTTP stub"
-                            : is_cached        ? "the " + server
-                                               : server);
-        }
-        text += (text.empty() ? "" : "; then ") + happens;
-    }
-    if (text.empty())
-        text = finding.breach.promise == Promise::none_deaf && finding.record.poison > 0
-                   ? "the poison message arrives"
-                   : "without any fault";
     const std::string& service = finding.breach.service;
-    return fmt::format("{}; {}{}", text, service.empty() ? "" : fmt::format("in {}, ", service),
+    return fmt::format("{}; {}{}", cause_of(finding),
+                       service.empty() ? "" : fmt::format("in {}, ", service),
                        consequence_of(finding));
+}
+
+std::string delay_text(const tester::Finding& slowest) {
+    if (slowest.delay() < std::chrono::seconds{1}) return "under 1 s in every trial";
+    return fmt::format("up to {}, when {}", tester::time_text(slowest.delay()), cause_of(slowest));
 }
 
 std::string file_name(const tester::Finding& finding, const std::string& key) {

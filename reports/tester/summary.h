@@ -50,6 +50,9 @@ std::string output_lines(const tester::WorkerLog& log);
 /// The faults of a finding, and what follows from them.
 std::string sentence(const tester::Finding& finding);
 
+/// `up to 30 minutes, when its worker gets SIGTERM at ReceiveMessage orders`
+std::string delay_text(const tester::Finding& slowest);
+
 /// The name of a finding's files: `twice-o-2`, `twice-o-2-by-2` for two faults, or
 /// `twice-o-2-at-start`.
 std::string file_name(const tester::Finding& finding, const std::string& key);

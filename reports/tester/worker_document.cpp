@@ -100,6 +100,10 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                  {"not_tested", json_list(words.gaps, json_of_any)},
                  {"notes", words.notes},
                  {"seconds", words.seconds}};
+    if (const auto& slowest = result.slowest)
+        json.add("longest_delay",
+                 {{"seconds", std::chrono::duration<double>(slowest->delay()).count()},
+                  {"faults", json_of(faults_of(slowest->plan))}});
     if (!words.stopped.empty()) json.add("stopped", words.stopped);
     if (result.starts.planned > 0)
         json.add("starts", {{"planned", result.starts.planned},

@@ -232,6 +232,7 @@ std::string worker_index(const WorkerRun& run) {
                          .command = run.command};
     if (!run.words.effects_from.empty())
         headline.facts.emplace_back("effects in", run.words.effects_from);
+    if (run.result.slowest) headline.facts.emplace_back("delay", delay_text(*run.result.slowest));
     return overview_page("redeliver test", headline_html(headline, parts) + html);
 }
 

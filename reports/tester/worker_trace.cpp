@@ -64,9 +64,11 @@ std::string step_of_fault(const Event& event) {
 std::string fault_sentence(const Event& event, const std::string& key) {
     const std::string step = step_of_fault(event);
     const bool is_request = tester::is_request({.command = step});
-    std::string moment = is_request ? step : "";
+    std::string moment = is_request                          ? step
+                         : first_row(*event.fault).when_idle ? "while the workers are idle"
+                                                             : "";
     if (is_request && !key.empty()) moment += fmt::format(" for {}", key);
-    if (is_request && is_new_kind(*event.fault)) moment = fmt::format("at {}", moment);
+    if (is_request && fires_outside_requests(*event.fault)) moment = fmt::format("at {}", moment);
     std::string text = fmt::format(fmt::runtime(event.sentence), moment);
     for (const auto& [pronoun, name] :
          {std::pair<std::string_view, std::string_view>("its worker", event.who),
@@ -107,6 +109,7 @@ std::string_view sentence_of(Promise promise) {
     case Promise::all_at_work: return "No worker exits.";
     case Promise::none_overtaken: return "Messages that belong together take effect in order.";
     case Promise::none_deaf: return "Every worker goes on taking messages.";
+    case Promise::none_late: return "Every message takes effect in time.";
     }
     return "";
 }
@@ -120,6 +123,7 @@ std::string_view evidence_of(Promise promise) {
     case Promise::all_at_work: return "A worker exits";
     case Promise::none_overtaken: return "takes effect after a later one";
     case Promise::none_deaf: return "A worker is alive and takes no messages";
+    case Promise::none_late: return "takes effect too late";
     }
     return "";
 }
@@ -133,6 +137,7 @@ std::string_view name_of(Promise promise) {
     case Promise::all_at_work: return "no_worker_ends";
     case Promise::none_overtaken: return "none_is_overtaken";
     case Promise::none_deaf: return "no_worker_goes_deaf";
+    case Promise::none_late: return "none_is_late";
     }
     return "";
 }
@@ -145,8 +150,9 @@ const Event* last_about(const Record& record, const Breach& breach) {
             breach.promise == Promise::none_deaf ? Event::Kind::deaf : Event::Kind::ended;
         const bool is_about =
             breach.message == 0 ? event.kind == about_worker : event.message == breach.message;
-        const bool is_about_effects =
-            breach.promise == Promise::none_twice || breach.promise == Promise::none_overtaken;
+        const bool is_about_effects = breach.promise == Promise::none_twice ||
+                                      breach.promise == Promise::none_overtaken ||
+                                      breach.promise == Promise::none_late;
         const bool counts = !is_about_effects || event.kind == Event::Kind::took_effect;
         if (is_about && counts) last = &event;
     }

@@ -45,6 +45,7 @@ private:
     void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
                      const Record& record);
     void add_example(const TrialPlan& trial, const Breach& breach, const Record& record);
+    void note_delays(const TrialPlan& trial, const Record& record);
     bool has_enough() const;
     bool has_time();
 
@@ -216,6 +217,8 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
     const Outcome outcome = tried.back().outcome;
     // Its only fault never fired, so it was a trial without faults.
     if (outcome == Outcome::not_reached && trial.then.empty()) check_without_faults({}, record);
+    if (outcome != Outcome::not_reached && outcome != Outcome::undecided)
+        note_delays(trial, record);
     const bool can_go_on = outcome == Outcome::as_promised || outcome == Outcome::known;
     const std::size_t faults = trial.then.size() + 1;
     const std::size_t most = plan_.random > 0 ? most_faults : plan_.has_pairs ? 2 : 1;
@@ -263,6 +266,15 @@ void Campaign::add_example(const TrialPlan& trial, const Breach& breach, const R
     if (result_.examples.size() == most_examples || std::ranges::any_of(result_.examples, is_same))
         return;
     result_.examples.push_back({.breach = breach, .plan = trial, .record = record});
+}
+
+void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
+    std::optional<Finding>& slowest = result_.slowest;
+    for (const auto& [message, delay] : record.delays)
+        // Of trials that differ by less than reports show, the first has the simplest fault.
+        if (!slowest ||
+            (delay > slowest->delay() && time_text(delay) != time_text(slowest->delay())))
+            slowest = {.breach = {Promise::none_late, message}, .plan = trial, .record = record};
 }
 
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {

@@ -56,6 +56,7 @@ struct Finding {
     /// Other messages that the same fault harmed in the same way.
     std::vector<std::uint32_t> others = {};
 
+    std::chrono::milliseconds delay() const { return record.delays.at(breach.message); }
     bool is_confirmed() const { return hits > 0; }
     bool is_race() const { return hits > 0 && hits < tries; }
 };
@@ -78,6 +79,10 @@ struct CampaignPlan {
     /// How often each message must take effect.
     Effects expected = {};
     std::uint32_t workers = 1;
+    /// With several inputs, a case cannot say which messages to leave out.
+    bool needs_all_messages = false;
+    /// The kinds that are not planned, and that --with could add.
+    std::vector<Fault> optional_faults = {};
     /// Asked before each trial with faults.
     std::function<bool()> has_time = [] { return true; };
     /// Called once the injection points are known.
@@ -118,6 +123,8 @@ struct CampaignResult {
     /// For each cell of the tables of faults, the first trial that broke each promise there. They
     /// are not repeated. There are at most `most_examples`.
     std::vector<Finding> examples;
+    /// The trial with faults in which a message took longest to take effect, and that message.
+    std::optional<Finding> slowest;
 };
 
 inline constexpr std::size_t most_examples = 100;

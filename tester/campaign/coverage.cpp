@@ -118,6 +118,13 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
     if (result.skips_long_outages)
         add("long outages at steps, because each takes a real minute (use --with long-outage)");
     if (!left_out.empty()) add(left_out);
+    std::vector<std::string> optional;
+    for (const Fault fault : plan.optional_faults)
+        if (!plan_singles(result.baseline.points, {fault}, plan.expected).empty())
+            optional.push_back(replaced(std::string(fault.name), " ", "-"));
+    if (!optional.empty())
+        add(fmt::format("faults that need more than the usual settings (use --with KIND): {}",
+                        fmt::join(optional, ", ")));
 }
 
 void list_options(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
@@ -152,7 +159,7 @@ void list_inputs(const Setup& setup, const Usage& usage, std::vector<Gap>& gaps)
     for (const auto& [name, is_in_broker] : usage.untested_inputs) {
         names.insert(fmt::format("'{}'", name));
         if (hint.empty() && is_in_broker && !setup.publish)
-            hint = fmt::format(" (use --{} '{}')", option, name);
+            hint = fmt::format(" (use --{} '{}', or add it with --input)", option, name);
     }
     gaps.push_back({Gap::Kind::inputs,
                     fmt::format("the workers also read {}, where redeliver put no message{}",
@@ -211,6 +218,9 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
              "by a timer and the work has no request that redeliver could hold: let it call "
              "the HTTP stub, or use --postgres",
              true});
+    if (setup.within && !usage.has_worker_clock)
+        gaps.push_back({Gap::Kind::faults,
+                        "--within cannot be checked, because the workers run in real time", true});
     if (setup.postgres) check_database(result.baseline.points, usage, gaps);
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});

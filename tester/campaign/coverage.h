@@ -50,6 +50,7 @@ struct Usage {
     std::vector<std::string> unchecked_effects = {};
     /// Offsets are committed some time after the work, and not as part of it.
     bool commits_by_timer = false;
+    bool has_worker_clock = true;
 };
 
 /// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.

@@ -101,7 +101,7 @@ TrialPlan Findings::thinned(const TrialPlan& trial, const Breach& breach) const 
     };
     // Poison alone would be no work to see.
     needed = std::max(needed, plan_.expected.begin()->first);
-    if (!is_single && needed < plan_.expected.rbegin()->first)
+    if (!is_single && !plan_.needs_all_messages && needed < plan_.expected.rbegin()->first)
         try_fewer(&TrialPlan::messages, needed);
     if (plan_.workers > 1) try_fewer(&TrialPlan::workers, 1);
     return thin;

@@ -15,7 +15,7 @@ std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Reco
     const auto found = record.traits.find(step);
     const StepTraits traits = found == record.traits.end() ? StepTraits() : found->second;
     const WorkerFault* const row = traits.row_of(fault);
-    if (!row || traits.is_incidental) return {};
+    if (!row || traits.is_incidental || (row->needs_clock && !record.has_worker_clock)) return {};
     using IfExecuted = WorkerFault::IfExecuted;
     if (traits.is_late && row->if_executed != IfExecuted::fires &&
         !(row->if_executed == IfExecuted::needs_undo && traits.can_undo))
@@ -25,7 +25,7 @@ std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Reco
 
 /// The moments that are no request at which this fault can be injected.
 std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& expected) {
-    if (calm.steps.empty() || expected.empty() || !is_new_kind(fault)) return {};
+    if (calm.steps.empty() || expected.empty() || !fires_outside_requests(fault)) return {};
     if (fault == Fault::published_twice) {
         std::vector<Step> steps = {{std::string(idle_step), expected.begin()->first}};
         for (const auto& [message, times] : expected)
@@ -34,6 +34,12 @@ std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& 
         return steps;
     }
     std::set<Step> steps = {{std::string(idle_step)}};
+    if (first_row(fault).when_idle) {
+        const auto row = std::ranges::find(calm.idle_faults, fault.name, &WorkerFault::name);
+        if (row == calm.idle_faults.end() || ((*row)->needs_clock && !calm.has_worker_clock))
+            return {};
+        return {*steps.begin()};
+    }
     if (fault != Fault::empty_restart) {
         for (const auto& [step, traits] : calm.traits)
             if (!traits.is_for_broker || (!calm.broker.empty() && traits.server != calm.broker))

@@ -51,7 +51,7 @@ std::shared_ptr<const WorkerLog> telling_log(const Record& record) {
 
 ProcessRunner::ProcessRunner(Options options)
     : options_(std::move(options)),
-      message_(options_.setup.message),
+      message_(options_.setup.message, options_.setup.key),
       poison_(options_.setup.poison),
       servers_(options_.topology, options_.setup, [this] { options_.attend("the broker"); }),
       effects_(options_.setup, effects_command(options_.setup), servers_.all()),
@@ -163,7 +163,7 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
         prepare(Processes::kept);
         return run_trial(plan, 0);
     }
-    std::uint32_t messages = options_.setup.messages + (poison_ ? 1 : 0);
+    std::uint32_t messages = message_count_of(options_.setup);
     if (plan.messages > 0) messages = std::min(messages, plan.messages);
     if (std::exchange(crew_, plan.workers) != plan.workers) can_keep_ = false;
     if (!calibration_.has_baseline) return run_first(plan, messages);
@@ -188,8 +188,11 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
 }
 
 Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
-    numbers_.start_after(
-        effects_.existing_effects([&] { options_.attend("the --effects command"); }));
+    const std::string existing =
+        effects_.existing_effects([&] { options_.attend("the --effects command"); });
+    numbers_.start_after(existing, message_);
+    for (const std::string& input : options_.setup.inputs)
+        numbers_.start_after(existing, input_template(input));
     if (has_checked_clock_)
         prepare(Processes::fresh);
     else
@@ -292,6 +295,7 @@ void ProcessRunner::describe_servers(Record& record) {
     seen_.other_servers.insert(pool_.other_servers().begin(), pool_.other_servers().end());
     record.broker = servers_.entry().name();
     record.broker_redelivers = servers_.style_of(servers_.entry()).redelivers;
+    record.idle_faults = servers_.idle_faults();
     record.is_of_producer = options_.setup.is_producer;
     for (model::Server* const server : servers_.all()) {
         if (server->is_cached_by_clients() && seen_.servers.contains(std::string(server->name())))
@@ -357,13 +361,29 @@ void ProcessRunner::prepare(Processes which) {
             fmt::format("{} exited with {} before it got a message", ended.name, ended.how),
             ended.log);
     }
-    if (record.ending == Record::Ending::undecided)
+    if (record.ending == Record::Ending::undecided) {
+        check_guess();
         throw NotTestable(record.why, telling_log(record));
+    }
     start_ = record.steps;
     start_places_.clear();
     for (model::Server* const broker : servers_.brokers())
         for (const model::Place& place : broker->places()) start_places_.insert(place.name);
     can_keep_ = true;
+}
+
+/// Some consumers join no group and read no lasting queue. Only their own broker can tell, by
+/// watching them for a while.
+void ProcessRunner::check_guess() const {
+    const auto is_used = [&](const model::Server& server) {
+        return seen_.servers.contains(std::string(server.name()));
+    };
+    if (!options_.topology.is_entry_guessed || options_.setup.publish ||
+        calibration_.has_baseline || is_used(servers_.entry()))
+        return;
+    for (model::Server* const server : servers_.all())
+        if (server->inbox() && is_used(*server) && !server->inbox()->can_publish())
+            throw WrongGuess(server->name());
 }
 
 void ProcessRunner::stop() {
@@ -373,7 +393,7 @@ void ProcessRunner::stop() {
 
 Effects ProcessRunner::expected() const {
     Effects all;
-    for (std::uint32_t i = 1; i <= options_.setup.messages; ++i) all[i + (poison_ ? 1 : 0)] = 1;
+    for (std::uint32_t i = poison_ ? 2 : 1; i <= message_count_of(options_.setup); ++i) all[i] = 1;
     return all;
 }
 
@@ -393,7 +413,8 @@ Usage ProcessRunner::usage() const {
             .disputed_effects = seen_.disputed_effects,
             .was_restarted = seen_.was_restarted,
             .unchecked_effects = effects_.unchecked(),
-            .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer};
+            .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
+            .has_worker_clock = pool_.has_clock()};
 }
 
 std::vector<std::string> ProcessRunner::notes() const {

@@ -70,6 +70,8 @@ private:
     void describe_servers(Record& record);
     bool has_outrun_a_timer(const Record& record, std::uint32_t messages);
     void prepare(Processes which);
+    /// Throws WrongGuess if workers that have not started talk only to another broker.
+    void check_guess() const;
     void start_all();
     void start_missing();
 

@@ -141,6 +141,8 @@ private:
             .seed = options_.seed,
             .expected = runner_->alone().expected(),
             .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
+            .needs_all_messages = !options_.setup.inputs.empty(),
+            .optional_faults = faults_.optional,
             .has_time = [this] { return !is_past_deadline(); },
             .on_planned = [this, &campaign] { listener_.on_planned(campaign); },
             .on_queued = [this](const auto& trials) { runner_->queue(trials); },
@@ -216,6 +218,24 @@ private:
     std::optional<ParallelRunner> runner_;
 };
 
+Result run_on_any_broker(const Options& options, const Topology& topology, Listener& listener) {
+    Options again = options;
+    try {
+        return Run(options, topology, listener).finish();
+    } catch (const WrongGuess& guess) {
+        again.setup.broker = guess.server;
+    }
+    // The workers must start again, because their variables and placeholders depend on the broker.
+    for (char& letter : *again.setup.broker)
+        letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    return Run(again, topology_of(again), listener).finish();
+}
+
+bool has_seen_no_effect(const Result& result) {
+    return result.failure &&
+           std::string_view(result.failure->what()).starts_with("no effect was seen");
+}
+
 }  // namespace
 
 Case case_of(const Finding& finding, const Result& result) {
@@ -233,16 +253,23 @@ Case case_of(const Finding& finding, const Result& result) {
 }
 
 Result run(const Options& options, const Topology& topology, Listener& listener) {
-    Options again = options;
-    try {
-        return Run(options, topology, listener).finish();
-    } catch (const WrongGuess& guess) {
-        again.setup.broker = guess.server;
+    Result result = run_on_any_broker(options, topology, listener);
+    if (options.setup.key || options.replayed || !has_seen_no_effect(result)) return result;
+    // The first word with {n} may belong to an envelope, like the MessageId that SNS adds.
+    constexpr std::size_t most_keys = 4;
+    const std::vector<std::string> words = MessageTemplate(options.setup.message).numbered_words();
+    for (std::size_t i = 1; i < std::min(words.size(), most_keys); ++i) {
+        Options again = options;
+        again.setup.key = words[i];
+        Result other = run_on_any_broker(again, topology, listener);
+        if (has_seen_no_effect(other)) continue;
+        other.summary.notes.push_back(
+            fmt::format("no effect shows '{}', so the key of a message is '{}': pass it as --key "
+                        "to save the first attempt",
+                        words.front(), words[i]));
+        return other;
     }
-    // The workers must start again, because their variables and placeholders depend on the broker.
-    for (char& letter : *again.setup.broker)
-        letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-    return Run(again, topology_of(again), listener).finish();
+    return result;
 }
 
 }  // namespace redeliver::tester

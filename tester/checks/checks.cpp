@@ -77,6 +77,14 @@ Violations deafness(const History& history) {
     return history.record.deaf.empty() ? Violations() : Violations{0};
 }
 
+Violations late(const History& history) {
+    const Record& record = history.record;
+    Violations messages;
+    for (const auto& [message, delay] : record.delays)
+        if (record.within && delay > *record.within) messages.push_back(message);
+    return messages;
+}
+
 bool is_delivery_of(const Event& event, std::uint32_t message) {
     return event.message == message &&
            (event.kind == Event::Kind::delivered || event.kind == Event::Kind::claimed);
@@ -117,6 +125,7 @@ constexpr std::array promises = {
                 overtaken},
     PromiseInfo{Promise::none_deaf, "DEAF", "the worker stays alive and takes no more messages",
                 deafness},
+    PromiseInfo{Promise::none_late, "LATE", "it takes effect too late", late},
 };
 
 }  // namespace

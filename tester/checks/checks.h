@@ -19,7 +19,8 @@ enum class Promise : std::uint8_t {
     none_taken,
     all_at_work,
     none_overtaken,
-    none_deaf
+    none_deaf,
+    none_late
 };
 
 /// What a trial did, and how often each message was to take effect.

@@ -46,14 +46,19 @@ bool take_words(std::string_view& line, std::string_view words) {
     return true;
 }
 
-/// Takes the name that the line begins with.
+/// Takes the longest name that the line begins with: `failed in part`, and not `failed`.
 template <class Infos, class Name>
 auto take(std::string_view& line, const Infos& infos, Name name, const scenarios::Place& place) {
     std::vector<std::string_view> valid;
-    for (const auto& info : infos) {
-        if (take_words(line, info.*name)) return info;
-        valid.push_back(info.*name);
+    auto best = infos.end();
+    for (auto info = infos.begin(); info != infos.end(); ++info) {
+        const std::string_view words = valid.emplace_back((*info).*name);
+        if (std::string_view rest = line;
+            take_words(rest, words) &&
+            (best == infos.end() || words.size() > ((*best).*name).size()))
+            best = info;
     }
+    if (best != infos.end() && take_words(line, (*best).*name)) return *best;
     throw scenarios::BadInput(place, fmt::format("found '{}'{}", scenarios::printable(line, 200),
                                                  scenarios::json::advice(line, valid)));
 }
@@ -90,10 +95,11 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
-        if (number != "1" && number != "2" && number != "3")
-            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1, 2 or 3",
-                                                         scenarios::printable(number, 60)));
-        knows_new_kinds_ = number != "1";
+        if (number != "1" && number != "2" && number != "3" && number != "4")
+            throw scenarios::BadInput(place,
+                                      fmt::format("found version '{}', expected 1, 2, 3 or 4",
+                                                  scenarios::printable(number, 60)));
+        fault_generation_ = number == "1" ? 1 : number == "4" ? 3 : 2;
         return;
     }
     all_.emplace(parse(content, place), line);
@@ -187,12 +193,14 @@ std::vector<Promise> KnownBreaches::given_up() const {
     return promises;
 }
 
-std::string KnownBreaches::text(bool covers_new_kinds) const {
+std::string KnownBreaches::text(int fault_generation) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
     // The oldest version that can hold the lines.
-    if (std::ranges::any_of(all_, [](const auto& each) { return each.first.faults.empty(); }))
+    if (fault_generation > 2)
+        text += "version 4\n";
+    else if (std::ranges::any_of(all_, [](const auto& each) { return each.first.faults.empty(); }))
         text += "version 3\n";
-    else if (covers_new_kinds)
+    else if (fault_generation == 2)
         text += "version 2\n";
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
     return text;

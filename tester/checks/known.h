@@ -35,9 +35,9 @@ public:
     /// leave nothing to test.
     static bool can_accept(const Breach& breach, const TrialPlan& plan);
     void add(const Breach& breach, const TrialPlan& plan);
-    /// Whether the file has version 2 or later. An older file knows nothing of newer kinds of
-    /// fault, so they are not injected unless an option names them.
-    bool knows_new_kinds() const { return knows_new_kinds_; }
+    /// The newest kinds of fault that a file of this version knows. Newer ones are not injected
+    /// unless an option names them.
+    int fault_generation() const { return fault_generation_; }
     bool empty() const { return all_.empty(); }
     std::size_t size() const { return all_.size(); }
 
@@ -45,7 +45,7 @@ public:
     std::vector<std::string> unmatched(const std::vector<std::pair<Breach, TrialPlan>>& seen) const;
     /// The promises that no trial can break any more, because a line accepts them without a fault.
     std::vector<Promise> given_up() const;
-    std::string text(bool covers_new_kinds = true) const;
+    std::string text(int fault_generation = model::newest_fault_generation) const;
 
 private:
     struct Rule {
@@ -63,7 +63,7 @@ private:
 
     /// Each with the line that it comes from.
     std::map<Rule, std::string> all_;
-    bool knows_new_kinds_ = false;
+    int fault_generation_ = 1;
 };
 
 }  // namespace redeliver::tester

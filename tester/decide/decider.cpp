@@ -42,9 +42,23 @@ bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& wha
         else
             least = timing::least_timer;
     }
+    // A jump that passes a timer delays what follows, which must not make a message late.
+    if (const auto& within = trial_.plan.within; within && trial_.progress.skipped < 2 * *within) {
+        constexpr int jumps_to_limit = 200;
+        least = std::min(least, std::max(*within / jumps_to_limit, timing::least_outage_jump));
+    }
+    // A read that gets a message waits for its turn, and a long jump would have made its worker
+    // time out by then. So the jump that makes a message due is a tiny one.
+    if (const auto& deadline = trial_.sleep->next_deadline)
+        most = std::min(most, std::max(*deadline - timing::least_timer, timing::least_timer));
     const Milliseconds timer = trial_.sleep->next_timer;
     const Milliseconds length = std::min(std::max(timer, least), most);
     return act(Jump{.length = length, .overshoots = length - timer > timing::overshoot}, what);
+}
+
+Milliseconds Decider::horizon() const {
+    if (trial_.chosen_horizon) return *trial_.chosen_horizon;
+    return std::max<Milliseconds>(trial_.limits.horizon, trial_.faults.least_horizon);
 }
 
 bool Decider::look(const Look& look) {

@@ -47,7 +47,7 @@ private:
     bool are_all_asleep();
     Elapsed quiet() const { return trial_.now - trial_.progress.moved; }
     bool is_skipping() const { return trial_.progress.is_skipping(); }
-    Milliseconds horizon() const { return trial_.chosen_horizon.value_or(trial_.limits.horizon); }
+    Milliseconds horizon() const;
     /// Members belong to consumer groups, and all other workers are readers. These are the live
     /// ones.
     Workers members() const;

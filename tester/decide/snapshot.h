@@ -99,6 +99,8 @@ struct ActiveFaults {
     std::optional<Pause> pause = {};
     std::optional<Outage> outage = {};
     std::optional<HeldRequest> held = {};
+    /// A silent connection is noticed this late if it is left to TCP.
+    Milliseconds least_horizon{0};
     bool has_had_outage = false;
     bool has_lost_data = false;
 };
@@ -227,6 +229,8 @@ struct Snapshot {
         bool has_poison = false;
         /// The style of the server into which messages are published.
         model::DeliveryStyle entry = {};
+        /// The longest delay that the user allows.
+        std::optional<Milliseconds> within = {};
     };
     /// The first request of a worker that a real server has not answered yet.
     struct Running {
@@ -243,6 +247,8 @@ struct Snapshot {
         bool are_all_asleep = false;
         /// The time until the next timer of a worker or a server.
         Milliseconds next_timer{0};
+        /// The same for the servers alone.
+        std::optional<Milliseconds> next_deadline = {};
     };
     struct Count {
         /// When `Fact::effects` began, if it is part of this snapshot.

@@ -36,29 +36,37 @@ std::string joined(const std::vector<EffectPlace>& places) {
     return all;
 }
 
-}  // namespace
-
-std::size_t EffectCounter::expected_in(const Tally& tally) const {
+std::size_t count_in(const Tally& tally, const std::set<std::uint32_t>& messages) {
     return static_cast<std::size_t>(std::ranges::count_if(
-        expected_, [&](std::uint32_t message) { return tally.effects.contains(message); }));
+        messages, [&](std::uint32_t message) { return tally.effects.contains(message); }));
 }
 
+}  // namespace
+
 EffectCounter::Places EffectCounter::candidates(const Tallies& tallies, Names names) const {
+    std::set<EffectPlace> all;
+    for (const auto& [input, messages] : inputs_)
+        for (const EffectPlace& place : candidates_for(messages, tallies, names)) all.insert(place);
+    return {all.begin(), all.end()};
+}
+
+EffectCounter::Places EffectCounter::candidates_for(const Group& messages, const Tallies& tallies,
+                                                    Names names) const {
     Places places;
     std::size_t most = 0;
     for (const auto& [place, tally] : tallies) {
         const bool is_queue = queues_.contains(masked(place.name));
         if (setup_.effects_in ? place.name != *setup_.effects_in : tally.expires || is_queue)
             continue;
-        if (expected_in(tally) > 0) places.push_back(place);
-        most = std::max(most, expected_in(tally));
+        if (count_in(tally, messages) > 0) places.push_back(place);
+        most = std::max(most, count_in(tally, messages));
     }
     // Each rule gives way if it would leave nothing.
     const auto leave_out = [&](const auto& is_unlikely) {
         if (!std::ranges::all_of(places, is_unlikely)) std::erase_if(places, is_unlikely);
     };
     leave_out([&](const EffectPlace& place) {
-        return !is_call(place) && expected_in(tallies.at(place)) < most;
+        return !is_call(place) && count_in(tallies.at(place), messages) < most;
     });
     if (names == Names::count) {
         leave_out([](const EffectPlace& place) { return is_for_failures(place.name); });
@@ -97,25 +105,27 @@ void EffectCounter::choose(Record& first) {
         for (const EffectPlace& place : candidates(tallies, Names::ignored))
             if (std::ranges::count(chosen_, place) == 0) {
                 Watched& watched = watched_[place];
-                watched.has_all = expected_in(tallies.at(place)) == expected_.size();
+                watched.has_all = count_in(tallies.at(place), expected_) == expected_.size();
                 for (const auto& [message, times] : tallies.at(place).effects)
                     if (expected_.contains(message)) watched.most = std::max(watched.most, times);
             }
     for (const EffectPlace& place : chosen_) {
         const Tally& tally = tallies.at(place);
-        if (chosen_.size() > 1 && expected_in(tally) < expected_.size()) optional_.insert(place);
         // A counter may hold an amount or a time, and not a number of effects.
         std::set<std::uint32_t> values;
         for (const auto& [message, value] : tally.effects) values.insert(value);
         if (place.kind == EffectPlace::Kind::counter && *values.rbegin() > 2)
             units_[place] = values.size() == 1 ? *values.begin() : 0;
     }
-    if (optional_.size() == chosen_.size()) optional_.clear();
+    if (!command_ && !pattern_) find_optional_places(tallies);
     if (!command_ && !pattern_) fill_in(tallies, chosen_, first);
-    if (std::ranges::none_of(expected_,
-                             [&](auto message) { return first.effects.contains(message); }))
-        refuse_missing_effects(tallies);
-    if (!setup_.effects_in) refuse_ambiguity(tallies);
+    for (const auto& [input, messages] : inputs_) {
+        if (std::ranges::none_of(messages,
+                                 [&](auto message) { return first.effects.contains(message); }))
+            refuse_missing_effects(tallies, keys_.at(*messages.begin() - 1));
+        if (!setup_.effects_in && !command_ && !pattern_)
+            refuse_ambiguity(tallies, candidates_for(messages, tallies, Names::count));
+    }
     is_chosen_ = true;
     may_expire_ = std::ranges::any_of(
         chosen_, [&](const EffectPlace& place) { return tallies.at(place).expires; });
@@ -125,6 +135,18 @@ void EffectCounter::choose(Record& first) {
             "file, a stream or HTTP calls with --effects or --effects-in, or leave {{k}} out",
             source()));
     list_unchecked(tallies);
+}
+
+void EffectCounter::find_optional_places(const Tallies& tallies) {
+    for (const auto& [input, messages] : inputs_) {
+        const Places own = candidates_for(messages, tallies, Names::count);
+        Places required;
+        for (const EffectPlace& place : own)
+            if (count_in(tallies.at(place), messages) == messages.size()) required.push_back(place);
+        if (required.empty()) required = own;
+        for (const EffectPlace& place : chosen_)
+            if (std::ranges::count(required, place) == 0) optional_.emplace(place, input);
+    }
 }
 
 void EffectCounter::compare_watched(const Tallies& tallies, const Record& record) {
@@ -138,33 +160,33 @@ void EffectCounter::compare_watched(const Tallies& tallies, const Record& record
     }
 }
 
-void EffectCounter::refuse_ambiguity(const Tallies& tallies) const {
+void EffectCounter::refuse_ambiguity(const Tallies& tallies, const Places& places) const {
     // Work that always fails would look like work that is done.
-    if (!chosen_.empty() && is_for_failures(chosen_.front().name))
+    if (!places.empty() && is_for_failures(places.front().name))
         throw NotTestable(fmt::format(
             "the messages show up only in {}, which looks like a place for failed messages: "
             "describe a valid message with --message, say where its work shows with --effects, or "
             "confirm this place with --effects-in '{}'",
-            text(chosen_.front()), chosen_.front().name));
-    if (chosen_.size() < 2) return;
+            text(places.front()), places.front().name));
+    if (places.size() < 2) return;
     const auto is_unclear = [&](const EffectPlace& place) {
         const auto repeats = [](const auto& each) { return each.second > 1; };
         // Two places of one kind are often an effect and a record of progress.
         const bool has_twin =
-            !is_call(place) && std::ranges::count(chosen_, place.kind, &EffectPlace::kind) > 1;
+            !is_call(place) && std::ranges::count(places, place.kind, &EffectPlace::kind) > 1;
         return has_twin ||
                (!units_.contains(place) && std::ranges::any_of(tallies.at(place).effects, repeats));
     };
-    if (std::ranges::any_of(chosen_, is_unclear))
+    if (std::ranges::any_of(places, is_unclear))
         throw NotTestable(fmt::format(
             "the messages show up in {}: choose the one that counts, as in --effects-in '{}'",
-            joined(chosen_), chosen_.back().name));
+            joined(places), places.back().name));
 }
 
 void EffectCounter::list_unchecked(const Tallies& tallies) {
     Places others;
     for (const auto& [place, tally] : tallies)
-        if (expected_in(tally) > 0 && !queues_.contains(masked(place.name)) &&
+        if (count_in(tally, expected_) > 0 && !queues_.contains(masked(place.name)) &&
             std::ranges::count(chosen_, place) == 0)
             others.push_back(place);
     if (!others.empty())
@@ -179,8 +201,7 @@ void EffectCounter::list_unchecked(const Tallies& tallies) {
         unchecked_.emplace_back("effects in PostgreSQL (use --effects with a query)");
 }
 
-void EffectCounter::refuse_missing_effects(const Tallies& tallies) {
-    const std::string& key = keys_.at(*expected_.begin() - 1);
+void EffectCounter::refuse_missing_effects(const Tallies& tallies, const std::string& key) {
     if (pattern_)
         throw NotTestable(fmt::format(
             "no effect was seen: no worker printed a line that matches '{}' and contains {}",

@@ -71,14 +71,17 @@ void EffectCounter::copy_choice(const EffectCounter& other) {
 void EffectCounter::next_trial() {
     keys_.clear();
     expected_.clear();
+    inputs_.clear();
     output_lines_.clear();
     expired_.clear();
     disputed_.clear();
 }
 
-void EffectCounter::add_message(std::string key, bool is_expected) {
+void EffectCounter::add_message(std::string key, bool is_expected, std::size_t input) {
     keys_.push_back(std::move(key));
-    if (is_expected) expected_.insert(static_cast<std::uint32_t>(keys_.size()));
+    if (!is_expected) return;
+    expected_.insert(static_cast<std::uint32_t>(keys_.size()));
+    inputs_[input].insert(static_cast<std::uint32_t>(keys_.size()));
 }
 
 void EffectCounter::add_output_line(std::string_view line) {
@@ -133,6 +136,8 @@ Tallies EffectCounter::tally_places() {
     for (model::Server* const server : servers_) {
         const std::vector<model::Place>& places = server->places();
         counter_.count(places, keys_, tallies);
+        for (const model::Place& place : places)
+            if (place.is_internal) queues_.insert(masked(place.name));
         if (expected_.size() != 1 || !setup_.effects_in) continue;
         // With a single message, calls that show no key can only be about that message.
         for (const model::Place& place : places) {
@@ -172,8 +177,9 @@ void EffectCounter::fill_in(const Tallies& tallies, const Places& places, Record
                 times = unit->second == 0 ? 1 : std::max(times / unit->second, 1U);
         for (const auto& [message, times] : tally.effects)
             record.effects[message] = std::max(record.effects[message], times);
-        if (optional_.contains(place))
-            for (const std::uint32_t message : expected_) tally.effects.emplace(message, 1);
+        for (const auto& [input, messages] : inputs_)
+            if (optional_.contains({place, input}))
+                for (const std::uint32_t message : messages) tally.effects.emplace(message, 1);
         if (places.size() > 1) record.effects_by_place[text(place)] = tally.effects;
         if (tally.order && !std::exchange(shows_order_, true)) record.order = *tally.order;
     }

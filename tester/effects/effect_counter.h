@@ -32,7 +32,7 @@ public:
 
     void next_trial();
     /// Adds the next message of the trial. One that is not `expected`, like poison, has no effect.
-    void add_message(std::string key, bool is_expected);
+    void add_message(std::string key, bool is_expected, std::size_t input);
     void add_output_line(std::string_view line);
     /// Marks a place that carries messages to the workers, by its `Location::pattern`.
     void add_queue(const std::string& pattern) { queues_.insert(pattern); }
@@ -68,6 +68,7 @@ public:
 
 private:
     using Places = std::vector<EffectPlace>;
+    using Group = std::set<std::uint32_t>;
     enum class Names : std::uint8_t { count, ignored };
     /// What the first trial showed in a place that was left out only because of its name.
     struct Watched {
@@ -77,14 +78,16 @@ private:
 
     std::vector<std::string> new_lines() const;
     Tallies tally_places();
+    /// For the messages of all inputs, and for those of one.
     Places candidates(const Tallies& tallies, Names names = Names::count) const;
+    Places candidates_for(const Group& messages, const Tallies& tallies, Names names) const;
+    void find_optional_places(const Tallies& tallies);
     void compare_watched(const Tallies& tallies, const Record& record);
-    std::size_t expected_in(const Tally& tally) const;
     void fill_in(const Tallies& tallies, const Places& places, Record& record);
-    void refuse_ambiguity(const Tallies& tallies) const;
+    void refuse_ambiguity(const Tallies& tallies, const Places& places) const;
     void list_unchecked(const Tallies& tallies);
     std::set<std::string> calls_without_key();
-    [[noreturn]] void refuse_missing_effects(const Tallies& tallies);
+    [[noreturn]] void refuse_missing_effects(const Tallies& tallies, const std::string& key);
 
     Setup setup_;
     std::optional<ShellCommand> command_;
@@ -94,14 +97,17 @@ private:
     std::set<std::string> queues_;
 
     std::vector<std::string> keys_;
-    std::set<std::uint32_t> expected_;
+    Group expected_;
+    /// The same by their input.
+    std::map<std::size_t, Group> inputs_;
     std::vector<std::string> output_lines_;
     std::map<EffectPlace, Effects> expired_;
 
     bool is_chosen_ = false;
     Places chosen_;
-    /// Chosen places that only some messages reach. They can show only duplicates.
-    std::set<EffectPlace> optional_;
+    /// Chosen places that only some messages of an input reach, with that input. They can show
+    /// only its duplicates.
+    std::set<std::pair<EffectPlace, std::size_t>> optional_;
     /// What one effect adds to a counter, or 0 if its value is not a count.
     std::map<EffectPlace, std::uint32_t> units_;
     std::map<EffectPlace, Watched> watched_;

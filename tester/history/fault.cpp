@@ -63,19 +63,35 @@ constexpr std::array general_table = {
                 .sentence = "the server is down for 3 s {}",
                 .before = [](FaultControls& controls) { controls.take_down(timing::short_outage); },
                 .site = Site::any_step,
-                .if_executed = IfExecuted::fires},
+                .if_executed = IfExecuted::fires,
+                .generation = 2},
     WorkerFault{.name = Fault::long_outage.name,
                 .sentence = "the server is down for a minute {}",
                 .before = [](FaultControls& controls) { controls.take_down(timing::long_outage); },
                 .site = Site::any_step,
-                .if_executed = IfExecuted::fires},
+                .if_executed = IfExecuted::fires,
+                .generation = 2},
     WorkerFault{.name = Fault::published_twice.name,
                 .sentence = "it is published a second time {}",
-                .site = Site::none},
+                .site = Site::none,
+                .generation = 2},
     WorkerFault{.name = Fault::empty_restart.name,
                 .sentence = "the broker restarts without its data {}",
                 .site = Site::none,
-                .is_default = false},
+                .is_default = false,
+                .generation = 2},
+    WorkerFault{.name = "call never answered",
+                .sentence = "{} is never answered",
+                .before = [](FaultControls& controls) { controls.ignore(); },
+                .site = Site::call,
+                .needs_clock = true,
+                .is_default = false,
+                .generation = 3},
+    WorkerFault{.name = "rolling deployment",
+                .sentence = "the workers get SIGTERM one after another, and messages keep arriving",
+                .when_idle = [](FaultControls& controls) { controls.roll_out(); },
+                .site = Site::none,
+                .generation = 3},
 };
 
 /// The first row of each name. The servers' faults come before the outages.
@@ -123,9 +139,10 @@ const std::vector<Fault>& every_fault() {
     return faults;
 }
 
-std::string_view usual_sentence(Fault fault) {
+const WorkerFault& first_row(Fault fault) {
+    static constexpr WorkerFault unknown = {.name = {}, .sentence = "a fault is planned for {}"};
     const auto row = std::ranges::find(built_in_rows(), fault.name, &WorkerFault::name);
-    return row == built_in_rows().end() ? "a fault is planned for {}" : (*row)->sentence;
+    return row == built_in_rows().end() ? unknown : **row;
 }
 
 std::vector<Fault> faults_named(std::string_view name) {
@@ -145,9 +162,10 @@ std::vector<std::string_view> fault_names() {
     return names;
 }
 
-bool is_new_kind(Fault fault) {
+bool fires_outside_requests(Fault fault) {
     return fault == Fault::short_outage || fault == Fault::long_outage ||
-           fault == Fault::published_twice || fault == Fault::empty_restart;
+           fault == Fault::published_twice || fault == Fault::empty_restart ||
+           first_row(fault).when_idle != nullptr;
 }
 
 }  // namespace redeliver::tester

@@ -43,15 +43,13 @@ std::span<const WorkerFault> general_faults();
 const WorkerFault* general_row(Fault fault);
 /// Those and the faults of the built-in servers, in the order in which tables show them.
 const std::vector<Fault>& every_fault();
-/// The first sentence in those tables, for a fault that never fired and so has no server.
-std::string_view usual_sentence(Fault fault);
-
+/// The first row of this name in those tables, for a fault that has no server yet.
+const WorkerFault& first_row(Fault fault);
 /// Hyphens may stand for blanks, and `outage` for both of its lengths. Empty for an unknown name.
 std::vector<Fault> faults_named(std::string_view name);
 /// What `faults_named` knows.
 std::vector<std::string_view> fault_names();
-/// Whether it came after the release of commit 41af4f6, whose files must not get it unasked. These
-/// are also the ones that can be planned for a moment that is no request.
-bool is_new_kind(Fault fault);
+/// Whether it can be planned for a moment that is no request.
+bool fires_outside_requests(Fault fault);
 
 }  // namespace redeliver::tester

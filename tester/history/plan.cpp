@@ -26,6 +26,12 @@ bool strikes_at_start(const TrialPlan& plan) {
     });
 }
 
+bool resets_offset(const TrialPlan& plan) {
+    return std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
+        return each.fault.name == "no committed offset" || each.fault.name == "offset out of range";
+    });
+}
+
 std::vector<PlannedFault> faults_of(const TrialPlan& plan) {
     std::vector<PlannedFault> faults = plan.then;
     if (plan.fault) faults.insert(faults.begin(), *plan.fault);

@@ -77,6 +77,8 @@ bool has_single_message(const TrialPlan& plan);
 
 /// Whether a fault is planned for a request of the start-up.
 bool strikes_at_start(const TrialPlan& plan);
+/// Whether a fault leaves it to `auto.offset.reset` where a consumer starts.
+bool resets_offset(const TrialPlan& plan);
 /// All that strike, in the order in which they are told.
 std::vector<PlannedFault> faults_of(const TrialPlan& plan);
 /// The same trial with these instead.

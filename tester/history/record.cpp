@@ -8,7 +8,10 @@ namespace redeliver::tester {
 
 const WorkerFault* StepTraits::row_of(Fault fault) const {
     if (const WorkerFault* const row = general_row(fault))
-        return row->site == WorkerFault::Site::any_step ? row : nullptr;
+        return row->site == WorkerFault::Site::any_step ||
+                       (row->site == WorkerFault::Site::call && !is_for_broker)
+                   ? row
+                   : nullptr;
     const auto found = std::ranges::find(server_faults, fault.name, &WorkerFault::name);
     return found == server_faults.end() ? nullptr : *found;
 }

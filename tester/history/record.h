@@ -148,6 +148,17 @@ struct Record {
     bool has_worker_clock = false;
     /// How much time was skipped in the whole trial.
     std::chrono::milliseconds skipped{0};
+    /// The same for the last pause of a worker.
+    std::chrono::milliseconds paused_for{0};
+    /// The last request at which `break during recovery` broke a connection, for each worker.
+    std::map<std::string, std::string> last_breaks = {};
+    /// At least this long passed from the publishing of each message to its first effect. Empty in
+    /// real time, where the broker's jumps say nothing about that.
+    std::map<std::uint32_t, std::chrono::milliseconds> delays = {};
+    /// The longest delay that the user allows.
+    std::optional<std::chrono::seconds> within = {};
+    /// The faults of the broker and the general ones that have a `WorkerFault::when_idle`.
+    std::vector<const WorkerFault*> idle_faults = {};
     std::vector<EndedWorker> ended = {};
     std::vector<DeafWorker> deaf = {};
     /// Whether another worker still took messages, so that nobody would have noticed.

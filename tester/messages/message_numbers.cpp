@@ -38,8 +38,8 @@ MessageNumbers::MessageNumbers(MessageTemplate message, const std::filesystem::p
       file_(std::filesystem::absolute(folder / ".next-numbers")),
       working_folder_(::open(".", O_RDONLY | O_CLOEXEC)) {}
 
-void MessageNumbers::start_after(std::string_view effects) {
-    for (const std::uint64_t number : message_.numbers_in(effects))
+void MessageNumbers::start_after(std::string_view effects, const MessageTemplate& message) {
+    for (const std::uint64_t number : message.numbers_in(effects))
         if (number < highest_number) next_ = std::max(next_, number + 1);
 }
 

@@ -19,7 +19,7 @@ public:
     MessageNumbers(MessageTemplate message, const std::filesystem::path& folder);
 
     /// Skips every number up to the highest key in the text.
-    void start_after(std::string_view effects);
+    void start_after(std::string_view effects, const MessageTemplate& message);
     void start_after(const MessageNumbers& other) { next_ = other.next_; }
     /// Skips the numbers of whatever already looks like a key in this text, such as `COUNT 1`.
     void avoid(std::string_view text);

@@ -78,7 +78,8 @@ std::pair<std::string, std::string> take_field(std::string_view& text, std::stri
 
 }  // namespace
 
-MessageTemplate::MessageTemplate(std::string_view text) : text_(text) {
+MessageTemplate::MessageTemplate(std::string_view text, const std::optional<std::string>& key)
+    : text_(text) {
     if (text.starts_with('{') && text.ends_with('}') && text.find('"') < text.find('='))
         fields_.emplace_back("@value", std::exchange(text, {}));
     while (true) {
@@ -89,23 +90,31 @@ MessageTemplate::MessageTemplate(std::string_view text) : text_(text) {
         name = "@value";
         value = hex_decoded(value);
     }
-    for (const auto& [name, value] : fields_) {
-        const auto mark = find_number_mark(value);
-        if (!mark) continue;
-        auto [begin, end, width] = *mark;
-        while (begin > 0 && belongs_to_key(value[begin - 1])) --begin;
-        while (end < value.size() && belongs_to_key(value[end])) ++end;
-        key_ = value.substr(begin, end - begin);
-        if (value.substr(0, begin).ends_with(shared_mark) ||
-            value.substr(end).starts_with(shared_mark))
-            throw std::invalid_argument(
-                fmt::format("found '{}', expected {{k}} and {{n}} in different words, such as "
-                            "'order=o-{{n}} account=a-{{k}}'",
-                            text_));
-        return;
-    }
-    throw std::invalid_argument(fmt::format(
-        "found '{}', expected a value with {{n}}, which tells the messages apart", text_));
+    for (const auto& field : fields_)
+        for (std::string_view value = field.second; const auto mark = find_number_mark(value);) {
+            auto [begin, end, width] = *mark;
+            while (begin > 0 && belongs_to_key(value[begin - 1])) --begin;
+            while (end < value.size() && belongs_to_key(value[end])) ++end;
+            const std::string word(value.substr(begin, end - begin));
+            const bool touches_shared = value.substr(0, begin).ends_with(shared_mark) ||
+                                        value.substr(end).starts_with(shared_mark);
+            value.remove_prefix(end);
+            if (touches_shared && numbered_words_.empty())
+                throw std::invalid_argument(
+                    fmt::format("found '{}', expected {{k}} and {{n}} in different words, such as "
+                                "'order=o-{{n}} account=a-{{k}}'",
+                                text_));
+            if (!touches_shared && std::ranges::count(numbered_words_, word) == 0)
+                numbered_words_.push_back(word);
+        }
+    if (numbered_words_.empty())
+        throw std::invalid_argument(fmt::format(
+            "found '{}', expected a value with {{n}}, which tells the messages apart", text_));
+    key_ = key.value_or(numbered_words_.front());
+    if (std::ranges::count(numbered_words_, key_) == 0)
+        throw std::invalid_argument(
+            fmt::format("found '{}', expected a word of the message with {{n}}, such as '{}'", key_,
+                        numbered_words_.back()));
 }
 
 MessageTemplate::Fields MessageTemplate::fields(std::uint64_t number) const {

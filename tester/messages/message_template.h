@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,16 +21,18 @@ public:
     /// `order=o-{n} cents=999`. A value with spaces goes in single or double quotes. A JSON
     /// object is the one field `@value`, and `@hex` is that field in hexadecimal. Throws
     /// std::invalid_argument, which says what was found and what is allowed.
-    explicit MessageTemplate(std::string_view text);
+    explicit MessageTemplate(std::string_view text, const std::optional<std::string>& key = {});
 
     const std::string& text() const { return text_; }
     Fields fields(std::uint64_t number) const;
-    /// The word around the first `{n}`, by which a message is recognised: `o-17`.
+    /// The chosen word with `{n}`, or else the first, by which a message is recognised: `o-17`.
     std::string key(std::uint64_t number) const;
     /// What chooses the partition: the word around `{k}`, or else the key.
     std::string partition_key(std::uint64_t number) const;
     /// `o-{n}`
     const std::string& key_pattern() const { return key_; }
+    /// All words with `{n}`, each of which could be the key.
+    const std::vector<std::string>& numbered_words() const { return numbered_words_; }
     /// The numbers of everything in a text that looks like a key.
     std::vector<std::uint64_t> numbers_in(std::string_view text) const;
 
@@ -40,6 +43,7 @@ public:
 private:
     std::string text_;
     Fields fields_;
+    std::vector<std::string> numbered_words_;
     std::string key_;
     std::uint64_t first_number_ = 1;
 };

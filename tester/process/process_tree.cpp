@@ -149,21 +149,33 @@ Doing activity_of(const std::string& thread) {
 /// `socket:[1234]`, or empty if no process has the socket open.
 std::string socket_name(const std::string& network, std::uint16_t client_port,
                         std::uint16_t server_port) {
+    const std::optional<TcpSocket> socket = find_tcp_socket(network, client_port, server_port);
+    return socket ? socket->name : "";
+}
+
+}  // namespace
+
+std::optional<TcpSocket> find_tcp_socket(const std::string& network, std::uint16_t client_port,
+                                         std::uint16_t server_port) {
     for (const char* const table : {"/tcp", "/tcp6"}) {
         std::ifstream file(network + table);
         for (std::string line; std::getline(file, line);) {
             std::istringstream row(line);
             std::vector<std::string> cells(10);
             for (std::string& cell : cells) row >> cell;
-            if (cells[1].ends_with(fmt::format(":{:04X}", client_port)) &&
-                cells[2].ends_with(fmt::format(":{:04X}", server_port)) && cells[9] != "0")
-                return fmt::format("socket:[{}]", cells[9]);
+            if (!cells[1].ends_with(fmt::format(":{:04X}", client_port)) ||
+                !cells[2].ends_with(fmt::format(":{:04X}", server_port)) || cells[9] == "0")
+                continue;
+            TcpSocket socket = {fmt::format("socket:[{}]", cells[9])};
+            // The kind of timer, and the hundredths of a second that it has left.
+            if (cells[5].starts_with("02:"))
+                socket.next_keepalive =
+                    std::chrono::milliseconds{10 * std::stoll(cells[5].substr(3), nullptr, 16)};
+            return socket;
         }
     }
     return {};
 }
-
-}  // namespace
 
 std::string network_of(const std::vector<pid_t>& processes) {
     for (const pid_t pid : processes) {

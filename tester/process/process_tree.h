@@ -56,6 +56,14 @@ std::map<int, std::string> open_files_of(pid_t process);
 /// The folder with the socket tables of the processes' network namespace.
 std::string network_of(const std::vector<pid_t>& processes);
 
+struct TcpSocket {
+    /// As `open_files_of` shows it.
+    std::string name;
+    std::optional<std::chrono::milliseconds> next_keepalive = {};
+};
+/// The client's end of a loopback connection.
+std::optional<TcpSocket> find_tcp_socket(const std::string& network, std::uint16_t client_port,
+                                         std::uint16_t server_port);
 /// Whether one of the processes has the client's end of a loopback connection. Nothing if that
 /// cannot be told.
 std::optional<bool> has_connection(const std::vector<pid_t>& processes, std::uint16_t client_port,

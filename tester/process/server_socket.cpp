@@ -112,6 +112,11 @@ void listen_again(const Descriptor& socket) {
         throw NotTestable("cannot listen on 127.0.0.1 again: " + system_error_text());
 }
 
+void reset_on_close(const Descriptor& socket) {
+    const ::linger reset = {.l_onoff = 1, .l_linger = 0};
+    ::setsockopt(socket.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+}
+
 Descriptor listen_on_loopback(std::uint16_t& port) {
     Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     // Connections that linger after an outage must not block the port.

@@ -49,5 +49,7 @@ Descriptor listen_on_loopback(std::uint16_t& port);
 /// The socket refuses connections, and keeps its port for `listen_again`. Both throw NotTestable.
 void stop_listening(const Descriptor& socket, std::uint16_t port);
 void listen_again(const Descriptor& socket);
+/// The peer will get a reset in place of an orderly end.
+void reset_on_close(const Descriptor& socket);
 
 }  // namespace redeliver::tester

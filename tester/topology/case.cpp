@@ -40,12 +40,15 @@ PlannedFault read_fault(Reader in) {
         in.reject("command",
                   fmt::format("found {}, allowed is {}", describe(*in.take("command")), allowed));
     };
-    const bool is_outage = read.fault == Fault::short_outage || read.fault == Fault::long_outage;
     if (read.fault == Fault::published_twice && is_request(read.at))
         refuse_command("publish or idle");
-    if (read.fault == Fault::empty_restart && read.at.command != idle_step) refuse_command("idle");
+    const WorkerFault& row = first_row(read.fault);
+    if (row.site == WorkerFault::Site::none && read.fault != Fault::published_twice &&
+        read.at.command != idle_step)
+        refuse_command("idle");
     if (!is_request(read.at) &&
-        (!is_new_kind(read.fault) || (is_outage && read.at.command == publish_step)))
+        (!fires_outside_requests(read.fault) ||
+         (read.fault != Fault::published_twice && read.at.command == publish_step)))
         refuse_command("the name of a request, such as XACK");
     return read;
 }
@@ -68,10 +71,15 @@ bool came_with_kafka(Fault fault) {
 /// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
 /// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
 /// that are published twice, empty restarts, DEAF and the options for time. Version 5 adds Kafka.
-/// Version 6 adds producers, values from files, brokers with queues, and the fence.
+/// Version 6 adds producers, values from files, brokers with queues, and the fence. Version 7 adds
+/// the third generation of faults, several inputs, a chosen key and LATE.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
+    int generation = 1;
+    for (const PlannedFault& each : faults_of(plan))
+        generation = std::max(generation, first_row(each.fault).generation);
+    if (generation > 2 || !setup.inputs.empty() || setup.key || setup.within) return 7;
     if ((!setup.is_redis() && !setup.is_kafka()) || setup.is_isolated ||
         !setup.allowed_ports.empty() || setup.is_producer ||
         (setup.message + setup.poison.value_or("")).find("@hex=") != std::string::npos)
@@ -80,7 +88,7 @@ std::uint64_t version_of(const Case& recorded) {
         std::ranges::any_of(faults_of(plan), came_with_kafka, &PlannedFault::fault))
         return 5;
     if (setup.is_real_time || setup.horizon || recorded.breach.promise == Promise::none_deaf ||
-        std::ranges::any_of(faults_of(plan), is_new_kind, &PlannedFault::fault))
+        generation == 2)
         return 4;
     if (setup.effects_output || setup.start_timeout || has_single_message(plan) ||
         (setup.message + setup.poison.value_or("")).find("{n:") != std::string::npos)

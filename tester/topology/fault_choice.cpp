@@ -30,7 +30,9 @@ std::vector<Fault> default_faults(const Setup& setup, const Topology& topology) 
     for (const WorkerFault* const row : rows) add(*row);
     if (!setup.is_producer) faults.push_back(Fault::published_twice);
     for (const WorkerFault& row : general_faults())
-        if (row.site != WorkerFault::Site::none && Fault{row.name} != Fault::renamed) add(row);
+        if ((row.site != WorkerFault::Site::none || row.when_idle) &&
+            Fault{row.name} != Fault::renamed)
+            add(row);
     return faults;
 }
 
@@ -44,14 +46,26 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
     std::vector<std::string_view> by_age;
     std::erase_if(faults, [&](Fault fault) {
         const bool is_unwanted = std::ranges::count(options.without, fault) > 0;
-        const bool is_too_new = options.only.empty() && !options.old_file.empty() &&
-                                is_new_kind(fault) && std::ranges::count(options.with, fault) == 0;
+        const bool is_too_new = options.only.empty() &&
+                                first_row(fault).generation > options.fault_generation &&
+                                std::ranges::count(options.with, fault) == 0;
         if (is_unwanted || is_too_new) (is_unwanted ? by_option : by_age).push_back(fault.name);
         return is_unwanted || is_too_new;
     });
     for (const Fault fault : options.with)
         if (std::ranges::count(faults, fault) + std::ranges::count(options.without, fault) == 0)
             faults.push_back(fault);
+
+    const std::vector<Fault> defaults = default_faults(options.setup, topology);
+    for (const Fault fault : every_fault()) {
+        const auto is_in = [&](const std::vector<Fault>& list) {
+            return std::ranges::count(list, fault) > 0;
+        };
+        const bool is_refused = fault == Fault::renamed || fault == Fault::published_twice ||
+                                (options.setup.publish && fault.name == "slow");
+        if (!is_in(faults) && !is_in(defaults) && !is_in(options.without) && !is_refused)
+            choice.optional.push_back(fault);
+    }
 
     std::vector<std::string> reasons;
     if (!options.only.empty()) reasons.emplace_back("kinds of fault that --only leaves out");

@@ -13,6 +13,8 @@ struct FaultChoice {
     std::vector<Fault> faults = {};
     /// Which usual kinds are missing, and why. Empty if none is.
     std::string left_out = {};
+    /// Those that --with could add, because an ordinary worker does not survive them.
+    std::vector<Fault> optional = {};
 };
 
 FaultChoice choose_faults(const Options& options, const Topology& topology);

@@ -54,6 +54,13 @@ const std::vector<OptionInfo>& option_table() {
          " is shared by all messages of a trial, and requires them to be processed in "
          "order",
          R"("order=o-{n}")", field(&Setup::message, Type::message)},
+        {"--key", "WORD", "key",
+         "the word of --message that its effects show (default: the first word with {n} that they "
+         "show)",
+         R"("o-{n}")", field(&Setup::key, Type::text)},
+        {"--input", "'NAME FIELDS'", "inputs",
+         "another topic, queue or stream that the workers read, and the fields of its messages",
+         R"(["refunds refund=r-{n}"])", field(&Setup::inputs, Type::texts)},
         {"--poison", "FIELDS", "poison", "one more message, which comes first and always fails",
          R"("order=p-{n} cents=none")", field(&Setup::poison, Type::message)},
         {"--broker", "NAME", "broker",
@@ -144,6 +151,9 @@ const std::vector<OptionInfo>& option_table() {
          "how much time is skipped before a message counts as lost or stuck (default 2h,"
          " or 15m on Kafka and RabbitMQ)",
          "7200", field(&Setup::horizon, Type::time, 1, most_horizon)},
+        {"--within", "TIME", "within_s",
+         "report a message as LATE if its effect takes longer, under any fault", "300",
+         field(&Setup::within, Type::time, 1, most_horizon)},
         {"--only", "KIND", "only", "inject only this kind of fault",
          R"(["killed before", "answer lost"])", field(&Options::only, Type::faults),
          Scope::campaign},

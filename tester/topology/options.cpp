@@ -70,6 +70,31 @@ void read_message_files(Setup& setup) {
     };
     read("--message", setup.message);
     if (setup.poison) read("--poison", *setup.poison);
+    for (std::string& input : setup.inputs) {
+        const std::size_t fields = input.find(' ') + 1;
+        std::string message = input.substr(fields);
+        read("--input", message);
+        input.replace(fields, std::string::npos, message);
+    }
+}
+
+void check_inputs(const Setup& setup) {
+    constexpr std::size_t most_inputs = 20;
+    if (setup.inputs.empty()) return;
+    if (setup.inputs.size() > most_inputs)
+        throw std::invalid_argument(
+            fmt::format("found {} inputs, expected at most {}", setup.inputs.size(), most_inputs));
+    if (setup.publish)
+        throw std::invalid_argument(
+            "it cannot be combined with --publish, whose command decides where messages go");
+    if (setup.topics.empty() && setup.queues.empty() && !setup.stream)
+        throw std::invalid_argument(
+            "also name the place for --message, with --topic, --queue or --stream");
+    bool is_ordered = MessageTemplate(setup.message).is_ordered();
+    for (const std::string& input : setup.inputs) is_ordered |= input_template(input).is_ordered();
+    if (is_ordered)
+        throw std::invalid_argument(
+            "{k} cannot be used with it, because no broker keeps an order across inputs");
 }
 
 void check_setup(const Setup& setup) {
@@ -81,6 +106,8 @@ void check_setup(const Setup& setup) {
         }
     };
     check("--message", [&] { return MessageTemplate(setup.message); });
+    check("--key", [&] { return MessageTemplate(setup.message, setup.key); });
+    check("--input", [&] { check_inputs(setup); });
     if (setup.poison) check("--poison", [&] { return MessageTemplate(*setup.poison); });
     if (setup.postgres) {
         check("--postgres", [&] { return DatabaseAddress(*setup.postgres); });
@@ -122,8 +149,10 @@ void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed
     if (options.accepted) options.known = {};
     if (options.accepted && std::filesystem::exists(*options.accepted)) {
         options.known = KnownBreaches(read_file(*options.accepted), *options.accepted);
-        if (!options.known.knows_new_kinds())
-            options.old_file = fmt::format("{} has no line 'version 2'", *options.accepted);
+        if (options.known.fault_generation() < options.fault_generation) {
+            options.fault_generation = options.known.fault_generation();
+            options.old_file = fmt::format("{} has no line 'version 4'", *options.accepted);
+        }
     }
     check_servers_and_faults(options, read_file);
     Setup& setup = options.setup;

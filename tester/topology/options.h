@@ -48,7 +48,8 @@ struct Options {
     KnownBreaches known = {};
     std::string definitions_text = {};
     std::optional<Case> replayed = {};
-    /// A file that is older than some kinds of fault, and so leaves them out. It says why.
+    /// A file that is older than some kinds of fault leaves them out, and `old_file` says why.
+    int fault_generation = model::newest_fault_generation;
     std::string old_file = {};
 };
 

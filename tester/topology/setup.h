@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tester/messages/message_template.h"
+
 namespace redeliver::tester {
 
 inline constexpr std::uint32_t most_workers = 16;
@@ -19,6 +21,10 @@ struct Setup {
     std::uint32_t workers = 2;
     std::uint32_t messages = 3;
     std::string message = "order=o-{n}";
+    /// The word of `message` by which it is recognised. Otherwise the first with `{n}`.
+    std::optional<std::string> key = {};
+    /// `refunds refund=r-{n}`: further places that each get as many messages, and their fields.
+    std::vector<std::string> inputs = {};
     /// What one more message looks like that comes first, and whose work always fails.
     std::optional<std::string> poison = {};
     /// The name of a broker in lower case. Without it, the workers show which one they use.
@@ -63,6 +69,8 @@ struct Setup {
     /// How much time must pass without progress before a message is lost or stuck. The default
     /// depends on the broker.
     std::optional<std::chrono::seconds> horizon = {};
+    /// A message that takes effect later than this after it was published is late.
+    std::optional<std::chrono::seconds> within = {};
 
     bool is_kafka() const { return broker == "kafka"; }
     bool is_redis() const { return !broker || broker == "redis"; }
@@ -70,6 +78,13 @@ struct Setup {
     friend bool operator==(const Setup&, const Setup&) = default;
 };
 
+/// The two parts of an entry of `Setup::inputs`. The second throws std::invalid_argument.
+std::string input_name(const std::string& input);
+MessageTemplate input_template(const std::string& input);
+/// The messages of a full trial, with the poison.
+std::uint32_t message_count_of(const Setup& setup);
+/// 0 for a message like `Setup::message`, and from 1 for those of `Setup::inputs`.
+std::size_t input_of(const Setup& setup, std::uint32_t message);
 /// The key that a message is shown with. Real numbers go on from trial to trial.
 std::string shown_key(const Setup& setup, std::uint32_t message);
 

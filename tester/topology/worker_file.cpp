@@ -18,8 +18,9 @@ using scenarios::json::Value;
 /// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
 /// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
 /// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`,
-/// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`.
-constexpr std::uint32_t worker_file_version = 5;
+/// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`. Version 6 adds
+/// `inputs`, `key` and `within_s`, and the third generation of faults.
+constexpr std::uint32_t worker_file_version = 6;
 constexpr std::uint32_t first_version_with_outages = 3;
 
 /// However long it is, so that it is easy to edit.
@@ -106,9 +107,10 @@ Options read_worker_file(std::string_view text, const std::string& file) {
     Options options;
     std::uint32_t version = 1;
     in.number("worker_file", version, {1, worker_file_version});
-    if (version < first_version_with_outages)
-        options.old_file =
-            fmt::format("{} has no \"worker_file\": {}", file, first_version_with_outages);
+    if (version < worker_file_version) {
+        options.fault_generation = version < first_version_with_outages ? 1 : 2;
+        options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
+    }
     in.require({"command"});
     read_options(in, OptionInfo::Scope::other, options);
     if (const Value* const command = in.take("command");

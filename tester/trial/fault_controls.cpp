@@ -16,6 +16,13 @@ Injector::Controls::Controls(Injector& injector, const WorkerFault& fault, Conne
                   ? trial_.broker_of(worker)
                   : *trial_.gate.find(id)->server) {}
 
+Injector::Controls::Controls(Injector& injector, const WorkerFault& fault)
+    : injector_(injector),
+      trial_(injector.trial_),
+      fault_(fault),
+      worker_(trial_.pool.workers().front()),
+      server_(trial_.servers.entry()) {}
+
 bool Injector::Controls::is_executed() const {
     return trial_.gate.find(id_)->state != Gate::Connection::State::reading;
 }
@@ -34,6 +41,13 @@ void Injector::Controls::inject_for(Milliseconds time, std::size_t steps) {
 void Injector::Controls::disturb_all() {
     for (Worker& worker : trial_.pool.workers())
         if (worker.child) trial_.disturb(worker);
+}
+
+void Injector::Controls::allow_exits() {
+    for (Worker& worker : trial_.pool.workers())
+        if (worker.child)
+            worker.cut_off.emplace(trial_.servers.index_of(server_),
+                                   injector_.connections_to(worker, server_));
 }
 
 void Injector::Controls::kill_and_rename() {
@@ -85,6 +99,32 @@ void Injector::Controls::hold(std::optional<Milliseconds> length) {
                           .message = message,
                           .since = trial_.clock_time(),
                           .length = length};
+}
+
+void Injector::Controls::silence() {
+    Gate& gate = trial_.gate;
+    const bool is_idle = id_ == ConnectionId{};
+    bool has_written = false;
+    if (!is_idle && !is_executed()) {
+        // It is worse if the broker has handed out a message, and if it has not heard the rest.
+        has_written = gate.request(id_)->meaning != model::Request::Meaning::reads;
+        if (!has_written) execute();
+    }
+    for (Worker& worker : trial_.pool.workers()) {
+        if (!worker.child || (!is_idle && &worker != &worker_)) continue;
+        for (const ConnectionId id : gate.connections_of(worker.client))
+            if (gate.find(id)->server == &server_)
+                injector_.silent_.add(id, worker, SilentSockets::Peer::gone,
+                                      has_written && id == id_);
+        trial_.disturb(worker);
+    }
+    injector_.ledger_.relocate();
+    injector_.timeline_.log_tables();
+}
+
+void Injector::Controls::ignore() {
+    disturb();
+    injector_.silent_.add(id_, worker_, SilentSockets::Peer::alive, false);
 }
 
 void Injector::Controls::hold_reply() {

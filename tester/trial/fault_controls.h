@@ -8,6 +8,8 @@ namespace redeliver::tester {
 class Injector::Controls final : public model::FaultControls {
 public:
     Controls(Injector& injector, const WorkerFault& fault, ConnectionId id, Worker& worker);
+    /// For a fault that fires while the workers are idle.
+    Controls(Injector& injector, const WorkerFault& fault);
 
     model::Server& server() override { return server_; }
     std::uint16_t port() const override { return trial_.gate.port_of(worker_.client, server_); }
@@ -18,6 +20,7 @@ public:
     void disturb() override { trial_.disturb(worker_); }
     void disturb_all() override;
 
+    void allow_exits() override;
     void kill() override { injector_.supervisor_.restart(worker_); }
     void kill_and_rename() override;
     void terminate() override { injector_.supervisor_.terminate(worker_); }
@@ -30,6 +33,11 @@ public:
     void hold_request(Milliseconds time) override { hold(time); }
     void hold_request_and_kill() override { hold(std::nullopt); }
     void hold_reply() override;
+    void silence() override;
+    void ignore() override;
+    void replace_workers_afterwards() override { trial_.has_marked_workers = true; }
+    void break_recovery() override { injector_.recovery_breaks_.begin(server_); }
+    void roll_out() override { injector_.rollout_.begin(); }
 
 private:
     void hold(std::optional<Milliseconds> length);
@@ -38,7 +46,8 @@ private:
     Injector& injector_;
     TrialState& trial_;
     const WorkerFault& fault_;
-    ConnectionId id_;
+    /// Connections are numbered from 1, so this is none while the workers are idle.
+    ConnectionId id_{};
     Worker& worker_;
     model::Server& server_;
 };

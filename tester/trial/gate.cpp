@@ -37,10 +37,15 @@ ClientId Gate::add_client(std::shared_ptr<const WorkerLog> log) {
 }
 
 std::uint16_t Gate::listen(ClientId client, model::Server& server, NetworkFence* fence) {
-    std::uint16_t port = 0;
-    Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
-    ports_.insert(port);
-    clients_.at(client).listeners.push_back({std::move(socket), &server, port});
+    const auto add_listener = [&] {
+        std::uint16_t port = 0;
+        Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
+        ports_.insert(port);
+        clients_.at(client).listeners.push_back({std::move(socket), &server, port});
+        return port;
+    };
+    const std::uint16_t port = add_listener();
+    if (server.has_second_node()) server.set_second_port(port, add_listener());
     return port;
 }
 
@@ -312,9 +317,16 @@ void Gate::signal_on_input(ConnectionId id, pid_t group, int signal) {
 }
 
 void Gate::cut(ConnectionId id) {
-    const ::linger reset = {.l_onoff = 1, .l_linger = 0};
-    ::setsockopt(sockets_.at(id).descriptor.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+    reset_on_close(sockets_.at(id).descriptor);
     close(id);
+}
+
+Descriptor Gate::abandon(ConnectionId id) {
+    Socket socket = std::move(sockets_.extract(id).mapped());
+    const int descriptor = socket.descriptor.get();
+    ::fcntl(descriptor, F_SETFL, ::fcntl(descriptor, F_GETFL) & ~O_ASYNC);
+    socket.server->abandon(id);
+    return std::move(socket.descriptor);
 }
 
 void Gate::close(ConnectionId id) {

@@ -91,6 +91,8 @@ public:
     void signal_on_input(ConnectionId id, pid_t group, int signal);
     /// Resets the connection. A reply that has not been sent is lost.
     void cut(ConnectionId id);
+    /// Stops serving the connection, and returns its socket, which is still open.
+    Descriptor abandon(ConnectionId id);
 
     /// Limits what a client may send in one trial. Starts the count again.
     void next_trial();

@@ -39,8 +39,15 @@ void Injector::begin(Messages messages) {
         ledger_.relocate();
         timeline_.log_tables();
     }
+    for (const WorkerFault* const row : trial_.servers.idle_faults()) {
+        if ((row->needs_clock && !trial_.pool.has_clock()) ||
+            !fires_at(Fault{row->name}, idle_step, 0))
+            continue;
+        Controls controls(*this, *row);
+        row->when_idle(controls);
+    }
     const auto& outage = trial_.faults.outage;
-    if (publisher_.has_postponed() &&
+    if (publisher_.has_postponed() && !recovery_breaks_.is_active() &&
         (!outage || trial_.servers.at(outage->server).is_cached_by_clients()))
         publisher_.publish_first_round();
 }
@@ -54,7 +61,7 @@ bool Injector::fires_at(Fault fault, std::string_view moment, std::uint32_t mess
     Event& event = timeline_.log(Event::Kind::other_fault, "", message,
                                  fmt::format("{}: {}", fault.name, moment));
     event.fault = fault;
-    event.sentence = usual_sentence(fault);
+    event.sentence = first_row(fault).sentence;
     return true;
 }
 
@@ -93,6 +100,16 @@ void Injector::log(const WorkerFault& row, ConnectionId id, const Worker& worker
     event.fault = fault;
     event.sentence = row.sentence;
     timeline_.add_request(event, id);
+}
+
+bool Injector::breaks_at(ConnectionId id, Worker& worker, const model::Request& request) {
+    if (!publisher_.has_postponed()) recovery_breaks_.end();
+    return recovery_breaks_.is_active() && recovery_breaks_.breaks_at(id, worker, request);
+}
+
+void Injector::after_poll() {
+    continue_resumed();
+    silent_.attend();
 }
 
 bool Injector::holds(ConnectionId id) const {
@@ -180,6 +197,7 @@ void Injector::resume() {
     Worker& worker = trial_.pool.workers().at(pause.worker);
     if (worker.state != Worker::State::paused) return;
     worker.state = pause.state_before;
+    trial_.record.paused_for = trial_.progress.skipped - pause.skipped;
     worker.must_read_again = trial_.pool.has_clock() && trial_.progress.jumps_in_pause > 0;
     worker.has_read_since_jump = false;
     worker.overshoot = {};
@@ -264,6 +282,7 @@ void Injector::end_outage() {
 void Injector::end_all() {
     if (trial_.faults.pause) resume();
     trial_.gate.end_outage();
+    silent_.reset_all();
     if (server_fault_) server_fault_->server->heal(server_fault_->name);
     if (held_reply_ && trial_.gate.find(held_reply_->connection))
         trial_.gate.answer(held_reply_->connection);

@@ -8,7 +8,10 @@
 #include <string_view>
 
 #include "tester/trial/publisher.h"
+#include "tester/trial/recovery_breaks.h"
 #include "tester/trial/requests.h"
+#include "tester/trial/rollout.h"
+#include "tester/trial/silent_sockets.h"
 #include "tester/trial/supervisor.h"
 
 namespace redeliver::tester {
@@ -28,14 +31,18 @@ public:
     void inject(const WorkerFault& fault, ConnectionId id, Worker& worker);
     /// When the reply to a request with an `Exchange::fault_after` is there.
     void inject_after(ConnectionId id, Worker& worker);
+    /// Whether a fault has reset the connection at this request, which has just arrived.
+    bool breaks_at(ConnectionId id, Worker& worker, const model::Request& request);
     /// Whether a fault keeps this connection's request or reply back.
     bool holds(ConnectionId id) const;
 
     /// Ends the faults that end by the machine's clock. Returns what the trial must wait for, if
     /// one has not.
     std::optional<std::string> attend();
-    /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
-    void continue_resumed();
+    /// Call it after each poll.
+    void after_poll();
+    /// Returns false unless a rolling deployment has gone on to its next worker.
+    bool continue_rollout() { return rollout_.proceed(); }
     bool has_late_duplicate() const;
     void publish_late_duplicate();
     void resume();
@@ -64,6 +71,8 @@ private:
 
     /// Whether this fault is planned for a moment that is no request. It then counts as fired.
     bool fires_at(Fault fault, std::string_view moment, std::uint32_t message);
+    /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
+    void continue_resumed();
     void log(const WorkerFault& row, ConnectionId id, const Worker& worker);
     void pause(ConnectionId id, Worker& worker);
     void begin_outage(model::Server& server, Milliseconds length);
@@ -78,6 +87,9 @@ private:
     FinishRequest finish_request_;
     std::optional<ServerFault> server_fault_;
     std::optional<HeldReply> held_reply_;
+    SilentSockets silent_{trial_, timeline_};
+    RecoveryBreaks recovery_breaks_{trial_, timeline_};
+    Rollout rollout_{trial_, timeline_, publisher_, supervisor_};
 };
 
 }  // namespace redeliver::tester

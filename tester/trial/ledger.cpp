@@ -45,14 +45,20 @@ std::uint32_t Ledger::add_extra(Role role) {
 }
 
 std::uint32_t Ledger::add(std::uint64_t number, Role role, bool is_poison) {
-    const std::string key = (is_poison ? *trial_.poison : trial_.message).key(number);
-    entries_.push_back({number, role});
+    const auto position = static_cast<std::uint32_t>(entries_.size() + 1);
+    if (is_poison) trial_.record.poison = position;
+    entries_.push_back({number, role, input_of(trial_.setup, position)});
+    const std::string key = template_of(position).key(number);
     trial_.record.keys.push_back(key);
-    trial_.effects.add_message(key, role == Role::expected);
+    trial_.effects.add_message(key, role == Role::expected, entries_.back().input);
     for (model::Server* const server : trial_.servers.all()) server->expect(key);
-    const std::uint32_t message = tracker_.add(key);
-    if (is_poison) trial_.record.poison = message;
-    return message;
+    return tracker_.add(key);
+}
+
+MessageTemplate Ledger::template_of(std::uint32_t message) const {
+    if (message == trial_.record.poison) return *trial_.poison;
+    const std::size_t input = entries_.at(message - 1).input;
+    return input == 0 ? trial_.message : input_template(trial_.setup.inputs.at(input - 1));
 }
 
 Messages Ledger::with_role(Role role) const {
@@ -164,10 +170,35 @@ void Ledger::count_effects(const std::function<void()>& meanwhile) {
         for (auto& [message, times] : record.effects)
             trial_.seen.has_resent |= std::exchange(times, 1) > 1;
     log_new_effects(before);
+    counted_at_ = trial_.time();
+}
+
+void Ledger::count_before_step() {
+    const EffectCounter& effects = trial_.effects;
+    if ((trial_.setup.effects || trial_.setup.effects_output) &&
+        (trial_.setup.within || !effects.is_slow()) &&
+        trial_.record.effects.size() < with_role(Role::expected).size())
+        count_effects();
+}
+
+void Ledger::count_at_limit() {
+    if (!trial_.setup.within) return;
+    for (const std::uint32_t message : with_role(Role::expected)) {
+        const auto published = published_at(message);
+        if (!published || trial_.record.effects.contains(message)) continue;
+        const auto limit = *published + *trial_.setup.within + timing::threshold_rounding;
+        if (counted_at_ < limit && trial_.time() >= limit) return count_effects();
+    }
+}
+
+std::optional<std::chrono::microseconds> Ledger::published_at(std::uint32_t message) const {
+    for (const Event& event : trial_.record.events)
+        if (event.kind == Event::Kind::published && event.message == message) return event.at;
+    return {};
 }
 
 void Ledger::log_new_effects(const Effects& before) {
-    const Record& record = trial_.record;
+    Record& record = trial_.record;
     Messages messages;
     for (const auto& [message, times] : record.effects)
         if (!before.contains(message) || times > before.at(message)) messages.push_back(message);
@@ -181,6 +212,13 @@ void Ledger::log_new_effects(const Effects& before) {
         };
         const auto last = std::find_if(record.events.rbegin(), record.events.rend(), is_by_worker);
         const std::string who = last == record.events.rend() ? "" : last->who;
+        // The effect came after the last count, and not before the step that led to it.
+        const auto earliest =
+            last == record.events.rend() ? counted_at_ : std::max(counted_at_, last->at);
+        if (const auto published = published_at(message);
+            published && at(message).role == Role::expected)
+            record.delays.emplace(message, std::chrono::floor<Milliseconds>(
+                                               std::max(earliest, *published) - *published));
         if (!before.contains(message) || before.at(message) == 0)
             timeline_.log(Event::Kind::took_effect, who, message, "takes effect");
         if (record.effects.at(message) > 1)

@@ -21,6 +21,8 @@ public:
         /// For `{n}` in its template.
         std::uint64_t number = 0;
         Role role = Role::expected;
+        /// As `input_of` gives it.
+        std::size_t input = 0;
         bool is_published = false;
         /// A request has named it. A heartbeat can pass for an inferred step, so those do not
         /// count.
@@ -36,6 +38,7 @@ public:
     /// Adds a probe or a nudge, and returns its number.
     std::uint32_t add_extra(Role role);
     Entry& at(std::uint32_t message) { return entries_.at(message - 1); }
+    MessageTemplate template_of(std::uint32_t message) const;
     Messages with_role(Role role) const;
     Messages published() const;
     bool has_messages() const;
@@ -57,6 +60,11 @@ public:
 
     /// `meanwhile` is called while a command counts. Without it, a count that fails is ignored.
     void count_effects(const std::function<void()>& meanwhile = {});
+    /// Effects that only a command or the output shows are counted now and then. These two count
+    /// them where that decides a delay: before a step that follows a jump, and when a message has
+    /// become older than --within.
+    void count_before_step();
+    void count_at_limit();
     /// Where the baseline leaves its finished messages, any finished message may stay.
     void learn_resting_places();
     /// Ends a trial in which this message comes again and again, and gets no further.
@@ -65,6 +73,8 @@ public:
 private:
     std::uint32_t add(std::uint64_t number, Role role, bool is_poison);
     void log_new_effects(const Effects& before);
+    /// When it was first published, on the scale of `TrialState::time`.
+    std::optional<std::chrono::microseconds> published_at(std::uint32_t message) const;
 
     TrialState& trial_;
     Timeline& timeline_;
@@ -72,6 +82,7 @@ private:
     std::vector<Entry> entries_;
     Locations locations_;
     std::map<std::size_t, model::ConsumerGroups> groups_;
+    std::chrono::microseconds counted_at_{0};
     bool is_single_ = false;
     bool has_much_data_ = false;
 };

@@ -13,7 +13,7 @@ namespace redeliver::tester {
 /// A push is tested in both ways. The first message comes alone, so that the worker cannot run
 /// ahead. The others come together, as far as the worker's prefetch allows.
 void Publisher::publish_first_round() {
-    Messages messages = std::exchange(postponed_, {});
+    Messages messages = take_postponed();
     if (trial_.entry_style().pushes && !trial_.message.is_ordered() && !trial_.poison &&
         !trial_.setup.is_producer) {
         const auto rest = std::ranges::upper_bound(messages, messages.front());
@@ -45,8 +45,9 @@ void Publisher::publish_next() {
     queued_.erase(queued_.begin());
     Ledger::Entry& entry = ledger_.at(message);
     model::Server& server = trial_.servers.entry();
-    const MessageTemplate& pattern =
-        entry.role == Ledger::Role::poison ? *trial_.poison : trial_.message;
+    const MessageTemplate pattern = ledger_.template_of(message);
+    const std::string input =
+        entry.input == 0 ? "" : input_name(trial_.setup.inputs.at(entry.input - 1));
     model::MessageFields fields = pattern.fields(entry.number);
     // The key comes first, so that a key of the user's replaces it.
     if (trial_.entry_style().has_bodies)
@@ -57,7 +58,7 @@ void Publisher::publish_next() {
                         "because the broker is {}",
                         pattern.text(), server.name()));
     try {
-        ledger_.tracker().add_item(message, server.inbox()->publish(fields));
+        ledger_.tracker().add_item(message, server.inbox()->publish(fields, input));
     } catch (const model::ProtocolViolation& violation) {
         throw NotTestable(fmt::format("a worker {}", violation.what()));
     }

@@ -17,6 +17,7 @@ public:
     /// They wait for `publish_first_round`.
     void postpone(Messages messages) { postponed_ = std::move(messages); }
     bool has_postponed() const { return !postponed_.empty(); }
+    Messages take_postponed() { return std::exchange(postponed_, {}); }
     void publish_first_round();
     bool has_second_round() const { return !second_round_.empty(); }
     void publish_second_round() { publish(std::exchange(second_round_, {})); }

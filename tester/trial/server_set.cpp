@@ -44,6 +44,13 @@ const std::vector<const WorkerFault*>& ServerSet::faults_of(const model::Server&
     return members_[index_of(server)].faults;
 }
 
+std::vector<const WorkerFault*> ServerSet::idle_faults() const {
+    std::vector<const WorkerFault*> rows = faults_of(entry());
+    for (const WorkerFault& row : general_faults()) rows.push_back(&row);
+    std::erase_if(rows, [](const WorkerFault* row) { return row->when_idle == nullptr; });
+    return rows;
+}
+
 bool ServerSet::have_own_clocks() const {
     return std::ranges::all_of(brokers_, &model::Server::has_own_clock);
 }

@@ -32,6 +32,8 @@ public:
     const model::DeliveryStyle& style_of(const model::Server& server) const;
     /// The rows of its table that its place in the topology allows.
     const std::vector<const WorkerFault*>& faults_of(const model::Server& server) const;
+    /// The general rows and those of the entry that have a `when_idle`.
+    std::vector<const WorkerFault*> idle_faults() const;
     /// False if a broker follows the machine's clock, so that no time can be skipped.
     bool have_own_clocks() const;
 

@@ -31,6 +31,8 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     const Step step = requests_.next_step(exchange, worker, request);
     // An idle worker polls for as long as its start-up is watched.
     if (step.message == 0 && step.occurrence > 1) return nullptr;
+    // An effect from before a jump must not be taken for one of this step.
+    if (progress.is_skipping() && trial_.plan.fault) ledger_.count_before_step();
     trial_.record.steps.push_back(step);
     ++progress.steps;
 
@@ -64,7 +66,7 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     for (const WorkerFault* const row : trial_.servers.faults_of(server))
         if (row->fires_anywhere && row->name == due->fault.name) fault = row;
     // A case that was edited by hand may name a fault that this step cannot have.
-    if (!fault) return nullptr;
+    if (!fault || (fault->needs_clock && !trial_.pool.has_clock())) return nullptr;
     // The step was early in the baseline. The fault is too late now, and counts as not fired.
     using IfExecuted = WorkerFault::IfExecuted;
     if (timing == Timing::late && fault->if_executed != IfExecuted::fires &&
@@ -90,8 +92,7 @@ void Steps::add_server_faults(StepTraits& traits, const model::Server& server, c
         // To a consumer, the name means what its broker says.
         std::erase_if(traits.server_faults,
                       [&](const WorkerFault* each) { return each->name == row->name; });
-        if ((is_work || row->site == Site::consumer_step) &&
-            (!row->needs_clock || trial_.pool.has_clock()))
+        if ((is_work || row->site == Site::consumer_step) && broker.has_use_for(row->name))
             traits.server_faults.push_back(row);
     }
 }

@@ -160,8 +160,13 @@ std::string Supervisor::why_not_started(const Worker& worker, std::chrono::secon
 
 std::optional<std::string> Supervisor::why_cannot_publish() const {
     const model::Inbox& inbox = *trial_.servers.entry().inbox();
-    if (inbox.can_publish()) return {};
-    return trouble_with_other_broker().value_or(inbox.why_cannot_publish());
+    if (!inbox.can_publish())
+        return trouble_with_other_broker().value_or(inbox.why_cannot_publish());
+    for (const std::string& input : trial_.setup.inputs)
+        if (std::ranges::count(inbox.inputs(), input_name(input)) == 0)
+            return fmt::format("--input: found '{}', but the workers read only '{}'",
+                               input_name(input), fmt::join(inbox.inputs(), "', '"));
+    return {};
 }
 
 std::optional<std::string> Supervisor::trouble_with_other_broker() const {

@@ -154,16 +154,25 @@ void TimeFlow::move(Milliseconds wanted, bool keeps_pace) {
     trial_.poll_timeout = {};
 }
 
+std::optional<Milliseconds> TimeFlow::next_deadline() const {
+    std::optional<Milliseconds> next;
+    for (model::Server* const broker : trial_.servers.brokers())
+        if (const auto due = broker->time_limits().next_deadline) {
+            const auto left =
+                std::chrono::ceil<Milliseconds>(*due - (trial_.server_start + trial_.server_time));
+            next = std::min(left, next.value_or(left));
+        }
+    return next;
+}
+
 Milliseconds TimeFlow::next_timer(bool counts_servers) {
     Elapsed next = timing::far_future;
     const auto add = [&](const Program& program) {
         if (program.clock && !program.is_stopped)
             next = std::min(next, program.clock->next_deadline().value_or(next));
     };
-    if (counts_servers)
-        for (model::Server* const broker : trial_.servers.brokers())
-            if (const auto due = broker->time_limits().next_deadline)
-                next = std::min<Elapsed>(next, *due - (trial_.server_start + trial_.server_time));
+    if (const auto due = counts_servers ? next_deadline() : std::nullopt)
+        next = std::min<Elapsed>(next, *due);
     if (PublishCommand* const command = publisher_.command()) add(command->program());
     for (const Worker& worker : trial_.pool.workers()) {
         if (!worker.child || worker.state == Worker::State::paused) continue;

@@ -28,6 +28,8 @@ public:
     void pass_while_counting(Moment began);
     /// The time until the next timer of a worker, and of a server if `counts_servers`.
     Milliseconds next_timer(bool counts_servers);
+    /// The time until a broker will next do something about a message by itself.
+    std::optional<Milliseconds> next_deadline() const;
 
 private:
     enum class State : std::uint8_t {

@@ -70,7 +70,8 @@ Snapshot::Sleep Timekeeper::look_at_sleep() {
         return worker.is_served() && worker.is_spinning;
     });
     return {.are_all_asleep = true,
-            .next_timer = spins ? timing::least_timer : flow_.next_timer(true)};
+            .next_timer = spins ? timing::least_timer : flow_.next_timer(true),
+            .next_deadline = flow_.next_deadline()};
 }
 
 bool Timekeeper::are_all_asleep() {

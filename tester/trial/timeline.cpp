@@ -4,13 +4,15 @@
 #include <iterator>
 #include <utility>
 
+#include "tester/durations.h"
+
 namespace redeliver::tester {
 
 /// Much happens while the clock stands still, and a page orders events and output by their times.
 std::chrono::microseconds Timeline::next_moment() const {
     const std::vector<Event>& events = trial_.record.events;
     if (events.empty()) return trial_.time();
-    return std::max(trial_.time(), events.back().at + std::chrono::microseconds{1});
+    return std::max(trial_.time(), events.back().at + timing::event_gap);
 }
 
 Event& Timeline::log(Event::Kind kind, const std::string& who, std::uint32_t message,

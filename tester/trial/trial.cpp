@@ -88,6 +88,8 @@ void Trial::finish() {
     state_.shortcuts = state_.memory.shortcuts;
     state_.has_marked_workers |= state_.may_workers_be_busy();
     record.has_worker_clock = state_.pool.has_clock();
+    record.within = state_.setup.within;
+    if (!record.has_worker_clock) record.delays.clear();
     record.skipped = state_.progress.skipped;
     record.lasted = state_.time() - record.skipped;
     record.took = std::chrono::duration_cast<std::chrono::microseconds>(real_now() - began_);
@@ -138,7 +140,7 @@ void Trial::poll() {
         return is_gone(turn.connection) || !turn.worker->is_served();
     });
     for (Worker& worker : state_.pool.workers()) std::erase_if(worker.waiting, is_gone);
-    injector_.continue_resumed();
+    injector_.after_poll();
     trap_writes(state_);
 }
 
@@ -167,6 +169,7 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
     const Gate::Connection& connection = *state_.gate.find(id);
     Exchange& exchange = requests_.of(id);
     if (exchange.number != connection.number) {
+        if (injector_.breaks_at(id, worker, request)) return false;
         requests_.observe(id, worker, request);
         const bool is_start_step = state_.is_start_up() && state_.plan.idle_for.count() == 0 &&
                                    connection.server == &state_.broker_of(worker) &&
@@ -288,6 +291,7 @@ std::optional<Decision> Trial::next_decision() {
     std::optional<std::string> busy_with =
         publisher_.runs_command() ? std::optional<std::string>("") : injector_.attend();
     if (!busy_with) busy_with = supervisor_.attend();
+    if (!busy_with && injector_.continue_rollout()) return {};
     // A process may have been started or woken since the look.
     if (state_.progress.moved != moved) state_.poll_timeout = {};
     if (state_.is_over || state_.poll_timeout.count() == 0) return {};
@@ -311,6 +315,7 @@ void Trial::carry_out(const Look& /*look*/, const std::string& /*reason*/) {
 
 void Trial::carry_out(const Jump& jump, const std::string& /*reason*/) {
     timekeeper_.jump(jump);
+    ledger_.count_at_limit();
     if (jump.needs_nudge) publisher_.publish({ledger_.add_extra(Ledger::Role::nudge)});
 }
 

@@ -143,9 +143,10 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
     for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at + 1)) {
         std::string changed = text;
         changed.erase(at + 2, 3);
-        // Two members work only together with another one.
+        // Some members work only together with another one.
         const std::string_view member = std::string_view(text).substr(at + mark.size());
         if (member.starts_with("producer")) changed.insert(at, R"("publish": "true {keys}",)");
+        if (member.starts_with("inputs")) changed.insert(at, R"("stream": "orders",)");
         if (member.starts_with("allow_ports")) changed.insert(at, R"("isolate": true,)");
         folder.write("changed.json", changed);
         const Finished finished =

@@ -41,7 +41,7 @@ protected:
 TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
     const Finished finished = test("none", {"--without", "outage"});
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("39 of 39 tried"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("41 of 41 tried"),
                                     Not(HasSubstr("undecided"))));
 }
 
@@ -252,7 +252,7 @@ TEST_F(WorkersTest, TellsWhatItHasFoundWhenItIsInterrupted) {
     interrupted.signal_after = "first ";
     const Finished finished = run_program(interrupted);
     EXPECT_EQ(finished.exit_code, 130);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 51 tried"), HasSubstr("\nTWICE      o-1"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 53 tried"), HasSubstr("\nTWICE      o-1"),
                                     HasSubstr("--case out/twice-o-1.json")));
 }
 

@@ -77,7 +77,7 @@ private:
         case Action::publish:
             if (model::Inbox* const inbox = server_.inbox();
                 inbox != nullptr && inbox->can_publish())
-                inbox->publish({{"id", "o-1"}});
+                inbox->publish({{"id", "o-1"}}, {});
             return;
         case Action::fault: injects_fault_ = true; return;
         case Action::next_trial: return server_.next_trial();

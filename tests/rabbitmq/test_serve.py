@@ -246,7 +246,7 @@ class IgnoredSettings(Served):
         "parameters": [{"component": "shovel", "value": {"src-uri": "amqp://shop:secret@127.0.0.1"}}],
         "policies": [{"name": "idle", "pattern": "^(a+)+$", "definition": {"expires": 1}}],
         "exchanges": [{"name": "elsewhere", "vhost": "other", "type": "topic"}],
-        "queues": [{"name": name, "arguments": {"x-max-priority": 9}} for name in ("first", SLOW_NAME)],
+        "queues": [{"name": name, "arguments": {"x-expires": 9}} for name in ("first", SLOW_NAME)],
     }
     notes = (
         "ignores 'from_the_future'",
@@ -255,7 +255,7 @@ class IgnoredSettings(Served):
         "ignores the parameters of the component 'shovel'",
         "ignores 'expires' of the policy 'idle'",
         "ignores the virtual host 'other'",
-        "ignores 'x-max-priority' of the queue 'first' and of 1 more",
+        "ignores 'x-expires' of the queue 'first' and of 1 more",
         "takes too many steps",
     )
 

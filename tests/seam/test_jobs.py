@@ -118,6 +118,12 @@ class Jobs(ProgramTest):
             self.assertEqual(first["actor"], early[0]["actor"])
             self.assertNotEqual(second["actor"], first["actor"])
 
+    def test_a_failover_subscription_waits_a_second_before_it_serves_the_next_consumer(self):
+        trial = self.trial("worker-dies-with-a-job", "broker=pulsar", "subscriptionType=failover")
+        (requeued,) = self.steps(trial, "MessageRequeued")
+        again = self.steps(trial, "MessageDispatched")[1]
+        self.assertEqual((again["at_us"] - requeued["at_us"]) // 100_000, 10)
+
     def test_key_shared_handles_two_keys_at_once(self):
         done = self.steps(self.trial("key-shared-keeps-key-order"), "MessageSettled")
         self.assertEqual([step["subject"] for step in done], ["job-3", "job-1", "job-2"])

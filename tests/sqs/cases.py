@@ -103,21 +103,21 @@ def second_delete(sqs):
     return queue.delete(message), queue.delete(message)
 
 
-@expect("ReceiptHandleIsInvalid")
+@expect(INVALID)
 def extension_with_an_outdated_handle(sqs):
     queue, first = received_twice(sqs)
     yield queue.change(first, 60)
 
 
-@expect("MessageNotInflight")
+@expect("ok", [])
 def extension_of_a_visible_message(sqs):
     queue, message = in_flight(sqs)
     queue.change(message, 0)
     time.sleep(0.1)
-    yield queue.change(message, 60)
+    yield from (queue.change(message, 60), queue.bodies())
 
 
-@expect("ReceiptHandleIsInvalid")
+@expect(INVALID)
 def extension_of_a_deleted_message(sqs):
     queue, message = in_flight(sqs)
     queue.delete(message)
@@ -141,8 +141,8 @@ def fifo_group_is_locked(sqs):
     yield queue.bodies()
 
 
-@expect([])
-def fifo_group_is_locked_by_a_later_message(sqs):
+@expect(["a1"])
+def fifo_group_is_not_locked_by_a_later_message(sqs):
     queue = Queue(sqs, fifo=True)
     queue.send("a1")
     queue.send("a2")
@@ -158,6 +158,26 @@ def fifo_keeps_its_order_after_a_timeout(sqs):
     queue.send("a2")
     queue.receive(VisibilityTimeout=1)
     time.sleep(1.25)
+    yield queue.bodies()
+
+
+@expect(INVALID, "ok", INVALID)
+def fifo_delete_after_the_timeout(sqs):
+    queue = Queue(sqs, fifo=True)
+    queue.send("a")
+    (first,) = queue.receive(VisibilityTimeout=1)
+    time.sleep(1.25)
+    yield queue.delete(first)
+    yield from map(queue.delete, queue.receive())
+    yield queue.delete(first)
+
+
+@expect(["a"])
+def fifo_purge_forgets_what_was_sent(sqs):
+    queue = Queue(sqs, fifo=True)
+    queue.send("a")
+    queue.call("purge_queue")
+    queue.send("a")
     yield queue.bodies()
 
 
@@ -283,4 +303,6 @@ refused(
     lambda q: q.call("send_message", MessageBody="a", MessageGroupId="g"),
     fifo=True,
 )
+refused("batch_entry_without_a_group", INVALID, batch_of("a"), fifo=True)
+refused("standard_queue_with_fifo_false", "InvalidAttributeName", lambda q: Queue(q.sqs, FifoQueue="false"))
 refused("fifo_message_delay", INVALID, lambda q: q.send("a", DelaySeconds=5), fifo=True)

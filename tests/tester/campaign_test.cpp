@@ -549,7 +549,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
             EXPECT_THAT([&] { read_case(text, "case.json"); },
                         ThrowsMessage<scenarios::BadInput>(HasSubstr(word)));
     };
-    refusal(with("\"worker_case\": 1", "\"worker_case\": 7"), {"case.json:2", "version 7"});
+    refusal(with("\"worker_case\": 1", "\"worker_case\": 8"), {"case.json:2", "version 8"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
     refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "\"pausd\"", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});
@@ -614,7 +614,7 @@ TEST(KnownBreaches, AllowOnlyThePoisonMessageToBeLostWithoutAFault) {
     const TrialPlan kill = {.fault = PlannedFault{{"XACK", 2}, Fault::killed_before}};
     KnownBreaches written;
     written.add(poison, {});
-    EXPECT_THAT(written.text(), HasSubstr("version 3\nLOST  poison message\n"));
+    EXPECT_THAT(written.text(2), HasSubstr("version 3\nLOST  poison message\n"));
     const KnownBreaches known(written.text(), "known.txt");
     EXPECT_TRUE(known.has(poison, kill));
     EXPECT_FALSE(known.has({Promise::none_lost, 2}, kill));
@@ -624,20 +624,28 @@ TEST(KnownBreaches, AllowOnlyThePoisonMessageToBeLostWithoutAFault) {
     EXPECT_THROW(KnownBreaches("DEAF no fault", "known.txt"), scenarios::BadInput);
 }
 
-TEST(KnownBreaches, CoverNewerFaultsFromVersion2On) {
+TEST(KnownBreaches, TakeTheLongestNameOfAFault) {
+    const KnownBreaches known("TWICE  failed in part  DeleteMessageBatch orders", "known.txt");
+    const PlannedFault fault = {{"DeleteMessageBatch orders", 1}, Fault{"failed in part"}};
+    EXPECT_TRUE(known.has({Promise::none_twice, 1}, {.fault = fault}));
+}
+
+TEST(KnownBreaches, CoverTheFaultsOfTheirVersion) {
     KnownBreaches known;
     known.add({Promise::none_deaf}, {.fault = PlannedFault{{"idle"}, Fault::long_outage}});
     known.add({Promise::none_twice},
               {.fault = PlannedFault{{"publish", 1}, Fault::published_twice}});
-    EXPECT_THAT(known.text(), HasSubstr("\nversion 2\n"));
+    EXPECT_THAT(known.text(2), HasSubstr("\nversion 2\n"));
+    EXPECT_THAT(known.text(), HasSubstr("\nversion 4\n"));
     const KnownBreaches again(known.text(), "known.txt");
-    EXPECT_TRUE(again.knows_new_kinds());
+    EXPECT_EQ(again.fault_generation(), 3);
     EXPECT_EQ(again.text(), known.text());
 
-    EXPECT_THAT(known.text(false), Not(HasSubstr("version")));
-    EXPECT_FALSE(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").knows_new_kinds());
-    EXPECT_THAT([] { KnownBreaches("\nversion 4", "known.txt"); },
-                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '4'")));
+    EXPECT_THAT(known.text(1), Not(HasSubstr("version")));
+    EXPECT_EQ(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").fault_generation(), 1);
+    EXPECT_EQ(KnownBreaches("version 2\n", "known.txt").fault_generation(), 2);
+    EXPECT_THAT([] { KnownBreaches("\nversion 5", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '5'")));
 }
 
 }  // namespace processes_test

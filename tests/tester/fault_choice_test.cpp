@@ -36,7 +36,7 @@ FaultChoice choice_of(const Options& options) {
 }
 
 FaultChoice choice_with(const std::string& members) {
-    return choice_of(file_with(R"("worker_file": 3, )" + members));
+    return choice_of(file_with(R"("worker_file": 6, )" + members));
 }
 
 TEST(ChooseFaults, HasOutagesAndDuplicatesByDefault) {
@@ -63,13 +63,24 @@ TEST(ChooseFaults, AddsAndRemovesKinds) {
 TEST(ChooseFaults, GivesOlderFilesOnlyTheNewKindsThatTheyName) {
     for (const char* const version : {"", R"("worker_file": 2)"}) {
         const FaultChoice choice = choice_of(file_with(version));
-        EXPECT_THAT(choice.faults, AllOf(Contains(Fault::paused), Each(Not(Truly(is_new_kind)))));
-        EXPECT_THAT(choice.left_out, HasSubstr(R"(worker.json has no "worker_file": 3)"));
+        EXPECT_THAT(choice.faults,
+                    AllOf(Contains(Fault::paused), Each(Not(Truly(fires_outside_requests)))));
+        EXPECT_THAT(choice.left_out, HasSubstr(R"(worker.json has no "worker_file": 6)"));
     }
     EXPECT_THAT(choice_of(file_with(R"("with": ["outage"])")).faults,
                 AllOf(Contains(Fault::long_outage), Not(Contains(Fault::published_twice))));
     EXPECT_THAT(choice_of(file_with(R"("only": ["published twice"])")).faults,
                 ElementsAre(Fault::published_twice));
+}
+
+TEST(ChooseFaults, GivesFilesOfCommitAfdbe1aTheKindsThatItHad) {
+    std::vector<std::string_view> names;
+    for (const Fault fault : choice_of(file_with(R"("worker_file": 5, "broker": "kafka")")).faults)
+        names.push_back(fault.name);
+    EXPECT_THAT(names, testing::UnorderedElementsAre(
+                           "answer lost", "request lost", "paused", "killed before", "killed after",
+                           "terminated", "failed", "killed late", "expelled", "joined", "slow",
+                           "published twice", "short outage", "long outage"));
 }
 
 TEST(ChooseFaults, TakesTheTableOfTheBrokerThatTheWorkersRead) {
@@ -79,14 +90,17 @@ TEST(ChooseFaults, TakesTheTableOfTheBrokerThatTheWorkersRead) {
             if (!general_row(fault)) names.push_back(fault.name);
         return names;
     };
-    EXPECT_THAT(own_faults(""), ElementsAre("failed"));
+    EXPECT_THAT(own_faults(""), ElementsAre("failed", "break during recovery"));
     EXPECT_THAT(own_faults(R"("broker": "kafka")"),
-                ElementsAre("failed", "killed late", "expelled", "joined", "slow"));
+                ElementsAre("failed", "killed late", "expelled", "joined", "slow", "leader moves",
+                            "silent connection", "break during recovery"));
     EXPECT_THAT(own_faults(R"("broker": "rabbitmq")"),
-                ElementsAre("failed", "timed out", "cancelled", "broker restarts"));
-    EXPECT_THAT(own_faults(R"("broker": "kafka", "producer": true)"), ElementsAre("failed"));
+                ElementsAre("failed", "timed out", "cancelled", "broker restarts", "blocked",
+                            "silent connection", "break during recovery"));
+    EXPECT_THAT(own_faults(R"("broker": "kafka", "producer": true)"),
+                ElementsAre("failed", "leader moves", "silent connection"));
     EXPECT_THAT(own_faults(R"("broker": "sqs", "producer": true)"),
-                ElementsAre("failed", "failed in part", "ignored", "delivered twice"));
+                ElementsAre("failed", "failed in part", "ignored", "delivered twice", "blocked"));
 }
 
 TEST(OptionTable, EveryExampleIsReadAndWrittenAgain) {
@@ -123,11 +137,11 @@ TEST(OptionTable, NoFileTakesDownTheFence) {
     EXPECT_EQ(file_with(R"("isolate": false)").setup.is_isolated, std::nullopt);
 }
 
-TEST(WorkerFile, IsWrittenInVersion3AndReadAgain) {
+TEST(WorkerFile, IsWrittenInTheNewestVersionAndReadAgain) {
     Options options = file_with(R"("with": ["empty restart"], "without": ["outage"], "jobs": 3,
                                        "horizon_s": 60, "real_time": true)");
     const std::string text = worker_file_text(options);
-    EXPECT_THAT(text, HasSubstr("\n  \"worker_file\": 5,\n"));
+    EXPECT_THAT(text, HasSubstr("\n  \"worker_file\": 6,\n"));
     options = read_worker_file(text, "worker.json");
     EXPECT_THAT(options.with, ElementsAre(Fault::empty_restart));
     EXPECT_THAT(options.without, ElementsAre(Fault::short_outage, Fault::long_outage));
@@ -138,7 +152,7 @@ TEST(WorkerFile, IsWrittenInVersion3AndReadAgain) {
 }
 
 TEST(WorkerFile, RefusesANewerVersionAndAnUnknownKind) {
-    EXPECT_THAT([] { file_with(R"("worker_file": 6)"); },
+    EXPECT_THAT([] { file_with(R"("worker_file": 7)"); },
                 ThrowsMessage<scenarios::BadInput>(HasSubstr("/worker_file")));
     EXPECT_THAT(
         [] { file_with(R"("without": ["outag"])"); },

@@ -201,7 +201,7 @@ TEST(MessageNumbers, KeepTwoRunsApartAfterOneHasOnlyAsked) {
 TEST(MessageNumbers, StartAfterTheKeysInExistingEffects) {
     const cli::TemporaryFolder folder;
     MessageNumbers numbers(MessageTemplate("order=o-{n}"), folder.path());
-    numbers.start_after("paid o-41\npaid o-7\n");
+    numbers.start_after("paid o-41\npaid o-7\n", MessageTemplate("order=o-{n}"));
     EXPECT_GT(numbers.reserve(1), 41u);
 }
 

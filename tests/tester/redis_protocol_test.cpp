@@ -75,7 +75,7 @@ TEST_P(RedisProtocolTest, KeepsABlockingReadWaitingUntilThereIsAMessage) {
     EXPECT_EQ(waiting.meaning, Meaning::reads);
     EXPECT_EQ(waiting.timeout, 2000ms);
     ASSERT_TRUE(broker->inbox()->can_publish());
-    const model::Item item = broker->inbox()->publish({{"order", "o-1"}});
+    const model::Item item = broker->inbox()->publish({{"order", "o-1"}}, {});
     EXPECT_EQ(current().role, Role::ordinary);
     EXPECT_THAT(current().item_ids, ElementsAre(item.id));
     EXPECT_THAT(finish(), HasSubstr("o-1"));
@@ -85,7 +85,7 @@ TEST_P(RedisProtocolTest, KeepsABlockingReadWaitingUntilThereIsAMessage) {
 
 TEST_P(RedisProtocolTest, PredictsHistoryReadsClaimsAndAcknowledgements) {
     send(read_new);
-    const model::Item item = broker->inbox()->publish({{"order", "o-1"}});
+    const model::Item item = broker->inbox()->publish({{"order", "o-1"}}, {});
     finish();
     EXPECT_THAT(send({"XREADGROUP", "GROUP", "g", "alice", "STREAMS", "orders", "0"}).item_ids,
                 ElementsAre(item.id));

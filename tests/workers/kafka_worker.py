@@ -81,9 +81,12 @@ def drops_poison():
 
 
 def assigns_by_hand():
-    consumer.assign([TopicPartition("orders", 0, 0)])
+    consumer.assign([TopicPartition("orders", 0)])
     while True:
-        consumer.poll(1)
+        record = consumer.poll(1)
+        if record and not record.error():
+            charge(record)
+            commit(record)
 
 
 def never_fetches():

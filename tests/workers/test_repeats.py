@@ -34,7 +34,9 @@ class Repeats(InAFolder):
     def repeat(self, findings, *arguments):
         expected = (1 if findings else 0, {(each, True) for each in findings})
         for loops in (0, BUSY_LOOPS):
-            busy = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in range(loops)]
+            # Linux may share the processors out by session, and each worker has one of its own.
+            spin = ["sh", "-c", "while :; do :; done"]
+            busy = [subprocess.Popen(spin, start_new_session=True) for _ in range(loops)]
             try:
                 began = time.monotonic()
                 for run in range(RUNS):

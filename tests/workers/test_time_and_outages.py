@@ -138,15 +138,16 @@ class ReleasedFiles(WithOneMessage):
         # To be quick, leave out the old kinds, except for one that has no injection point.
         old = ("killed-before", "killed-after", "request-lost", "answer-lost", "paused", "terminated")
         without = [word for kind in (*old, "renamed") for word in ("--without", kind)]
-        texts = ["0 of 0 tried", "published twice, short outage, long outage, because " + reason]
+        newer = "break during recovery, published twice, short outage, long outage, rolling deployment"
+        texts = ["0 of 0 tried", f"{newer}, because {reason}"]
         self.gives(0, texts, *arguments[:1], *without, *arguments[1:])
 
     def test_worker_file(self):
-        self.has_no_new_kinds('files/plain.json has no "worker_file": 3', "files/plain.json")
+        self.has_no_new_kinds('files/plain.json has no "worker_file": 6', "files/plain.json")
 
     def test_accept_file(self):
         file = "accept/no-unique-key.txt"
-        self.has_no_new_kinds(f"{file} has no line 'version 2'", f"--accept={file}", *worker("consume"))
+        self.has_no_new_kinds(f"{file} has no line 'version 4'", f"--accept={file}", *worker("consume"))
 
 
 if __name__ == "__main__":

@@ -96,7 +96,7 @@ class NoVerdictFromAName(WithOneWorker):
     def test_topic_named_failed_and_its_accept_file(self):
         accept = ("--accept", "new.txt")
         self.drops_poison(1, ["LOST", "reaches no dead-letter topic"], *accept, TOPIC="payment-failed")
-        self.assertIn("version 3\nLOST  poison message\n", (self.folder / "new.txt").read_text())
+        self.assertIn("version 4\nLOST  poison message\n", (self.folder / "new.txt").read_text())
         with (self.folder / "new.txt").open("a") as file:
             file.write("twice  paused  XAKC  # a typo\r")
         texts = ["passed: no new violation", "matched no violation: 'twice paused XAKC # a typo' "]
@@ -193,9 +193,8 @@ class RightBlame(WithOneWorker):
         self.assertNotIn("Redis", output)
 
     def test_partitions_assigned_by_hand(self):
-        for broker in ((), ("--broker", "kafka", "--start-timeout", "5")):
-            texts = ["consumers that assign partitions themselves cannot be tested"]
-            self.assertNotIn("XREADGROUP", self.gives(64, texts, *broker, *consumer("assigns_by_hand")))
+        texts = ["workers assign themselves 'orders'", "OffsetCommit orders", "passed"]
+        self.gives(0, texts, *KILLED_BEFORE, *consumer("assigns_by_hand", "auto.offset.reset=earliest"))
 
     def test_owner_that_never_fetches(self):
         texts = ["worker-1, which owns partition 0 of 'orders' and never fetches it"]

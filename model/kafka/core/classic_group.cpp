@@ -35,18 +35,26 @@ ClassicGroup::ClassicGroup(const GroupConfig& config)
 
 void ClassicGroup::join(RequestId request, const JoinGroup& join, std::uint64_t& member_ids,
                         Context context) {
+    std::erase_if(pending_, [&](const auto& each) { return each.second <= context.now; });
     if (!supports(join)) {
         context.answers.add(request, JoinAnswer{.error = Error::inconsistent_group_protocol,
                                                 .member_id = join.member_id});
+    } else if (pending_.erase(join.member_id) > 0) {
+        add_member(request, join, join.member_id, context);
     } else if (!join.member_id.empty()) {
         rejoin(request, join, context);
     } else {
         const std::string id = join.client_id + '-' + std::to_string(++member_ids);
         const auto old = find_instance(join.instance_id);
-        if (old == current_.members.end())
-            add_member(request, join, id, context);
-        else
+        if (old != current_.members.end()) {
             replace_static_member(request, join, old, id, context);
+        } else if (join.can_join_again && !join.instance_id) {
+            pending_[id] = context.now + join.session_timeout;
+            context.answers.add(request,
+                                JoinAnswer{.error = Error::member_id_required, .member_id = id});
+        } else {
+            add_member(request, join, id, context);
+        }
     }
 }
 
@@ -147,6 +155,7 @@ Error ClassicGroup::heartbeat(const GroupMember& sender, Instant now) {
 }
 
 Error ClassicGroup::leave(const GroupMember& sender, Context context) {
+    if (pending_.erase(sender.member_id) > 0) return Error::none;
     auto member = find_instance(sender.instance_id);
     if (!sender.member_id.empty()) {
         const Error error = identify(sender.member_id, sender.instance_id).error;

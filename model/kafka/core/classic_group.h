@@ -141,6 +141,8 @@ private:
     State state_ = State::empty;
     Metadata current_;
     Metadata stored_;
+    /// Ids that were handed out and not used yet, with the end of their sessions.
+    std::map<std::string, Instant> pending_;
     std::optional<InitialDelay> initial_delay_;
     bool has_new_member_ = false;           ///< One arrived during the initial delay.
     bool has_lost_sync_ = false;            ///< A static member was replaced before it synced.

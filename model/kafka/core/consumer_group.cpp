@@ -195,8 +195,9 @@ GroupDescription ConsumerGroup::describe() const {
     GroupDescription description{
         .name = {}, .is_classic = false, .state = "Stable", .generation = epoch_};
     for (const auto& [id, member] : members_) {
-        description.members.push_back(
-            {.id = id, .partitions = without_epochs(member.progress.assigned)});
+        description.members.push_back({.id = id,
+                                       .partitions = without_epochs(member.progress.assigned),
+                                       .revoking = without_epochs(member.progress.revoking)});
         if (!is_reconciled(member)) description.state = "Reconciling";
     }
     if (epoch_ > target_epoch_) description.state = "Assigning";

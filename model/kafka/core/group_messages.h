@@ -29,6 +29,8 @@ struct JoinGroup {
     Duration rebalance_timeout{};
     std::string protocol_type = "consumer";
     std::vector<Protocol> protocols = {};
+    /// From version 4, a new member without an instance id only gets its id, and joins again.
+    bool can_join_again = false;
 };
 
 struct JoinAnswer {
@@ -108,6 +110,8 @@ struct GroupDescription {
         std::string metadata = {};                    ///< In the classic protocol.
         std::string assignment = {};                  ///< In the classic protocol.
         std::vector<TopicPartition> partitions = {};  ///< In the consumer protocol.
+        /// Those that it has yet to give up.
+        std::vector<TopicPartition> revoking = {};
     };
     std::string name;
     bool is_classic = true;

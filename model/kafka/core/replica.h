@@ -95,6 +95,8 @@ public:
     void checkpoint() { checkpointed_high_watermark_ = log_.high_watermark(); }
     /// Deletes the batches below the high watermark that are older than the topic's retention.
     void apply_retention(Instant now);
+    /// DeleteRecords. The offset must not pass the high watermark.
+    void delete_before(Offset offset) { log_.delete_before(offset); }
     /// The process has died. The operating system still has what was not flushed.
     void crash();
     /// The machine has died, and what was not flushed is gone.

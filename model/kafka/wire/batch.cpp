@@ -97,7 +97,7 @@ WireBatch read_batch(std::string_view bytes, std::size_t& work) {
     if (in.integer(1) != batch_format) throw Malformed("it has a format from before Kafka 0.11");
     if (!outer.rest().empty()) throw Malformed("more bytes follow it");
     const auto checksum = static_cast<std::uint32_t>(in.integer(4));
-    if (checksum != crc32c(in.rest())) throw Malformed("its checksum is wrong");
+    if (checksum != crc32c(in.rest())) throw WrongChecksum("its checksum is wrong");
 
     const std::int64_t attributes = in.integer(2);
     const std::int64_t last_offset_delta = in.integer(4);
@@ -111,10 +111,10 @@ WireBatch read_batch(std::string_view bytes, std::size_t& work) {
     batch.base_sequence = static_cast<std::int32_t>(in.integer(4));
     const std::int64_t count = in.integer(4);
     if (count < 1 || count != last_offset_delta + 1) throw Malformed("its record count is wrong");
-    const auto compression = static_cast<Compression>(attributes & compression_bits);
+    batch.compression = static_cast<Compression>(attributes & compression_bits);
     // A failure does not say how far the reading got, so it costs the most that it could have.
     const std::size_t before = std::exchange(work, work + max_decompressed_bytes);
-    const std::string records = decompress(compression, in.rest(), max_decompressed_bytes);
+    const std::string records = decompress(batch.compression, in.rest(), max_decompressed_bytes);
     batch.records = read_records(records, count, base_timestamp);
     work = before + records.size();
     for (const WireRecord& record : batch.records)

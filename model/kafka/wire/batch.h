@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/kafka/core/records.h"
+#include "model/kafka/wire/bytes.h"
 #include "model/kafka/wire/compression.h"
 
 /// Record batches in format 2, which Kafka has used since 0.11.
@@ -36,7 +37,15 @@ struct WireBatch {
     std::int32_t base_sequence = -1;
     bool is_transactional = false;
     bool is_control = false;
+    /// Only of a batch that was read.
+    Compression compression = Compression::none;
     std::vector<WireRecord> records = {};  ///< At least one.
+};
+
+/// A batch whose bytes have changed on their way.
+class WrongChecksum : public Malformed {
+public:
+    using Malformed::Malformed;
 };
 
 /// The bytes must be exactly one batch, with consecutive offsets. Throws Malformed.

@@ -10,13 +10,13 @@ namespace {
 /// Tools expect 16 bytes in base64.
 constexpr std::string_view cluster_id = "redeliver-kafka-modelA";
 
-void add_topic_metadata(Value& response, const HostedTopic& topic) {
+void add_topic_metadata(Value& response, const Node& node, const HostedTopic& topic) {
     Value& entry = response.add("Topics").set("Name", topic.name).set("TopicId", topic.uuid());
     for (std::int64_t index = 0; index < std::ssize(topic.partitions); ++index) {
         Value& partition = entry.add("Partitions").set("PartitionIndex", index);
-        partition.set("LeaderId", node_id).set("LeaderEpoch", only_leader_epoch);
-        partition.add("ReplicaNodes", Value(node_id));
-        partition.add("IsrNodes", Value(node_id));
+        partition.set("LeaderId", node.leader()).set("LeaderEpoch", node.leader_epoch());
+        partition.add("ReplicaNodes", Value(node.leader()));
+        partition.add("IsrNodes", Value(node.leader()));
     }
 }
 
@@ -26,7 +26,7 @@ void add_requested_topic(Value& response, const Call& call, const Value& wanted)
     const std::string& uuid = wanted["TopicId"].text();
     const bool is_by_id = name.empty() && uuid.find_first_not_of('\0') != std::string::npos;
     if (const HostedTopic* const topic = is_by_id ? node.topic_with_uuid(uuid) : node.topic(name))
-        return add_topic_metadata(response, *topic);
+        return add_topic_metadata(response, node, *topic);
 
     Error error = Error::unknown_topic_or_partition;
     if (is_by_id) {
@@ -37,7 +37,7 @@ void add_requested_topic(Value& response, const Call& call, const Value& wanted)
         if (node.has_room_for(node.default_partitions())) {
             HostedTopic& topic = node.reserve(name);
             node.grow(topic, node.default_partitions());
-            return add_topic_metadata(response, topic);
+            return add_topic_metadata(response, node, topic);
         }
         call.reply.problem = "asks for the new topic " + quote(name) +
                              ", but the broker has no room for more partitions: delete some topics";
@@ -45,8 +45,9 @@ void add_requested_topic(Value& response, const Call& call, const Value& wanted)
     response.add("Topics").set("ErrorCode", error).set("Name", wanted["Name"]).set("TopicId", uuid);
 }
 
-Value& set_address(Value& broker, const Peer& peer) {
-    return broker.set("Host", peer.advertised_host).set("Port", peer.advertised_port);
+Value& set_address(Value& broker, const Peer& peer, BrokerId id = node_id) {
+    return broker.set("Host", peer.advertised_host)
+        .set("Port", id == node_id ? peer.advertised_port : peer.second_port);
 }
 
 }  // namespace
@@ -81,15 +82,28 @@ Value sasl_handshake(const Call& call) {
 Value sasl_authenticate(const Call& /*call*/) { return Value().set("ErrorMessage", Value::null()); }
 
 Value find_coordinator(const Call& call) {
+    const auto describe = [&](Value& coordinator) {
+        set_address(coordinator, call.peer, call.node.leader())
+            .set("NodeId", call.node.leader())
+            .set("ErrorMessage", Value::null());
+    };
     Value response;
-    return set_address(response, call.peer)
-        .set("NodeId", node_id)
-        .set("ErrorMessage", Value::null());
+    describe(response);
+    for (const Value& key : call.body["CoordinatorKeys"].items())
+        describe(response.add("Coordinators").set("Key", key));
+    return response;
 }
 
 Value describe_cluster(const Call& call) {
+    constexpr std::int64_t controllers = 2;
     Value response;
+    if (call.body["EndpointType"].number() == controllers)
+        return response.set("ErrorCode", mismatched_endpoint_type)
+            .set("ErrorMessage", "this is a broker, and not a controller");
     set_address(response.add("Brokers"), call.peer).set("BrokerId", node_id);
+    if (call.node.leader_epoch() > 0)
+        set_address(response.add("Brokers"), call.peer, second_node_id)
+            .set("BrokerId", second_node_id);
     return response.set("ClusterId", cluster_id).set("ControllerId", node_id);
 }
 
@@ -97,10 +111,13 @@ Value metadata(const Call& call) {
     Value response;
     response.set("ClusterId", cluster_id).set("ControllerId", node_id);
     set_address(response.add("Brokers"), call.peer).set("NodeId", node_id);
+    if (call.node.leader_epoch() > 0)
+        set_address(response.add("Brokers"), call.peer, second_node_id)
+            .set("NodeId", second_node_id);
     const Value& topics = call.body["Topics"];
     if (topics.is_null() || (call.request.version == 0 && topics.items().empty()))
         for (const HostedTopic& topic : call.node.topics())
-            if (!topic.partitions.empty()) add_topic_metadata(response, topic);
+            if (!topic.partitions.empty()) add_topic_metadata(response, call.node, topic);
     // A topic that is requested many times must not multiply the response.
     std::set<std::string> seen;
     for (const Value& wanted : topics.items()) {

@@ -176,6 +176,10 @@ void Endpoint::execute(ConnectionId connection) {
     const Request* const next = request(connection);
     sim::ensure(next != nullptr, "a connection has a request when it is executed");
     Connection& own = state_->connections.at(connection);
+    Error error = misdirection(connection);
+    if (error == Error::none && next->name() == "SyncGroup")
+        error = check_sync_group(state_->call_of(own));
+    if (error != Error::none) return refuse(connection, error);
     own.is_executed = true;
     if (next->name() == "Fetch") {
         own.fetch_deadline = state_->node.now() + milliseconds_in(next->body["MaxWaitMs"]);
@@ -195,6 +199,20 @@ void Endpoint::answer(ConnectionId connection, const Value& body) {
     Connection& own = state_->connections.at(connection);
     own.is_executed = own.is_answered = true;
     own.reply.bytes = write_response(*own.request, body);
+}
+
+void Endpoint::refuse(ConnectionId connection, Error error) {
+    Connection& own = state_->connections.at(connection);
+    answer(connection, error_response(*own.request, error));
+    // As in Kafka: there is no response that could carry the error.
+    if (own.request->name() == "Produce" && own.request->body["Acks"].number() == 0)
+        own.reply = {.closes = true};
+}
+
+Error Endpoint::misdirection(ConnectionId connection) const {
+    const Connection& own = state_->connections.at(connection);
+    const bool is_at_leader = own.peer.is_at_second_node == (state_->node.leader() != node_id);
+    return is_at_leader ? Error::none : error_at_other_node(*own.request);
 }
 
 Node& Endpoint::node() { return state_->node; }

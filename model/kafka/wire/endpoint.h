@@ -41,6 +41,10 @@ public:
     void execute(ConnectionId connection);
     /// Responds with this body in place of `execute`.
     void answer(ConnectionId connection, const Value& body);
+    /// The same with an error for the whole request.
+    void refuse(ConnectionId connection, Error error);
+    /// The error that the request will get because it has reached the wrong node, if any.
+    Error misdirection(ConnectionId connection) const;
     /// Nothing while a Fetch, JoinGroup or SyncGroup waits. Ask again after `execute` on any
     /// connection, and after `advance`.
     std::optional<Reply> reply(ConnectionId connection);

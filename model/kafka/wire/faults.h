@@ -58,6 +58,49 @@ inline constexpr WorkerFault slow = {
     .needs = WorkerFault::Needs::consumers,
     .needs_clock = true};
 
-inline constexpr std::array table = {failed, killed_late, expelled, joined, slow};
+inline constexpr WorkerFault leader_moves = {
+    .name = "leader moves",
+    .sentence = "another node becomes the leader and the coordinator just before {}",
+    .before =
+        [](FaultControls& controls) {
+            controls.replace_workers_afterwards();
+            inject_and_disturb(controls);
+        },
+    .needs = WorkerFault::Needs::messages,
+    .generation = 3};
+
+inline void inject_and_kill(FaultControls& controls) {
+    controls.inject();
+    controls.kill();
+}
+
+// With `auto.offset.reset=latest`, which most clients have by default, these two lose messages.
+
+inline constexpr WorkerFault no_committed_offset = {
+    .name = "no committed offset",
+    .sentence = "its partition has no committed offset yet, and its worker is killed before {}",
+    .before = inject_and_kill,
+    .needs = WorkerFault::Needs::consumers,
+    .is_default = false,
+    .generation = 3};
+
+inline constexpr WorkerFault offset_out_of_range = {
+    .name = "offset out of range",
+    .sentence = "retention has removed the committed offset, and its worker is killed before {}",
+    .before = inject_and_kill,
+    .needs = WorkerFault::Needs::consumers,
+    .is_default = false,
+    .generation = 3};
+
+inline constexpr std::array table = {failed,
+                                     killed_late,
+                                     expelled,
+                                     joined,
+                                     slow,
+                                     leader_moves,
+                                     no_committed_offset,
+                                     offset_out_of_range,
+                                     silent_connection(true),
+                                     break_during_recovery};
 
 }  // namespace redeliver::model::kafka::wire::faults

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <iterator>
 
 #include "model/kafka/wire/handlers.h"
 
@@ -135,11 +136,34 @@ void join_group(const Call& call, RequestId id) {
                    .instance_id = body["GroupInstanceId"].nullable_text(),
                    .session_timeout = milliseconds_in(body["SessionTimeoutMs"]),
                    .rebalance_timeout = milliseconds_in(body["RebalanceTimeoutMs"]),
-                   .protocol_type = body["ProtocolType"].text()};
+                   .protocol_type = body["ProtocolType"].text(),
+                   .can_join_again = call.request.version >= 4};
     if (join.rebalance_timeout < Duration{}) join.rebalance_timeout = join.session_timeout;
     for (const Value& protocol : body["Protocols"].items())
         join.protocols.push_back({protocol["Name"].text(), protocol["Metadata"].text()});
     call.node.groups.join(id, join, call.node.now());
+    // DescribeGroups shows a new member while it still waits for its answer.
+    const std::vector<GroupDescription> groups = call.node.groups.describe();
+    if (const GroupDescription* const group = find_group(groups, join.group))
+        for (const GroupDescription::Member& member : group->members)
+            if (!call.node.group_details[join.group].members.contains(member.id))
+                remember_member(call, member.id).instance_id = join.instance_id;
+}
+
+Error check_sync_group(const Call& call) {
+    const std::string& group = call.body["GroupId"].text();
+    if (group.empty()) return Error::invalid_group_id;
+    const auto details = call.node.group_details.find(group);
+    if (details == call.node.group_details.end() ||
+        !details->second.members.contains(call.body["MemberId"].text()))
+        return Error::none;
+    const auto differs = [&](const char* field, const std::string& chosen) {
+        return !call.body[field].is_null() && call.body[field].text() != chosen;
+    };
+    return differs("ProtocolType", details->second.protocol_type) ||
+                   differs("ProtocolName", details->second.protocol)
+               ? Error::inconsistent_group_protocol
+               : Error::none;
 }
 
 void sync_group(const Call& call, RequestId id) {
@@ -156,6 +180,8 @@ Value delayed_response(const Call& call, const DelayedAnswer& answer) {
 }
 
 Value heartbeat(const Call& call) {
+    if (call.body["GroupId"].text().empty())
+        return error_response(call.request, Error::invalid_group_id);
     return Value().set("ErrorCode",
                        call.node.groups.heartbeat(classic_member_in(call.body), call.node.now()));
 }
@@ -163,6 +189,7 @@ Value heartbeat(const Call& call) {
 Value leave_group(const Call& call) {
     Node& node = call.node;
     const std::string& group = call.body["GroupId"].text();
+    if (group.empty()) return error_response(call.request, Error::invalid_group_id);
     Value response;
     if (call.request.version < 3)
         return response.set("ErrorCode",
@@ -208,6 +235,7 @@ Value consumer_group_heartbeat(const Call& call) {
     GroupDetails::Member& member = remember_member(call, request.member.member_id);
     member.epoch = answer.member_epoch;
     if (topics) member.topics = *topics;
+    if (!body["RackId"].is_null()) member.rack = body["RackId"].text();
     if (request.member.instance_id) member.instance_id = request.member.instance_id;
     GroupDetails& details = node.group_details[request.member.group];
     details.protocol_type = "consumer";
@@ -253,9 +281,8 @@ Value describe_groups(const Call& call) {
             const GroupDetails::Member& known = details.members[member.id];
             Value& described = add_described_member(entry, member.id, known);
             described.set_nullable("GroupInstanceId", known.instance_id);
-            if (is_stable)
-                described.set("MemberMetadata", member.metadata)
-                    .set("MemberAssignment", member.assignment);
+            described.set("MemberAssignment", member.assignment);
+            if (is_stable) described.set("MemberMetadata", member.metadata);
         }
     }
     return response;
@@ -278,12 +305,15 @@ Value consumer_group_describe(const Call& call) {
             const GroupDetails::Member& known = details.members[member.id];
             Value& described = add_described_member(entry, member.id, known);
             described.set_nullable("InstanceId", known.instance_id).set("MemberEpoch", known.epoch);
+            described.set_nullable("RackId", known.rack).set("SubscribedTopicRegex", "");
             for (const std::string& topic : known.topics)
                 described.add("SubscribedTopicNames", Value(topic));
             // The model does not show the target. Once the group is stable, the two are the same.
-            const Value assignment =
-                assignment_of(call.node, member.partitions, TopicNames::included);
-            described.set("Assignment", assignment).set("TargetAssignment", assignment);
+            described.set("TargetAssignment",
+                          assignment_of(call.node, member.partitions, TopicNames::included));
+            std::vector<TopicPartition> held;
+            std::ranges::merge(member.partitions, member.revoking, std::back_inserter(held));
+            described.set("Assignment", assignment_of(call.node, held, TopicNames::included));
         }
     }
     return response;

@@ -43,6 +43,8 @@ struct Fetched {
     /// It has an error or the bytes that were asked for, so it need not wait.
     bool is_complete = false;
 };
+/// From version 13, a Fetch names a topic by its id. Empty if that is unknown.
+std::string fetched_topic_name(const Node& node, const Value& topic);
 /// It changes nothing, so it can be repeated while the request waits.
 Fetched fetch(Node& node, const Value& body);
 Value list_offsets(const Call& call);
@@ -50,6 +52,8 @@ Value offset_for_leader_epoch(const Call& call);
 
 // group_requests.cpp. The answers to the first two come from the coordinator, maybe later.
 void join_group(const Call& call, RequestId id);
+/// What is wrong with a SyncGroup before the coordinator looks at it.
+Error check_sync_group(const Call& call);
 void sync_group(const Call& call, RequestId id);
 Value delayed_response(const Call& call, const DelayedAnswer& answer);
 Value heartbeat(const Call& call);
@@ -69,6 +73,12 @@ Value init_producer_id(const Call& call);
 Value add_partitions_to_txn(const Call& call);
 Value add_offsets_to_txn(const Call& call);
 Value end_txn(const Call& call);
+
+// refusals.cpp
+/// Refuses the whole request. It must be for a partition's leader or for a coordinator.
+Value error_response(const Request& request, Error error);
+/// The error for a request that a node gets which is not the leader and coordinator.
+Error error_at_other_node(const Request& request);
 
 inline Duration milliseconds_in(const Value& field) {
     return std::chrono::milliseconds{field.number()};

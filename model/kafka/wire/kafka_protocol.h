@@ -28,6 +28,11 @@ public:
     std::map<std::string, std::string> environment(std::uint16_t port) const override;
     std::map<std::string, std::string> placeholders(std::uint16_t port) const override;
 
+    bool has_second_node() const override { return true; }
+    void set_second_port(std::uint16_t port, std::uint16_t second) override {
+        second_ports_[port] = second;
+    }
+
     void open(ConnectionId connection, std::uint16_t port) override;
     void feed(ConnectionId connection, std::string_view bytes) override;
     std::size_t buffered(ConnectionId connection) const override;
@@ -35,12 +40,14 @@ public:
     void execute(ConnectionId connection) override;
     std::optional<Response> reply(ConnectionId connection) override;
     void close(ConnectionId connection) override;
-    void client_gone(std::uint16_t port) override { end_sessions(port); }
+    void client_gone(std::uint16_t port) override;
 
+    bool has_use_for(std::string_view fault) const override;
     void inject(std::string_view fault, ConnectionId connection) override;
     const std::vector<Place>& places() override;
     std::vector<Table> tables() override;
     void next_trial() override;
+    std::vector<std::string> notes() const override;
     std::vector<std::string> refusals() const override;
 
     Inbox* inbox() override { return this; }
@@ -50,7 +57,7 @@ public:
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override;
     std::vector<std::string> inputs() const override;
-    Item publish(const MessageFields& fields) override;
+    Item publish(const MessageFields& fields, const std::string& input) override;
     void start_ids_at(std::uint64_t number) override;
 
     ServerBacklog backlog() override;
@@ -81,13 +88,15 @@ private:
     };
 
     // protocol_steps.cpp: what a request is, and what it would do now.
-    void describe(const wire::Request& request, Client& client);
+    void describe(const wire::Request& request, Client& client, bool is_misdirected);
     void describe_fetch(const Value& body, Client& client);
     void describe_commit(const wire::Request& request, model::Request& step);
-    static Value retriable_error(const wire::Request& request);
+    /// The worker's partitions of the step's topic in which nothing of this trial is committed.
+    std::vector<TopicPartition> uncommitted_partitions(const Client& client);
 
     Node& node() { return endpoint_->node(); }
     void end_sessions(std::uint16_t port);
+    void lose_offsets(std::string_view fault, const Client& client);
     void learn_from(const wire::Request& request);
     void create_topic(const std::string& name);
     /// The group under test and the topic for the messages.
@@ -99,6 +108,7 @@ private:
     Settings settings_;
     std::unique_ptr<Endpoint> endpoint_;
     std::map<ConnectionId, Client> clients_;
+    std::map<std::uint16_t, std::uint16_t> second_ports_;
     Memberships memberships_;
     TrialRecords records_;
     std::map<std::string, Transaction> transactions_;
@@ -114,6 +124,8 @@ private:
     std::chrono::milliseconds poll_interval_{0};
     /// Those that a worker has asked for, with or without a group.
     std::set<std::string> fetched_topics_;
+    /// Those that a library has created for its own state.
+    std::set<std::string> internal_topics_;
     std::string library_;
     std::set<std::string> refusals_;
 };

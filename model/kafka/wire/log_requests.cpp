@@ -72,13 +72,31 @@ AppendResult produce_to(const Call& call, const std::string& topic, const Value&
         call.reply.problem = "sends a record batch to " + quote(topic) +
                              " that is refused, because " + error.what() +
                              ": check the producer's version and batch size";
-        return {.error = corrupt_message};
+        return {.error =
+                    dynamic_cast<const WrongChecksum*>(&error) ? corrupt_message : invalid_record};
     }
+    if (batch.compression == Compression::zstd && call.request.version < 7)
+        return {.error = unsupported_compression_type};
     if (!may_come_from_a_client(batch)) return {.error = invalid_record};
     if (batch.is_transactional)
         if (const Error error = verify_in_transaction(call, *which, batch); error != Error::none)
             return {.error = error};
     return node.append(*node.partition(*which), batch, bytes);
+}
+
+/// Kafka's answer has the start of the log unless the request was refused before it got there.
+bool has_reached_log(Error error, std::string_view bytes, const Value& request) {
+    if (error == Error::none || error == Error::out_of_order_sequence_number) return true;
+    // The coordinator of a transaction checks the epoch first.
+    if (error == Error::invalid_producer_epoch) return request["TransactionalId"].text().empty();
+    constexpr std::size_t length_at = 8;
+    constexpr std::size_t length_end = 12;
+    if (error != invalid_record || bytes.size() < length_end) return false;
+    std::size_t length = 0;
+    for (const char byte : bytes.substr(length_at, length_end - length_at))
+        length = length << 8U | static_cast<unsigned char>(byte);
+    const bool is_one_whole_batch = length_end + length == bytes.size();
+    return is_one_whole_batch;
 }
 
 /// What a fetch has collected so far, over all its partitions.
@@ -129,7 +147,7 @@ void find_by_timestamp(const Partition& partition, std::int64_t timestamp, Offse
         for (const WireRecord& record : read_batch(stored.bytes, work).records) {
             if (record.timestamp_ms >= timestamp) {
                 result.set("Offset", offset).set("Timestamp", record.timestamp_ms);
-                result.set("LeaderEpoch", only_leader_epoch);
+                result.set("LeaderEpoch", partition.replica.log().find(offset)->leader_epoch);
                 return;
             }
             ++offset;
@@ -147,7 +165,10 @@ void find_offset(const Partition& partition, std::int64_t timestamp, Isolation i
         isolation == Isolation::read_committed ? log.last_stable_offset() : log.high_watermark();
     if (timestamp == latest || timestamp == earliest) {
         result.set("Offset", timestamp == latest ? end : log.start_offset());
-        result.set("LeaderEpoch", only_leader_epoch);
+        const auto first = log.batches().begin();
+        result.set("LeaderEpoch", timestamp == latest || first == log.batches().end()
+                                      ? partition.replica.state().leader_epoch
+                                      : first->leader_epoch);
         return;
     }
     work += partition.batches.size() * sizeof(Partition::Stored);
@@ -169,9 +190,12 @@ Value produce(const Call& call) {
             const AppendResult appended = produce_to(call, name, data, work);
             Value& result = results.add("PartitionResponses").set("Index", data["Index"]);
             result.set("ErrorCode", appended.error).set("BaseOffset", appended.base_offset);
-            if (appended.error == Error::none) {
-                result.set("LogStartOffset", Offset{0});
-            } else if (call.body["Acks"].number() == 0) {
+            if (has_reached_log(appended.error, data["Records"].text(), call.body))
+                result.set("LogStartOffset",
+                           partition_named(call.node, topic["Name"], data["Index"])
+                               ->replica.log()
+                               .start_offset());
+            if (appended.error != Error::none && call.body["Acks"].number() == 0) {
                 // As in Kafka: there is no response that could carry the error.
                 call.reply.closes = true;
                 if (call.reply.problem.empty())
@@ -185,19 +209,32 @@ Value produce(const Call& call) {
     return response;
 }
 
+std::string fetched_topic_name(const Node& node, const Value& topic) {
+    const HostedTopic* const found = node.topic_with_uuid(topic["TopicId"].text());
+    return found ? found->name : topic["Topic"].text();
+}
+
 Fetched fetch(Node& node, const Value& body) {
     Fetched fetched{.response = {}, .is_complete = body["Topics"].items().empty()};
     FetchBudget budget{.limit = std::min(body["MaxBytes"].number(), max_fetch_bytes)};
     for (const Value& topic : body["Topics"].items()) {
-        Value& results = fetched.response.add("Responses").set("Topic", topic["Topic"]);
+        Value& results = fetched.response.add("Responses")
+                             .set("Topic", topic["Topic"])
+                             .set("TopicId", topic["TopicId"]);
+        const Value name(fetched_topic_name(node, topic));
+        const Error unknown =
+            name.text().empty() ? unknown_topic_id : Error::unknown_topic_or_partition;
         for (const Value& wanted : topic["Partitions"].items()) {
             Value& result = results.add("Partitions").set("PartitionIndex", wanted["Partition"]);
-            Error error = Error::unknown_topic_or_partition;
-            if (const Partition* const partition =
-                    partition_named(node, topic["Topic"], wanted["Partition"]))
+            const Partition* const partition = partition_named(node, name, wanted["Partition"]);
+            Error error =
+                partition ? node.check_leader_epoch(wanted["CurrentLeaderEpoch"].int32()) : unknown;
+            if (error == Error::none)
                 error = fetch_from(*partition, wanted, isolation_in(body), budget, result);
             else
                 result.set("HighWatermark", no_offset);
+            if (error == Error::unknown_leader_epoch)
+                result.set("AbortedTransactions", Value::null());
             result.set("ErrorCode", error);
             if (error != Error::none) fetched.is_complete = true;
         }
@@ -222,6 +259,8 @@ Value list_offsets(const Call& call) {
             else
                 find_offset(*partition, wanted["Timestamp"].number(), isolation_in(call.body),
                             result, work);
+            if (const Value* const offset = result.find("Offset"))
+                result.add("OldStyleOffsets", Value(offset->number()));
         }
     }
     return response;

@@ -38,6 +38,23 @@ std::set<TopicPartition> partitions_in(Node& node, std::string_view assignment) 
 
 }  // namespace
 
+void Memberships::reset() {
+    members_.clear();
+    subscriptions_.clear();
+    assigned_.clear();
+}
+
+bool Memberships::assigns_by_hand() const {
+    // A library may read a topic with its settings before it joins. An empty fetch takes 500 ms.
+    constexpr std::uint64_t enough_fetches = 12;
+    return !has_seen_member_ && fetch_count_ >= enough_fetches;
+}
+
+void Memberships::subscribe(const std::string& group, const std::string& topic) {
+    if (std::ranges::count(subscriptions_, Subscription(group, topic)) == 0)
+        subscriptions_.emplace_back(group, topic);
+}
+
 void Memberships::update(Node& node, std::uint16_t port) {
     auto before = std::exchange(members_, {});
     for (const GroupDescription& group : node.groups.describe())
@@ -60,13 +77,21 @@ void Memberships::update(Node& node, std::uint16_t port) {
                 member.topics = details.topics;
                 member.owned = {each.partitions.begin(), each.partitions.end()};
             }
-            for (const std::string& topic : member.topics)
-                if (std::ranges::count(subscriptions_, Subscription(group.name, topic)) == 0)
-                    subscriptions_.emplace_back(group.name, topic);
+            if (!std::exchange(has_seen_member_, true)) {
+                subscriptions_.clear();
+                assigned_.clear();
+            }
+            for (const std::string& topic : member.topics) subscribe(group.name, topic);
         }
 }
 
-bool Memberships::note_fetch(std::uint16_t port, TopicPartition partition, bool is_new) {
+bool Memberships::note_fetch(Node& node, std::uint16_t port, TopicPartition partition,
+                             bool is_new) {
+    if (assigns_by_hand()) {
+        assigned_[port].insert(partition);
+        subscribe("", node.topics()[partition.topic].name);
+        return true;
+    }
     bool is_owner = false;
     for (auto& [key, member] : members_) {
         if (member.port != port || !member.owned.contains(partition)) continue;
@@ -79,15 +104,29 @@ bool Memberships::note_fetch(std::uint16_t port, TopicPartition partition, bool 
 void Memberships::end_sessions(Node& node, std::uint16_t port) {
     for (const auto& [key, member] : members_)
         if (member.port == port) node.groups.expel(key.first, key.second, node.now());
+    assigned_.erase(port);
     update(node, 0);
 }
 
-void Memberships::commit_everything(Node& node) const {
+std::vector<std::pair<GroupMember, TopicPartition>> Memberships::committers(
+    std::optional<std::uint16_t> port) const {
+    std::vector<std::pair<GroupMember, TopicPartition>> found;
     for (const auto& [key, member] : members_)
         for (const TopicPartition which : member.owned)
-            if (const Partition* const partition = node.partition(which))
-                node.groups.commit(member.identity,
-                                   {{which, partition->replica.log().end_offset()}}, node.now());
+            if (member.port == port.value_or(member.port))
+                found.emplace_back(member.identity, which);
+    for (const auto& [owner, partitions] : assigned_)
+        for (const TopicPartition which : partitions)
+            if (owner == port.value_or(owner) && !last_offsets_group_.empty())
+                found.emplace_back(GroupMember{last_offsets_group_}, which);
+    return found;
+}
+
+void Memberships::commit_everything(Node& node) const {
+    for (const auto& [member, which] : committers())
+        if (const Partition* const partition = node.partition(which))
+            node.groups.commit(member, {{which, partition->replica.log().end_offset()}},
+                               node.now());
 }
 
 bool Memberships::is_balanced(Node& node) const {
@@ -102,7 +141,7 @@ bool Memberships::is_balanced(Node& node) const {
             for (std::int32_t i = 0; topic && i < std::ssize(topic->partitions); ++i)
                 if (!fetched.contains({key.first, {topic->id, i}})) return false;
         }
-    return !members_.empty();
+    return !members_.empty() || !assigned_.empty();
 }
 
 std::optional<ConsumerGroups::Unfetched> Memberships::unfetched_partition(Node& node) const {
@@ -116,6 +155,7 @@ std::optional<ConsumerGroups::Unfetched> Memberships::unfetched_partition(Node& 
 }
 
 bool Memberships::has_members(const std::string& group) const {
+    if (group.empty()) return !assigned_.empty();
     return std::ranges::any_of(members_,
                                [&](const auto& each) { return each.first.first == group; });
 }
@@ -123,6 +163,7 @@ bool Memberships::has_members(const std::string& group) const {
 std::set<std::uint16_t> Memberships::ports() const {
     std::set<std::uint16_t> ports;
     for (const auto& [key, member] : members_) ports.insert(member.port);
+    for (const auto& [port, partitions] : assigned_) ports.insert(port);
     return ports;
 }
 

@@ -109,16 +109,40 @@ bool Node::has_room_for(std::int32_t more_partitions) const {
     return more_partitions <= max_partitions - partition_count_;
 }
 
+void Node::lead(Replica& replica) const {
+    replica.apply({.replicas = {node_id},
+                   .leader = node_id,
+                   .leader_epoch = leader_epoch_,
+                   .partition_epoch = leader_epoch_,
+                   .isr = {node_id}},
+                  {.brokers = {{.epoch = 1, .is_fenced = false}}, .topics = {}}, now_);
+}
+
+void Node::move_leadership() {
+    ++leader_epoch_;
+    ++log_changes_;
+    for (HostedTopic& topic : topics_)
+        for (Partition& each : topic.partitions) lead(each.replica);
+}
+
+Error Node::check_leader_epoch(Epoch epoch) const {
+    if (epoch == no_epoch || epoch == leader_epoch_) return Error::none;
+    return epoch < leader_epoch_ ? Error::fenced_leader_epoch : Error::unknown_leader_epoch;
+}
+
+void Node::delete_before(Partition& partition, Offset offset) {
+    partition.replica.delete_before(offset);
+    auto& batches = partition.batches;
+    for (; !batches.empty() && batches.begin()->first < offset; batches.erase(batches.begin()))
+        memory_ -= memory_of(batches.begin()->second.bytes);
+    ++log_changes_;
+}
+
 void Node::grow(HostedTopic& topic, std::int32_t partitions) {
-    const Metadata metadata{.brokers = {{.epoch = 1, .is_fenced = false}}, .topics = {}};
-    const PartitionState state{.replicas = {node_id},
-                               .leader = node_id,
-                               .leader_epoch = only_leader_epoch,
-                               .isr = {node_id}};
     while (std::ssize(topic.partitions) < partitions) {
         topic.partitions.push_back({.replica = Replica(node_id, {}, {})});
         Replica& replica = topic.partitions.back().replica;
-        replica.apply(state, metadata, now_);
+        lead(replica);
         if (first_offset_ > 0) {
             replica.append({.count = first_offset_}, Acks::all, now_);
             replica.apply_retention(now_ + std::chrono::years{1});
@@ -152,7 +176,7 @@ AppendResult Node::append(Partition& partition, const WireBatch& batch, std::str
     Partition::Stored& stored = partition.batches[result.base_offset];
     stored.bytes = std::move(bytes);
     memory_ += memory_of(stored.bytes);
-    place_batch(stored.bytes, result.base_offset, only_leader_epoch);
+    place_batch(stored.bytes, result.base_offset, leader_epoch_);
     if (!marker)
         for (const WireRecord& record : batch.records)
             stored.max_timestamp_ms = std::max(stored.max_timestamp_ms, record.timestamp_ms);

@@ -19,8 +19,8 @@
 namespace redeliver::model::kafka::wire {
 
 inline constexpr BrokerId node_id = 1;
-/// The one node never stops leading.
-inline constexpr Epoch only_leader_epoch = 0;
+/// Clients see this one only after `Node::move_leadership`.
+inline constexpr BrokerId second_node_id = 2;
 
 // The errors that only the wire has a use for.
 inline constexpr Error corrupt_message{2};
@@ -35,8 +35,10 @@ inline constexpr Error invalid_replication_factor{38};
 inline constexpr Error invalid_config{40};
 inline constexpr Error operation_not_attempted{55};
 inline constexpr Error kafka_storage_error{56};
+inline constexpr Error unsupported_compression_type{76};
 inline constexpr Error invalid_record{87};
 inline constexpr Error unknown_topic_id{100};
+inline constexpr Error mismatched_endpoint_type{114};
 
 /// The model's replica decides, and the batches are kept beside it as their producers sent them.
 struct Partition {
@@ -70,6 +72,7 @@ struct GroupDetails {
         std::optional<std::string> instance_id = {};
         // Only in the consumer protocol.
         Epoch epoch = 0;
+        std::optional<std::string> rack = {};
         std::vector<std::string> topics = {};
     };
     std::string protocol_type = {};
@@ -99,6 +102,14 @@ public:
     std::string new_member_id() { return "member-" + std::to_string(++member_ids_); }
 
     std::int32_t default_partitions() const { return default_partitions_; }
+
+    /// The node id under which it leads every partition and coordinates every group.
+    BrokerId leader() const { return leader_epoch_ % 2 == 0 ? node_id : second_node_id; }
+    Epoch leader_epoch() const { return leader_epoch_; }
+    /// To clients, it looks as if the other node had taken over with all the data.
+    void move_leadership();
+    /// The error for a request that names this epoch.
+    Error check_leader_epoch(Epoch epoch) const;
     /// By id. It includes topics without partitions, which do not exist for clients.
     const std::deque<HostedTopic>& topics() const { return topics_; }
     /// These return null if there is none.
@@ -114,6 +125,8 @@ public:
     /// A later topic of the same name gets another id, and so no committed offsets.
     void remove(HostedTopic& topic);
 
+    /// Retention deletes the records before this offset, which must be the start of a batch.
+    void delete_before(Partition& partition, Offset offset);
     /// Whether the logs stay within `Settings::max_memory` with one more batch.
     bool can_store(std::string_view batch) const;
     /// `bytes` is `batch` as it is on the wire. A transactional batch must be verified first.
@@ -122,8 +135,10 @@ public:
 
 private:
     void write_markers(const Markers& markers);
+    void lead(Replica& replica) const;
 
     Instant now_;
+    Epoch leader_epoch_ = 0;
     std::int32_t default_partitions_;
     std::int32_t first_offset_;
     std::size_t max_memory_;

@@ -109,8 +109,14 @@ void fetch_offsets_of_group(const Call& call, const Value& wanted, Value& result
 }  // namespace
 
 Value offset_commit(const Call& call) {
-    Error error =
-        call.node.groups.commit(committer_in(call.body), valid_offsets_in(call), call.node.now());
+    const GroupMember member = committer_in(call.body);
+    if (call.request.version < 9)
+        for (const GroupDescription& group : call.node.groups.describe())
+            if (group.name == member.group && !group.is_classic &&
+                std::ranges::count(group.members, member.member_id, &GroupDescription::Member::id) >
+                    0)
+                return finish_commit(call, Error::unsupported_version);
+    Error error = call.node.groups.commit(member, valid_offsets_in(call), call.node.now());
     if (error == Error::group_id_not_found && call.request.version < 9)
         error = Error::illegal_generation;
     return finish_commit(call, error);

@@ -10,6 +10,9 @@ struct Peer {
     /// Where Metadata and FindCoordinator send this client.
     std::string advertised_host = "127.0.0.1";
     std::uint16_t advertised_port = 0;
+    /// The port of the second node, and whether the client has connected to that one.
+    std::uint16_t second_port = 0;
+    bool is_at_second_node = false;
     /// As DescribeGroups shows it.
     std::string client_host = "127.0.0.1";
 };

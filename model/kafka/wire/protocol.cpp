@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "model/kafka/wire/faults.h"
 #include "model/kafka/wire/handlers.h"
 #include "model/kafka/wire/kafka_protocol.h"
 
@@ -19,6 +20,13 @@ bool is_for_retries_or_failures(std::string topic) {
     for (const char* const word : {"retry", "dlq", "dlt", "dead"})
         if (topic.find(word) != std::string::npos) return true;
     return false;
+}
+
+/// Kafka Streams, Faust and Quix Streams create such topics themselves.
+bool is_named_like_internal(const std::string& topic) {
+    return topic.find("changelog") != std::string::npos ||
+           topic.find("repartition") != std::string::npos ||
+           topic.find("__assignor") != std::string::npos;
 }
 
 }  // namespace
@@ -35,7 +43,7 @@ KafkaProtocol::KafkaProtocol(Options options)
 
 void KafkaProtocol::reset() {
     endpoint_ = std::make_unique<Endpoint>(settings_, sim::wall_start);
-    memberships_ = {};
+    memberships_.reset();
     records_ = {};
     transactions_.clear();
 }
@@ -48,7 +56,8 @@ void KafkaProtocol::start_ids_at(std::uint64_t number) {
 std::optional<Memberships::Subscription> KafkaProtocol::source() const {
     const auto& all = memberships_.subscriptions();
     const auto found = std::ranges::find_if(all, [&](const Memberships::Subscription& each) {
-        return topics_.empty() ? !is_for_retries_or_failures(each.second)
+        return topics_.empty() ? !is_for_retries_or_failures(each.second) &&
+                                     !internal_topics_.contains(each.second)
                                : each.second == topics_.front().name;
     });
     if (found == all.end()) return {};
@@ -58,17 +67,14 @@ std::optional<Memberships::Subscription> KafkaProtocol::source() const {
 std::string KafkaProtocol::description() const {
     const auto read = source();
     if (!read) return "Kafka";
-    return fmt::format("Kafka: group {} reads {}{}", quote(read->first), quote(read->second),
-                       library_.empty() ? "" : " (" + library_ + ")");
+    return fmt::format("Kafka: {} {}{}",
+                       memberships_.assigns_by_hand() ? "workers assign themselves"
+                                                      : "group " + quote(read->first) + " reads",
+                       quote(read->second), library_.empty() ? "" : " (" + library_ + ")");
 }
 
 std::string KafkaProtocol::why_cannot_publish() const {
     const auto& all = memberships_.subscriptions();
-    if (all.empty() && !fetched_topics_.empty())
-        return fmt::format(
-            "the workers read {} without a consumer group, and consumers that assign partitions "
-            "themselves cannot be tested: let them subscribe to the topic",
-            quote(*fetched_topics_.begin()));
     if (all.empty())
         return "no worker subscribed to a topic in a consumer group: if they subscribe by a "
                "pattern, create a topic that matches it with --topic";
@@ -91,8 +97,19 @@ std::map<std::string, std::string> KafkaProtocol::placeholders(std::uint16_t por
 }
 
 void KafkaProtocol::open(ConnectionId connection, std::uint16_t port) {
-    endpoint_->open(connection, {.advertised_port = port});
+    const auto first =
+        std::ranges::find_if(second_ports_, [&](const auto& each) { return each.second == port; });
+    const bool is_at_second_node = first != second_ports_.end();
+    if (is_at_second_node) port = first->first;
+    endpoint_->open(connection, {.advertised_port = port,
+                                 .second_port = second_ports_[port],
+                                 .is_at_second_node = is_at_second_node});
     clients_[connection].port = port;
+}
+
+void KafkaProtocol::client_gone(std::uint16_t port) {
+    second_ports_.erase(port);
+    end_sessions(port);
 }
 
 void KafkaProtocol::close(ConnectionId connection) {
@@ -112,7 +129,8 @@ const model::Request* KafkaProtocol::request(ConnectionId connection) {
     const wire::Request* const next = endpoint_->request(connection);
     if (next == nullptr) return nullptr;
     Client& client = clients_.at(connection);
-    if (client.described_for != version_) describe(*next, client);
+    if (client.described_for != version_)
+        describe(*next, client, endpoint_->misdirection(connection) != Error::none);
     client.described_for = version_;
     // Replies keep their order, so a fetch that waits would hold up the requests behind it.
     if (client.request.timeout && buffered(connection) > 0)
@@ -129,7 +147,13 @@ void KafkaProtocol::learn_from(const wire::Request& request) {
     const Value& body = request.body;
     // In production somebody else has created the topics, so most consumers do not ask for that.
     if (request.name() == "Metadata" || request.name() == "ConsumerGroupHeartbeat")
-        for (const std::string& topic : summarize(request).topics) create_topic(topic);
+        for (const std::string& topic : summarize(request).topics)
+            if (!is_named_like_internal(topic)) create_topic(topic);
+    if (request.name() == "CreateTopics")
+        for (const std::string& topic : summarize(request).topics)
+            if (is_named_like_internal(topic)) internal_topics_.insert(topic);
+    if (request.name() == "OffsetFetch" || request.name() == "OffsetCommit")
+        memberships_.note_offsets_of(summarize(request).group);
     if (const Value* const library = body.find("ClientSoftwareName");
         library && is_valid_topic_name(library->text()))
         library_ = library->text();
@@ -149,7 +173,14 @@ void KafkaProtocol::execute(ConnectionId connection) {
     client.is_logging_in = next.name() == "SaslHandshake";
     if (std::exchange(client.must_fail, false)) {
         client.result.line = "a retriable error";
-        return endpoint_->answer(connection, retriable_error(next));
+        return endpoint_->refuse(connection, next.name() == "Produce"
+                                                 ? Error::not_enough_replicas
+                                                 : Error::coordinator_not_available);
+    }
+    if (const Error error = endpoint_->misdirection(connection); error != Error::none) {
+        client.result.line =
+            error == Error::not_coordinator ? "NOT_COORDINATOR" : "NOT_LEADER_OR_FOLLOWER";
+        return endpoint_->refuse(connection, error);
     }
     if (next.name() == "Fetch") {
         for (const std::string& id : step.item_ids)
@@ -200,14 +231,43 @@ std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
     return response;
 }
 
+bool KafkaProtocol::has_use_for(std::string_view fault) const {
+    return !memberships_.assigns_by_hand() ||
+           (fault != faults::expelled.name && fault != faults::joined.name &&
+            fault != faults::slow.name);
+}
+
 void KafkaProtocol::inject(std::string_view fault, ConnectionId connection) {
     Client& client = clients_.at(connection);
-    client.must_fail = client.request.faults.contains(fault);
+    if (!client.request.faults.contains(fault)) return;
+    client.must_fail = fault == faults::failed.name;
+    if (client.must_fail) return;
+    if (fault == faults::leader_moves.name)
+        node().move_leadership();
+    else
+        lose_offsets(fault, client);
+    ++version_;
+}
+
+/// The log then starts with this trial's records, so no reset can bring back those of another.
+void KafkaProtocol::lose_offsets(std::string_view fault, const Client& client) {
+    const std::vector<TopicPartition> partitions = uncommitted_partitions(client);
+    for (const auto& [member, which] : memberships_.committers(client.port)) {
+        if (std::ranges::count(partitions, which) == 0) continue;
+        Partition& partition = *node().partition(which);
+        node().delete_before(partition, records_.start_of(which));
+        const Offset offset = fault == faults::no_committed_offset.name
+                                  ? no_offset
+                                  : partition.replica.log().start_offset() - 1;
+        node().groups.commit(member, {{which, offset}}, node().now());
+        records_.expect_reset(which);
+    }
 }
 
 std::vector<std::string> KafkaProtocol::inputs() const {
     std::set<std::string> topics = fetched_topics_;
     for (const auto& [group, topic] : memberships_.subscriptions()) topics.insert(topic);
+    for (const std::string& topic : internal_topics_) topics.erase(topic);
     return {topics.begin(), topics.end()};
 }
 
@@ -232,6 +292,17 @@ TimeLimits KafkaProtocol::time_limits() {
     return {.longest_jump = longest,
             .longest_blind_jump = milliseconds{5000},
             .horizon = horizon_with_heartbeats};
+}
+
+std::vector<std::string> KafkaProtocol::notes() const {
+    std::vector<std::string> notes;
+    notes.reserve(internal_topics_.size());
+    for (const std::string& topic : internal_topics_)
+        notes.push_back(
+            fmt::format("{} is taken for a library's own topic, because a worker has created it "
+                        "with such a name: it shows effects only with --effects-in",
+                        quote(topic)));
+    return notes;
 }
 
 std::vector<std::string> KafkaProtocol::refusals() const {
@@ -260,9 +331,9 @@ void KafkaProtocol::next_trial() {
     ++version_;
 }
 
-Item KafkaProtocol::publish(const MessageFields& fields) {
+Item KafkaProtocol::publish(const MessageFields& fields, const std::string& input) {
     const auto read = source();
-    HostedTopic* const topic = read ? node().topic(read->second) : nullptr;
+    HostedTopic* const topic = read ? node().topic(input.empty() ? read->second : input) : nullptr;
     if (topic == nullptr) throw ProtocolViolation("has deleted the topic for the messages");
     WireBatch batch{.records = {record_of(fields)}};
     WireRecord& record = batch.records.front();
@@ -277,13 +348,16 @@ Item KafkaProtocol::publish(const MessageFields& fields) {
 }
 
 const std::vector<Place>& KafkaProtocol::places() {
-    return places_ = records_.places(node(), memberships_);
+    places_ = records_.places(node(), memberships_);
+    for (Place& place : places_) place.is_internal = internal_topics_.contains(place.name);
+    return places_;
 }
 
 std::vector<Offset> KafkaProtocol::committed_offsets() {
     std::vector<Offset> offsets;
     for (const auto& [group, topic] : memberships_.subscriptions())
-        for (const PartitionOffset& each : node().groups.all_committed(group))
+        for (const PartitionOffset& each :
+             node().groups.all_committed(memberships_.group_with_offsets(group)))
             offsets.push_back(each.offset);
     return offsets;
 }

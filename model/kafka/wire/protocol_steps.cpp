@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "model/kafka/wire/faults.h"
+#include "model/kafka/wire/handlers.h"
 #include "model/kafka/wire/kafka_protocol.h"
 
 namespace redeliver::model::kafka::wire {
@@ -26,11 +27,11 @@ void add_items(model::Request& step, const std::string& topic, const std::vector
 
 }  // namespace
 
-void KafkaProtocol::describe(const wire::Request& request, Client& client) {
+void KafkaProtocol::describe(const wire::Request& request, Client& client, bool is_misdirected) {
     const std::string_view name = request.name();
     model::Request& step = client.request = {.role = Role::setup, .name = std::string(name)};
     if (name == "Fetch") {
-        describe_fetch(request.body, client);
+        if (!is_misdirected) describe_fetch(request.body, client);
     } else if (name == "OffsetCommit" || name == "TxnOffsetCommit") {
         describe_commit(request, step);
     } else if (name == "Produce") {
@@ -55,7 +56,10 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client) {
         if (commits && !open.item_ids.empty()) step.meaning = Meaning::settles;
         step.faults = {faults::failed.name};
     }
-    step.joins_group = name == "JoinGroup" || name == "ConsumerGroupHeartbeat";
+    if (step.role == Role::ordinary) step.faults.insert(faults::leader_moves.name);
+    if (step.meaning != Meaning::none && !uncommitted_partitions(client).empty())
+        step.faults.insert({faults::no_committed_offset.name, faults::offset_out_of_range.name});
+    step.joins_group |= name == "JoinGroup" || name == "ConsumerGroupHeartbeat";
     step.produces = name == "Produce";
     step.shape = {step.name};
     if (step.role == Role::ordinary)
@@ -68,22 +72,30 @@ void KafkaProtocol::describe_fetch(const Value& body, Client& client) {
     const Isolation isolation =
         body["IsolationLevel"].is_true() ? Isolation::read_committed : Isolation::read_uncommitted;
     bool has_news = false;
+    if (!client.described_for) memberships_.count_fetch();
+    step.joins_group = memberships_.assigns_by_hand();
     for (const Value& topic : body["Topics"].items())
         for (const Value& wanted : topic["Partitions"].items()) {
-            const auto which = node().locate(topic["Topic"].text(), wanted["Partition"].int32());
-            has_news |= !which;
-            if (!which) continue;
-            fetched_topics_.insert(topic["Topic"].text());
+            const std::string name = fetched_topic_name(node(), topic);
+            const auto which = node().locate(name, wanted["Partition"].int32());
+            if (!which ||
+                node().check_leader_epoch(wanted["CurrentLeaderEpoch"].int32()) != Error::none) {
+                has_news = true;
+                continue;
+            }
+            fetched_topics_.insert(name);
             const Log& log = node().partition(*which)->replica.log();
             const Offset from = wanted["FetchOffset"].number();
             const Offset end = isolation == Isolation::read_committed ? log.last_stable_offset()
                                                                       : log.end_offset();
-            has_news |= from < end || from > log.end_offset();
+            const bool is_in_range = from >= log.start_offset() && from <= log.end_offset();
+            has_news |= from < end || !is_in_range;
             // librdkafka may still fetch a partition that it has given up, and drops the records.
-            if (from >= log.start_offset() &&
-                memberships_.note_fetch(client.port, *which, !client.described_for))
-                add_items(step, topic["Topic"].text(),
-                          records_.between(node(), *which, from, end, isolation));
+            if (!is_in_range ||
+                !memberships_.note_fetch(node(), client.port, *which, !client.described_for))
+                continue;
+            records_.note_position(*which, from, memberships_.has_no_offsets());
+            add_items(step, name, records_.between(node(), *which, from, end, isolation));
         }
     if (!step.item_ids.empty()) step.meaning = Meaning::reads;
     if (has_news) return;
@@ -107,29 +119,13 @@ void KafkaProtocol::describe_commit(const wire::Request& request, model::Request
     step.faults = {faults::failed.name};
 }
 
-Value KafkaProtocol::retriable_error(const wire::Request& request) {
-    Value response;
-    if (request.name() == "EndTxn")
-        return response.set("ErrorCode", Error::coordinator_not_available);
-    if (request.name() == "Produce") {
-        for (const Value& topic : request.body["TopicData"].items()) {
-            Value& results = response.add("Responses").set("Name", topic["Name"]);
-            for (const Value& data : topic["PartitionData"].items())
-                results.add("PartitionResponses")
-                    .set("Index", data["Index"])
-                    .set("ErrorCode", Error::not_enough_replicas)
-                    .set("BaseOffset", no_offset);
-        }
-        return response;
-    }
-    for (const Value& topic : request.body["Topics"].items()) {
-        Value& results = response.add("Topics").set("Name", topic["Name"]);
-        for (const Value& partition : topic["Partitions"].items())
-            results.add("Partitions")
-                .set("PartitionIndex", partition["PartitionIndex"])
-                .set("ErrorCode", Error::coordinator_not_available);
-    }
-    return response;
+std::vector<TopicPartition> KafkaProtocol::uncommitted_partitions(const Client& client) {
+    std::vector<TopicPartition> partitions;
+    for (const auto& [member, which] : memberships_.committers(client.port))
+        if (node().topics()[which.topic].name == client.request.target &&
+            node().groups.committed(member.group, which).offset <= records_.start_of(which))
+            partitions.push_back(which);
+    return partitions;
 }
 
 }  // namespace redeliver::model::kafka::wire

@@ -78,7 +78,8 @@ void add_config(Value& result, const Value& resource, std::string_view name, std
     const std::vector<Value>& keys = resource["ConfigurationKeys"].items();
     if (!keys.empty() && std::ranges::find(keys, name, &Value::text) == keys.end()) return;
     Value& config = result.add("Configs").set("Name", name).set("Value", value);
-    config.set("ConfigSource", static_cast<std::int64_t>(source));
+    config.set("ConfigSource", static_cast<std::int64_t>(source))
+        .set("Documentation", Value::null());
 }
 
 TopicOutcome describe_resource(Node& node, const Value& resource, Value& result) {
@@ -115,10 +116,16 @@ TopicOutcome describe_resource(Node& node, const Value& resource, Value& result)
 }  // namespace
 
 Value create_topics(const Call& call) {
+    std::map<std::string, std::size_t> mentions;
+    for (const Value& wanted : call.body["Topics"].items()) ++mentions[wanted["Name"].text()];
     Value response;
     for (const Value& wanted : call.body["Topics"].items()) {
+        const std::size_t times = std::exchange(mentions[wanted["Name"].text()], 0);
+        if (times == 0) continue;
         Value& result = response.add("Topics").set("Name", wanted["Name"]);
-        set_outcome(result, create_topic(call, wanted, result));
+        set_outcome(result, times > 1
+                                ? TopicOutcome{Error::invalid_request, "the topic is named twice"}
+                                : create_topic(call, wanted, result));
     }
     return response;
 }

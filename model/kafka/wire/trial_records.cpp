@@ -25,6 +25,8 @@ std::string json_string(const std::string& text) {
 void TrialRecords::next_trial(Node& node) {
     items_.clear();
     starts_.clear();
+    resets_.clear();
+    passed_.clear();
     for (const HostedTopic& topic : node.topics())
         for (std::int32_t i = 0; const Partition& partition : topic.partitions)
             starts_[{topic.id, i++}] = partition.replica.log().end_offset();
@@ -64,6 +66,10 @@ std::vector<Item*> TrialRecords::between(Node& node, TopicPartition which, Offse
     return items;
 }
 
+void TrialRecords::note_position(TopicPartition partition, Offset offset, bool is_only_trace) {
+    if (resets_.erase(partition) > 0 || is_only_trace) passed_[partition] = offset;
+}
+
 void TrialRecords::note_delivery(const std::string& id, const std::string& consumer) {
     Item& item = items_.at(id);
     ++item.deliveries;
@@ -79,7 +85,10 @@ std::vector<Place> TrialRecords::places(Node& node, const Memberships& membershi
             const TopicPartition which{topic.id, i};
             Offset committed = std::numeric_limits<Offset>::max();
             for (const std::string& group : groups)
-                committed = std::min(committed, node.groups.committed(group, which).offset);
+                committed = std::min(
+                    committed,
+                    node.groups.committed(memberships.group_with_offsets(group), which).offset);
+            if (passed_.contains(which)) committed = std::max(committed, passed_.at(which));
             for (const Item* const item : between(node, which, 0, committed))
                 place.items.emplace_back(*item).state =
                     groups.empty() ? Item::State::untracked : Item::State::settled;

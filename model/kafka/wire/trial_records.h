@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,12 @@ public:
     std::vector<Item*> between(Node& node, TopicPartition which, Offset from,
                                Offset to = std::numeric_limits<Offset>::max(),
                                Isolation isolation = Isolation::read_committed);
+    Offset start_of(TopicPartition partition) const;
+    /// The next owner of the partition starts where `auto.offset.reset` says.
+    void expect_reset(TopicPartition partition) { resets_.insert(partition); }
+    /// An owner fetches from here. After a reset, or if it `is_only_trace` of the consumer's
+    /// progress, the records before count as committed.
+    void note_position(TopicPartition partition, Offset offset, bool is_only_trace);
     void note_delivery(const std::string& id, const std::string& consumer);
     /// One for each topic, with its committed records.
     std::vector<Place> places(Node& node, const Memberships& memberships);
@@ -28,9 +35,9 @@ public:
     static std::string id_of(const std::string& topic, std::int32_t partition, Offset offset);
 
 private:
-    Offset start_of(TopicPartition partition) const;
-
     std::map<TopicPartition, Offset> starts_;
+    std::set<TopicPartition> resets_;
+    std::map<TopicPartition, Offset> passed_;
     std::map<std::string, Item> items_;  ///< By id.
 };
 

@@ -26,13 +26,30 @@ void Subscription::add(StoredMessage message, sim::WallTime now, sim::WallTime d
     messages_.add(std::move(message), now, is_delayed ? deliver_at - now : sim::Duration{});
 }
 
-bool Subscription::connect(ConsumerId consumer) {
+void Subscription::advance(sim::WallTime now) {
+    messages_.advance(now);
+    if (failover_ends_ && *failover_ends_ <= now) failover_ends_.reset();
+}
+
+/// A failover subscription has no delayed messages, so at most one of the two is set.
+std::optional<sim::WallTime> Subscription::next_deadline() const {
+    return failover_ends_ ? failover_ends_ : messages_.next_deadline();
+}
+
+void Subscription::activate_first_consumer(sim::WallTime now) {
+    if (type_ == SubscriptionType::failover && !failover_ends_)
+        failover_ends_ = now + failover_delay;
+}
+
+bool Subscription::connect(ConsumerId consumer, sim::WallTime now) {
     if (type_ == SubscriptionType::exclusive && !consumers_.empty()) return false;
+    if (consumers_.empty()) activate_first_consumer(now);
     consumers_.push_back(consumer);
     return true;
 }
 
 Subscription::Affected Subscription::disconnect(ConsumerId consumer, sim::WallTime now) {
+    if (consumers_.size() > 1 && consumers_.front() == consumer) activate_first_consumer(now);
     std::erase(consumers_, consumer);
     return release_all(consumer, now);
 }
@@ -58,6 +75,7 @@ bool Subscription::may_take(ConsumerId consumer, const StoredMessage& message) c
 
 std::vector<MessageNumber> Subscription::dispatch(ConsumerId consumer, std::size_t permits) {
     std::vector<MessageNumber> chosen;
+    if (failover_ends_) return chosen;
     for (const MessageNumber number : messages_.ready()) {
         if (chosen.size() == permits) break;
         if (may_take(consumer, messages_.entries().at(number).payload)) chosen.push_back(number);

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +29,10 @@ constexpr bool is_shared(SubscriptionType type) {
     return type == SubscriptionType::shared || type == SubscriptionType::key_shared;
 }
 
+/// `activeConsumerFailoverDelayTimeMillis`: how long a failover subscription waits before it serves
+/// a consumer that has become the active one.
+inline constexpr std::chrono::seconds failover_delay{1};
+
 struct StoredMessage {
     sim::Subject about = sim::Subject::none;
     std::string key = {};
@@ -48,10 +54,11 @@ public:
     std::uint32_t redelivery_count(MessageNumber number) const;
 
     void add(StoredMessage message, sim::WallTime now, sim::WallTime deliver_at);
-    void advance(sim::WallTime now) { messages_.advance(now); }
+    void advance(sim::WallTime now);
+    std::optional<sim::WallTime> next_deadline() const;
 
     /// Returns false if the subscription is exclusive and has a consumer already.
-    bool connect(ConsumerId consumer);
+    bool connect(ConsumerId consumer, sim::WallTime now);
     /// Releases what the consumer holds, and does not count that as a redelivery.
     Affected disconnect(ConsumerId consumer, sim::WallTime now);
     /// Drops the redelivery counts if no consumer is left. Returns the messages that had one.
@@ -67,12 +74,14 @@ public:
 
 private:
     bool may_take(ConsumerId consumer, const StoredMessage& message) const;
+    void activate_first_consumer(sim::WallTime now);
     Affected release_all(ConsumerId consumer, sim::WallTime now);
 
     SubscriptionType type_;
     Messages messages_;
     /// In the order in which they connected.
     std::vector<ConsumerId> consumers_;
+    std::optional<sim::WallTime> failover_ends_;
     std::map<MessageNumber, std::uint32_t> redelivery_counts_;
 };
 

@@ -37,7 +37,7 @@ std::optional<sim::WallTime> SimulatedBroker::next_deadline() const {
     std::optional<sim::WallTime> next;
     const auto consider = [&](sim::WallTime time) { next = std::min(next.value_or(time), time); };
     for (const auto& [path, subscription] : subscriptions_)
-        if (const auto due = subscription.core.messages().next_deadline()) consider(*due);
+        if (const auto due = subscription.core.next_deadline()) consider(*due);
     for (const auto& [consumer, peer] : peers_) consider(peer.last_heard + keep_alive_timeout);
     return next;
 }
@@ -78,7 +78,7 @@ void SimulatedBroker::publish(sim::NodeId sender, const std::string& topic,
 
 bool SimulatedBroker::subscribe(const queue::Caller& caller, const std::string& subscription) {
     close(caller.session, "it subscribes again");
-    if (!subscriptions_.at(subscription).core.connect(caller.session)) return false;
+    if (!subscriptions_.at(subscription).core.connect(caller.session, wall_now())) return false;
     peers_[caller.session] = {caller.node, subscription, wall_now()};
     record<Happening::subscribed>(caller.node, sim::subject_of(caller.node),
                                   {"Subscribe", subscription});
@@ -166,7 +166,7 @@ std::optional<Backlog> SimulatedBroker::backlog() const {
         backlog.unacknowledged += messages.leased();
         backlog.unread += messages.entries().size() - messages.leased();
         backlog.next_deadline =
-            std::max(backlog.next_deadline, instant_of(messages.next_deadline()));
+            std::max(backlog.next_deadline, instant_of(subscription.core.next_deadline()));
     }
     return backlog;
 }

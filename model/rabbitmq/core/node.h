@@ -3,6 +3,7 @@
 #include <deque>
 #include <limits>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "model/queue/core/leased_queue.h"
@@ -16,6 +17,10 @@ struct Queue {
         MessageId id = 0;
         Message message;
         std::optional<sim::WallTime> expires = {};
+        /// What this queue makes of the message's priority. 0 is the lowest.
+        int priority = 0;
+        /// It is in `returns`.
+        bool is_returned = false;
     };
     using Entry = queue::LeasedQueue<Stored>::Entry;
 
@@ -27,6 +32,10 @@ struct Queue {
     queue::LeasedQueue<Stored> messages = {};
     /// A quorum queue delivers returned messages first, in the order of their return.
     std::deque<queue::MessageNumber> returns = {};
+    /// The other ready messages that have a priority. It is negated, so the highest comes first.
+    std::set<std::pair<int, queue::MessageNumber>> urgent = {};
+    /// The deliveries that did not come from `returns`.
+    std::size_t turns = 0;
     /// The one whose turn it is comes first.
     std::vector<ConsumerId> consumers = {};
     /// The bodies of the ready messages, for `max_length_bytes`.
@@ -76,6 +85,8 @@ public:
     std::size_t delete_queue(const std::string& name);
     std::size_t purge(const std::string& name);
 
+    /// The names that its routing keys lead to. Not all of them need to be queues.
+    std::set<std::string> route(const Message& message) const;
     Routed publish(const Message& message);
 
     // A channel exists from its first use.
@@ -138,6 +149,7 @@ private:
     };
 
     std::size_t room_of(ConsumerId id) const;
+    bool is_outranked(ConsumerId id) const;
     Delivery hand_out(Queue& queue, ChannelId channel, ConsumerId consumer, bool is_auto_ack);
     void free_room(Channel& channel, Unacknowledged& delivery);
     void requeue(Queue& queue, queue::MessageNumber number);

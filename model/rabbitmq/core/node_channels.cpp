@@ -76,18 +76,25 @@ std::size_t Node::room_of(ConsumerId id) const {
                     left(channel.global_prefetch, channel.pushed));
 }
 
+bool Node::is_outranked(ConsumerId id) const {
+    const Consumer& consumer = consumers_.at(id);
+    return std::ranges::any_of(queues_.at(consumer.queue).consumers, [&](ConsumerId other) {
+        return consumers_.at(other).priority > consumer.priority && room_of(other) > 0;
+    });
+}
+
 std::optional<ConsumerId> Node::next_consumer(const std::string& queue) const {
     const auto found = queues_.find(queue);
     if (found == queues_.end() || found->second.messages.ready().empty()) return {};
     for (const ConsumerId id : found->second.consumers)
-        if (room_of(id) > 0) return id;
+        if (room_of(id) > 0 && !is_outranked(id)) return id;
     return {};
 }
 
 std::vector<MessageId> Node::deliverable(ConsumerId consumer, std::size_t most) const {
     std::vector<MessageId> ids;
     const std::size_t room = std::min(most, room_of(consumer));
-    if (room == 0) return ids;
+    if (room == 0 || is_outranked(consumer)) return ids;
     for (const Queue::Entry* const entry : queues_.at(consumers_.at(consumer).queue).head(room))
         if (!entry->payload.expires || *entry->payload.expires > now_)
             ids.push_back(entry->payload.id);
@@ -111,9 +118,13 @@ std::optional<Delivery> Node::get(ChannelId channel, const std::string& queue, b
 
 Delivery Node::hand_out(Queue& queue, ChannelId channel, ConsumerId consumer, bool is_auto_ack) {
     Channel& state = channels_[channel];
-    const Queue::Entry& entry = queue.messages.lease(queue.head(1).front()->number, {channel});
+    Queue::Entry& entry = queue.messages.lease(queue.head(1).front()->number, {channel});
     queue.ready_bytes -= entry.payload.message.body.size();
-    if (!queue.returns.empty()) queue.returns.pop_front();
+    queue.urgent.erase({-entry.payload.priority, entry.number});
+    if (std::exchange(entry.payload.is_returned, false))
+        queue.returns.pop_front();
+    else
+        ++queue.turns;
     record(Event::Kind::delivered, queue, entry);
     Delivery delivery{++state.last_tag, entry.payload.id, entry.payload.message,
                       entry.deliveries - 1};
@@ -174,7 +185,7 @@ void Node::settle(ChannelId channel, DeliveryTag tag, bool multiple, Settlement 
 
 /// In 4.2 every return counts towards the limit: a nack, a reject and a closed channel.
 void Node::requeue(Queue& queue, queue::MessageNumber number) {
-    const Queue::Entry& entry = *queue.messages.find(number);
+    Queue::Entry& entry = *queue.messages.find(number);
     if (queue.rules.delivery_limit && entry.deliveries > *queue.rules.delivery_limit)
         return dead_letter(queue, number, DeathReason::delivery_limit);
     record(Event::Kind::requeued, queue, entry);
@@ -184,11 +195,16 @@ void Node::requeue(Queue& queue, queue::MessageNumber number) {
     if (is_quorum && !queue.rules.delivery_limit && !is_closing) {
         // Without a limit it goes to the tail, so that the queue's log can be truncated.
         Queue::Entry old = queue.messages.remove(number);
+        old.payload.priority = 0;
         queue.messages.add(std::move(old.payload), now_).deliveries = old.deliveries;
         return;
     }
     queue.messages.release(number, now_);
-    if (is_quorum) queue.returns.push_back(number);
+    entry.payload.is_returned = is_quorum;
+    if (is_quorum)
+        queue.returns.push_back(number);
+    else if (entry.payload.priority > 0)
+        queue.urgent.emplace(-entry.payload.priority, number);
 }
 
 }  // namespace redeliver::model::rabbitmq

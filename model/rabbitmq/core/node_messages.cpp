@@ -53,7 +53,15 @@ void Node::record(Event::Kind kind, const Queue& queue, const Queue::Entry& entr
 Queue::Entry& Node::store(Queue& queue, const Message& message) {
     queue.ready_bytes += message.body.size();
     queue.memory += memory_of(message);
-    return queue.messages.add({++last_message_, message}, now_);
+    // A quorum queue knows only two priorities.
+    constexpr int highest_normal = 4;
+    const int priority = queue.settings.type == QueueType::quorum
+                             ? static_cast<int>(message.priority > highest_normal)
+                             : static_cast<int>(std::min<std::int64_t>(
+                                   message.priority, queue.settings.max_priority.value_or(0)));
+    Queue::Entry& entry = queue.messages.add({++last_message_, message, {}, priority}, now_);
+    if (priority > 0) queue.urgent.emplace(-priority, entry.number);
+    return entry;
 }
 
 Queue::Entry Node::remove(Queue& queue, queue::MessageNumber number, Event::Kind why) {
@@ -62,7 +70,15 @@ Queue::Entry Node::remove(Queue& queue, queue::MessageNumber number, Event::Kind
     if (!entry.lease) queue.ready_bytes -= entry.payload.message.body.size();
     queue.memory -= memory_of(entry.payload.message);
     std::erase(queue.returns, number);
+    queue.urgent.erase({-entry.payload.priority, number});
     return queue.messages.remove(number);
+}
+
+std::set<std::string> Node::route(const Message& message) const {
+    std::set<std::string> names = exchanges_.route(message.exchange, message.routing_key);
+    for (const std::string& key : message.copy_keys)
+        names.merge(exchanges_.route(message.exchange, key));
+    return names;
 }
 
 Routed Node::publish(const Message& message) {
@@ -70,7 +86,7 @@ Routed Node::publish(const Message& message) {
         throw Refusal(Code::access_refused, "cannot publish to internal exchange '" +
                                                 message.exchange + "' in vhost '/'");
     Routed routed;
-    for (const std::string& name : exchanges_.route(message.exchange, message.routing_key)) {
+    for (const std::string& name : route(message)) {
         const auto found = queues_.find(name);
         if (found == queues_.end()) continue;
         ++routed.queues;
@@ -108,7 +124,8 @@ void Node::dead_letter(Queue& queue, queue::MessageNumber number, DeathReason re
     add_death(message, queue.name, reason, now_);
     message.exchange = *queue.rules.dead_letter_exchange;
     message.routing_key = queue.rules.dead_letter_routing_key.value_or(message.routing_key);
-    for (const std::string& name : exchanges_.route(message.exchange, message.routing_key))
+    if (queue.rules.dead_letter_routing_key) message.copy_keys.clear();
+    for (const std::string& name : route(message))
         if (queues_.contains(name) && !is_cycle(message, name) &&
             enqueue(queues_.at(name), message))
             events_[event].kind = Event::Kind::dead_lettered;

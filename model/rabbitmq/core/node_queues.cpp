@@ -26,6 +26,8 @@ QueueRules rules_of(const QueueSettings& settings) {
     if (!rules.dead_letter_routing_key)
         rules.dead_letter_routing_key = policy.dead_letter_routing_key;
     if (!rules.overflow) rules.overflow = policy.overflow;
+    if (settings.type == QueueType::quorum && rules.overflow == "reject-publish-dlx")
+        rules.overflow.reset();
 
     std::int64_t limit =
         lower(rules.delivery_limit, policy.delivery_limit).value_or(default_delivery_limit);
@@ -45,6 +47,8 @@ const char* difference(const QueueSettings& a, const QueueSettings& b) {
     if (a.type != b.type) return "x-queue-type";
     if (a.has_single_active_consumer != b.has_single_active_consumer)
         return "x-single-active-consumer";
+    if (a.max_priority != b.max_priority) return "x-max-priority";
+    if (a.expires != b.expires) return "x-expires";
     if (x.message_ttl != y.message_ttl) return "x-message-ttl";
     if (x.dead_letter_exchange != y.dead_letter_exchange) return "x-dead-letter-exchange";
     if (x.dead_letter_routing_key != y.dead_letter_routing_key) return "x-dead-letter-routing-key";
@@ -68,11 +72,23 @@ std::vector<const Queue::Entry*> Queue::head(std::size_t most) const {
         if (first.size() == most) return first;
         first.push_back(&messages.entries().at(number));
     }
-    // Returned messages are older than all that were never delivered.
-    auto next = messages.ready().begin();
-    if (first.size() < most) std::advance(next, returns.size());
-    for (; next != messages.ready().end() && first.size() < most; ++next)
-        first.push_back(&messages.entries().at(*next));
+    auto high = urgent.begin();
+    auto normal = messages.ready().begin();
+    const auto is_older_than_high = [&] { return high == urgent.end() || *normal < high->second; };
+    const auto has_older_normal = [&] {
+        for (; normal != messages.ready().end() && is_older_than_high(); ++normal)
+            if (const Stored& stored = messages.entries().at(*normal).payload;
+                stored.priority == 0 && !stored.is_returned)
+                return true;
+        return false;
+    };
+    for (std::size_t turn = turns; first.size() < std::min(most, messages.ready().size()); ++turn) {
+        // A quorum queue gives every third turn to the oldest message, so that none starves.
+        const bool is_open =
+            high == urgent.end() || (settings.type == QueueType::quorum && turn % 3 == 2);
+        first.push_back(
+            &messages.entries().at(is_open && has_older_normal() ? *normal++ : (high++)->second));
+    }
     return first;
 }
 
@@ -111,7 +127,6 @@ void Node::change_queue(const std::string& name, const QueueSettings& settings) 
     Queue& queue = queues_.at(name);
     queue.settings = settings;
     queue.rules = rules_of(settings);
-    queue.returns.clear();
 }
 
 void Node::bind(const std::string& exchange, const std::string& queue, const std::string& key) {

@@ -77,6 +77,9 @@ struct Message {
     std::optional<sim::Duration> expiration = {};
     /// The latest comes first.
     std::vector<Death> deaths = {};
+    std::uint8_t priority = 0;
+    /// More routing keys, from the headers `CC` and `BCC`.
+    std::vector<std::string> copy_keys = {};
 };
 
 enum class ExchangeType : std::uint8_t { direct, fanout, topic };
@@ -116,6 +119,10 @@ struct QueueSettings {
     /// The connection that has it as an exclusive queue, or 0.
     OwnerId owner = 0;
     bool has_single_active_consumer = false;
+    /// Only a classic queue has one. Without it, that queue ignores priorities.
+    std::optional<std::int64_t> max_priority = {};
+    /// `x-expires`. It is only compared: an unused queue stays.
+    std::optional<sim::Duration> expires = {};
     QueueRules arguments = {};
     QueueRules policy = {};
 };
@@ -128,6 +135,8 @@ struct Consumer {
     bool is_exclusive = false;
     /// Overrides the queue's consumer timeout.
     std::optional<sim::Duration> timeout = {};
+    /// It gets a message only if no consumer with a higher priority has room.
+    std::int64_t priority = 0;
     // The node sets these.
     std::uint32_t prefetch = 0;
     std::uint32_t unacknowledged = 0;

@@ -71,9 +71,19 @@ QueueSettings queue_settings_from(const FieldTable& arguments, QueueType default
         throw Unsupported("redeliver has no stream queues: use a classic or quorum queue");
     if (type != "classic" && type != "quorum")
         throw invalid(*find_field(arguments, "x-queue-type"));
+    for (const char* const name : {"x-max-priority", "x-queue-mode"})
+        if (const Field* const field = find_field(arguments, name); field && type == "quorum")
+            throw invalid(*field);
     return {.type = type == "quorum" ? QueueType::quorum : QueueType::classic,
             .has_single_active_consumer = flag_argument(arguments, "x-single-active-consumer"),
+            .max_priority = number_argument(arguments, "x-max-priority", 0, UINT8_MAX),
+            .expires = duration_argument(arguments, "x-expires"),
             .arguments = rules_from(arguments, "x-")};
+}
+
+std::int64_t consumer_priority_from(const FieldTable& arguments) {
+    return number_argument(arguments, "x-priority", std::numeric_limits<std::int64_t>::min())
+        .value_or(0);
 }
 
 ExchangeSettings exchange_settings_from(const std::string& type, const FieldTable& arguments) {

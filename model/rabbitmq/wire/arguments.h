@@ -24,6 +24,7 @@ QueueRules rules_from(const FieldTable& table, const std::string& prefix);
 std::optional<std::string> queue_type_argument(const FieldTable& table, const std::string& name);
 /// Sets only what the arguments say, and the type.
 QueueSettings queue_settings_from(const FieldTable& arguments, QueueType default_type);
+std::int64_t consumer_priority_from(const FieldTable& arguments);
 ExchangeSettings exchange_settings_from(const std::string& type, const FieldTable& arguments);
 
 }  // namespace redeliver::model::rabbitmq::wire

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 
 #include "model/worker_fault.h"
 
@@ -33,6 +34,24 @@ inline constexpr WorkerFault restarts = {.name = "broker restarts",
                                              },
                                          .needs = WorkerFault::Needs::consumers};
 
-inline constexpr std::array table = {failed, timed_out, cancelled, restarts};
+inline constexpr WorkerFault blocked = {
+    .name = "blocked",
+    .sentence = "the broker blocks its worker's connection for 30 s at {}",
+    .before =
+        [](FaultControls& controls) {
+            controls.inject();
+            controls.hold_request(std::chrono::seconds{30});
+        },
+    .needs = WorkerFault::Needs::messages,
+    .needs_clock = true,
+    .generation = 3};
+
+inline constexpr std::array table = {failed,
+                                     timed_out,
+                                     cancelled,
+                                     restarts,
+                                     blocked,
+                                     silent_connection(true),
+                                     break_during_recovery};
 
 }  // namespace redeliver::model::rabbitmq::wire::faults

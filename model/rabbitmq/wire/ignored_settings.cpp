@@ -56,7 +56,7 @@ bool is_handled(IgnoredSettings::Object kind, const Field& field) {
     case queue:
         return is_among(key, {"name", "vhost", "type", "durable", "auto_delete", "arguments"});
     case queue_arguments:
-        return is_among(key, {"x-queue-type", "x-single-active-consumer"}) ||
+        return is_among(key, {"x-queue-type", "x-single-active-consumer", "x-max-priority"}) ||
                (key.starts_with("x-") && is_handled_rule(key.substr(2), field));
     case binding: break;
     }

@@ -91,10 +91,23 @@ FieldTable Properties::header_table() const {
 }
 
 Message published_message(const std::string& exchange, const std::string& routing_key,
-                          const std::string& properties, const std::string& body) {
-    const auto values = Properties::read(properties).values;
-    Message message{exchange, routing_key, body, properties,
-                    values[Properties::delivery_mode] == "\2"};
+                          Properties properties, const std::string& body) {
+    const auto& values = properties.values;
+    Message message{exchange, routing_key, body, {}, values[Properties::delivery_mode] == "\2"};
+    if (const auto& priority = values[Properties::priority])
+        message.priority = static_cast<std::uint8_t>(priority->front());
+    FieldTable headers = properties.header_table();
+    for (const Field& header : headers) {
+        if (header.name != "CC" && header.name != "BCC") continue;
+        if (header.type != 'A')
+            throw Refusal(Code::precondition_failed,
+                          "invalid message: the header " + header.name + " is not an array");
+        for (const Field& key : Reader(header.bytes).fields('A'))
+            if (key.type == 'S') message.copy_keys.push_back(key.bytes);
+    }
+    if (std::erase_if(headers, [](const Field& header) { return header.name == "BCC"; }) > 0)
+        properties.values[Properties::headers] = table_field("", headers).bytes;
+    message.properties = properties.write();
     if (const auto& text = values[Properties::expiration]) {
         std::int64_t number = -1;
         const char* const end = text->data() + text->size();

@@ -36,9 +36,9 @@ struct Properties {
     std::array<std::optional<std::string>, count> values = {};
 };
 
-/// Throws a Refusal for an invalid expiration.
+/// Throws a Refusal for an invalid expiration, `CC` or `BCC`.
 Message published_message(const std::string& exchange, const std::string& routing_key,
-                          const std::string& properties, const std::string& body);
+                          Properties properties, const std::string& body);
 
 /// The message that the fields of `--message` describe.
 Message message_of_fields(const MessageFields& fields, const std::string& queue);

@@ -50,6 +50,37 @@ void RabbitmqProtocol::close(ConnectionId connection) {
     finish_change();
 }
 
+void RabbitmqProtocol::abandon(ConnectionId connection) {
+    Connection* const own = clients_.extract(connection).mapped().connection;
+    own->abandoned_at = server_.heartbeat_time();
+    own->is_blocked = false;
+    abandoned_.push_back(own);
+    finish_change();
+}
+
+void RabbitmqProtocol::serve_abandoned() {
+    std::erase_if(abandoned_, [&](Connection* connection) {
+        const bool is_over =
+            connection->state == Connection::State::closed ||
+            server_.heartbeat_time() - *connection->abandoned_at >= tcp_retransmission_timeout;
+        if (is_over) server_.close(*connection);
+        return is_over;
+    });
+    for (Connection* const connection : abandoned_) {
+        for (const auto& [number, channel] : connection->channels)
+            for (const auto& [tag, consumer] : channel.consumers)
+                while (server_.node().consumers().contains(consumer) && server_.deliver(consumer)) {
+                }
+        connection->output.clear();
+    }
+}
+
+void RabbitmqProtocol::next_trial() {
+    server_.forget_silence();
+    for (Connection* const connection : std::exchange(abandoned_, {})) server_.close(*connection);
+    finish_change();
+}
+
 void RabbitmqProtocol::time_out_client(std::uint16_t port) {
     for (const auto& [id, connection] : server_.connections())
         if (connection.port == port) server_.drop(id);
@@ -92,7 +123,11 @@ const Request* RabbitmqProtocol::request(ConnectionId connection) {
 
 void RabbitmqProtocol::inject(std::string_view fault, ConnectionId connection) {
     const Request* const next = request(connection);
-    if (next && next->faults.contains(fault)) clients_.at(connection).fault = fault;
+    if (!next || !next->faults.contains(fault)) return;
+    if (fault == faults::blocked.name)
+        server_.set_blocked(*clients_.at(connection).connection, true);
+    else
+        clients_.at(connection).fault = fault;
 }
 
 void RabbitmqProtocol::strike(std::string_view fault, const Client& client) {
@@ -106,7 +141,8 @@ void RabbitmqProtocol::strike(std::string_view fault, const Client& client) {
     if (fault == faults::timed_out.name) return server_.time_out(channel, std::chrono::minutes{30});
     for (auto next = node.consumers().begin(); next != node.consumers().end();)
         if (const auto& [id, consumer] = *next++;
-            consumer.channel == channel && consumer.queue == client.request->target)
+            consumer.channel == channel &&
+            server_.work_queues().name_of(consumer.queue) == client.request->target)
             server_.cancel(id);
     // A cancel alone leaves the delivery on its channel, where it would wait for the lost ack.
     if (client.command) server_.execute(*client.connection, *client.command);
@@ -120,6 +156,8 @@ void RabbitmqProtocol::execute(ConnectionId connection) {
     if (!client.request || client.request->role == Request::Role::waiting) return;
     const Request& step = *client.request;
     const auto fault = std::exchange(client.fault, {});
+    if (options_.is_test && client.connection->is_blocked)
+        server_.set_blocked(*client.connection, false);
 
     if (!client.command) {
         for (std::size_t i = 0; i < step.item_ids.size(); ++i) server_.deliver(client.offered);
@@ -162,9 +200,11 @@ Response RabbitmqProtocol::unasked(ConnectionId connection) {
 
 bool RabbitmqProtocol::finish_change() {
     ++version_;
+    serve_abandoned();
     const auto& queues = server_.node().queues();
     return std::ranges::any_of(server_.flush(), [&](const Event& event) {
-        return queues.contains(event.queue) && !is_temporary(queues.at(event.queue));
+        return queues.contains(event.queue) &&
+               server_.work_queues().carries_work(queues.at(event.queue));
     });
 }
 
@@ -189,8 +229,9 @@ TimeLimits RabbitmqProtocol::time_limits() {
 }
 
 std::vector<std::uint16_t> RabbitmqProtocol::pass_client_time(sim::Duration time) {
+    const bool could_publish = can_publish();
     std::vector<std::uint16_t> ports = server_.pass_client_time(time);
-    if (!ports.empty()) finish_change();
+    if (!ports.empty() || !abandoned_.empty() || can_publish() != could_publish) finish_change();
     return ports;
 }
 

@@ -31,7 +31,7 @@ bool RabbitmqProtocol::suits_as_source(const std::string& queue) const {
 }
 
 std::optional<std::string> RabbitmqProtocol::source() const {
-    for (const std::string& queue : server_.read_queues())
+    for (const std::string& queue : server_.work_queues().read())
         if (suits_as_source(queue)) return queue;
     return {};
 }
@@ -50,35 +50,49 @@ std::string RabbitmqProtocol::description() const {
 }
 
 std::string RabbitmqProtocol::why_cannot_publish() const {
-    if (server_.read_queues().empty())
-        return "no worker consumes from a queue that is neither exclusive nor auto-delete";
-    return "the workers consume from " + quote(server_.read_queues().front()) +
+    if (server_.work_queues().read().empty())
+        return "no worker consumes from a queue that a producer could reach";
+    return "the workers consume from " + quote(server_.work_queues().read().front()) +
            ": name the queue for the messages with " +
            (options_.queues.empty() ? "--queue" : "the first --queue");
 }
 
-std::vector<std::string> RabbitmqProtocol::notes() const { return server_.notes(); }
+std::vector<std::string> RabbitmqProtocol::notes() const {
+    std::vector<std::string> notes = server_.notes();
+    if (const auto& route = server_.work_queues().route(); route && !route->exchange.empty())
+        notes.push_back("the workers read only temporary queues, so messages go to the exchange " +
+                        quote(route->exchange) + ": if each worker gets a copy, pass --workers 1");
+    return notes;
+}
 
-Item RabbitmqProtocol::publish(const MessageFields& fields) {
+Item RabbitmqProtocol::publish(const MessageFields& fields, const std::string& input) {
     Node& node = server_.node();
-    const auto queue = source();
+    const std::optional<std::string> queue = input.empty() ? source() : input;
     if (!queue) throw ProtocolViolation("reads no queue for the messages");
+    const auto& route = server_.work_queues().route();
+    Message message = message_of_fields(fields, route ? route->routing_key : *queue);
+    if (route) message.exchange = route->exchange;
     // A restart deletes a transient queue, and a producer would declare it again.
-    if (!node.queues().contains(*queue)) server_.guess_queue(*queue);
-    const Message message = message_of_fields(fields, *queue);
-    node.publish(message);
-    ++version_;
-    for (const Event& event : server_.flush())
-        if (event.kind == Event::Kind::enqueued && event.queue == *queue)
+    if (!route && !node.queues().contains(*queue)) server_.guess_queue(*queue);
+    if (node.exchanges().contains(message.exchange)) node.publish(message);
+    const std::vector<Event> events = server_.flush();
+    finish_change();
+    for (const Event& event : events)
+        if (event.kind == Event::Kind::enqueued &&
+            server_.work_queues().name_of(event.queue) == *queue)
             return item_of(event.id, message);
+    // The temporary queue has gone with its worker, and the message is lost. No item has this id.
+    if (route) return item_of(0, message);
     throw ProtocolViolation("has a queue that is too short for the messages: raise x-max-length");
 }
 
 const std::vector<Place>& RabbitmqProtocol::places() {
     places_.clear();
-    for (const auto& [name, queue] : server_.node().queues()) {
-        if (is_temporary(queue) || queue.messages.entries().empty()) continue;
-        const bool is_read = std::ranges::count(server_.read_queues(), name) > 0;
+    for (const auto& [own_name, queue] : server_.node().queues()) {
+        const std::string& name = server_.work_queues().name_of(own_name);
+        if (!server_.work_queues().carries_work(queue) || queue.messages.entries().empty())
+            continue;
+        const bool is_read = std::ranges::count(server_.work_queues().read(), name) > 0;
         Place& place = places_.emplace_back(Place{Place::Kind::queue, name});
         for (const auto& [number, entry] : queue.messages.entries()) {
             Item& item = place.items.emplace_back(item_of(entry.payload.id, entry.payload.message));
@@ -94,11 +108,15 @@ const std::vector<Place>& RabbitmqProtocol::places() {
 
 void RabbitmqProtocol::clear(const std::vector<Place>& places) {
     for (const Place& place : places)
-        if (place.kind == Place::Kind::queue) server_.node().forget_messages(place.name);
+        for (const auto& [name, queue] : server_.node().queues())
+            if (place.kind == Place::Kind::queue &&
+                server_.work_queues().name_of(name) == place.name)
+                server_.node().forget_messages(name);
     finish_change();
 }
 
 void RabbitmqProtocol::reset() {
+    next_trial();
     server_.reset();
     finish_change();
 }

@@ -41,8 +41,9 @@ Request RabbitmqProtocol::describe(const Connection& connection, const Command& 
     switch (command.method) {
     case Method::basic_consume: {
         const auto queue = server_.node().queues().find(queue_name());
-        request.joins_group =
-            queue == server_.node().queues().end() || !is_temporary(queue->second);
+        request.joins_group = queue == server_.node().queues().end()
+                                  ? queue_name() != reply_to_name
+                                  : server_.work_queues().carries_work(queue->second);
         break;
     }
     case Method::basic_get:
@@ -60,7 +61,7 @@ Request RabbitmqProtocol::describe(const Connection& connection, const Command& 
 void RabbitmqProtocol::describe_get(const std::string& name, Request& request) const {
     const auto queue = server_.node().queues().find(name);
     const bool exists = queue != server_.node().queues().end();
-    if (exists && is_temporary(queue->second)) return;
+    if (exists && !server_.work_queues().carries_work(queue->second)) return;
     make_step(request, name, name);
     request.meaning = Meaning::reads;
     request.reads_published = is_source(name);
@@ -78,7 +79,8 @@ void RabbitmqProtocol::describe_publish(const Channel& channel, const Command& c
     const Node& node = server_.node();
     const std::set<std::string> routed = node.exchanges().route(exchange, key);
     const auto is_for_library = [&](const std::string& name) {
-        return node.queues().contains(name) && is_temporary(node.queues().at(name));
+        return node.queues().contains(name) &&
+               !server_.work_queues().carries_work(node.queues().at(name));
     };
     // Such as Celery's gossip.
     if (!routed.empty() && std::ranges::all_of(routed, is_for_library)) return;
@@ -89,6 +91,7 @@ void RabbitmqProtocol::describe_publish(const Channel& channel, const Command& c
     request.line += (exchange.empty() ? " " : " " + line_of_words({key}) + " ") +
                     line_of_words({request.texts.front()});
     if (channel.confirms && !channel.is_closing) request.faults = {faults::failed.name};
+    request.faults.insert(faults::blocked.name);
 }
 
 void RabbitmqProtocol::describe_settlement(const Connection& connection, const Command& command,
@@ -129,10 +132,11 @@ std::optional<Request> RabbitmqProtocol::describe_push(Client& client) const {
     for (const auto& [number, channel] : client.connection->channels) {
         for (const auto& [tag, id] : channel.consumers) {
             const Consumer& consumer = node.consumers().at(id);
-            if (is_temporary(node.queues().at(consumer.queue))) continue;
+            if (!server_.work_queues().carries_work(node.queues().at(consumer.queue))) continue;
             Request request{.meaning = Meaning::reads, .name = "basic.deliver"};
-            make_step(request, consumer.queue, consumer.queue);
-            request.reads_published = is_source(consumer.queue);
+            const std::string& queue = server_.work_queues().name_of(consumer.queue);
+            make_step(request, queue, queue);
+            request.reads_published = is_source(queue);
             for (const MessageId message : node.deliverable(id))
                 request.item_ids.push_back(item_id(message));
             if (!request.item_ids.empty()) {

@@ -27,6 +27,7 @@ public:
     std::optional<Response> reply(ConnectionId connection) override;
     Response unasked(ConnectionId connection) override;
     void close(ConnectionId connection) override;
+    void abandon(ConnectionId connection) override;
     void time_out_client(std::uint16_t port) override;
 
     Inbox* inbox() override { return this; }
@@ -35,8 +36,8 @@ public:
     }
     bool can_publish() const override { return source().has_value(); }
     std::string why_cannot_publish() const override;
-    std::vector<std::string> inputs() const override { return server_.read_queues(); }
-    Item publish(const MessageFields& fields) override;
+    std::vector<std::string> inputs() const override { return server_.work_queues().read(); }
+    Item publish(const MessageFields& fields, const std::string& input) override;
     const std::vector<Place>& places() override;
     void clear(const std::vector<Place>& places) override;
     void reset() override;
@@ -45,7 +46,7 @@ public:
     void rewind(sim::WallTime now) override { server_.clock_ahead = server_.node().now() - now; }
     TimeLimits time_limits() override;
     std::vector<std::uint16_t> pass_client_time(sim::Duration time) override;
-    void next_trial() override { server_.forget_silence(); }
+    void next_trial() override;
 
 private:
     struct Client {
@@ -73,12 +74,15 @@ private:
     /// A delivery, a wait, or nothing. It sets `offered`.
     std::optional<Request> describe_push(Client& client) const;
     void strike(std::string_view fault, const Client& client);
+    /// They still get deliveries, which nobody sees.
+    void serve_abandoned();
     /// Returns whether a message has moved.
     bool finish_change();
 
     Options options_;
     wire::Server server_;
     std::map<ConnectionId, Client> clients_;
+    std::vector<Connection*> abandoned_;
     /// Grows with every change that may alter a request.
     std::uint64_t version_ = 0;
     std::uint64_t last_identity_ = 0;

@@ -39,6 +39,17 @@ std::string library_of(const FieldTable& client_properties) {
     return product;
 }
 
+/// From the mechanism and the response in connection.start-ok.
+std::string user_of(const std::string& mechanism, const std::string& response) {
+    if (mechanism == "AMQPLAIN") {
+        const FieldTable login = Reader(response).fields('F');
+        const Field* const name = find_field(login, "LOGIN");
+        return name ? name->bytes : "";
+    }
+    const std::size_t start = response.find('\0') + 1;
+    return response.substr(start, response.find('\0', start) - start);
+}
+
 std::string reply_text(const Refusal& why) {
     return std::string(name_of(why.code)) + " - " + why.what();
 }
@@ -80,7 +91,7 @@ void Server::reset() {
     node_.exchanges() = {};
     guessed_queues_.clear();
     guessed_exchanges_.clear();
-    read_queues_.clear();
+    work_queues_.reset();
     definitions_.declare_in(node_);
     for (const std::string& name : options_.queues)
         if (!node_.queues().contains(name)) guess_queue(name);
@@ -177,6 +188,7 @@ void Server::on_connection(Connection& connection, const Command& command) {
     case Method::connection_start_ok:
         // Any user and password will do.
         proceed(State::started, State::tuning);
+        connection.user = user_of(command.texts[0], command.texts[1]);
         connection.product = library_of(command.table);
         if (const Field* const all = find_field(command.table, "capabilities");
             all && all->type == 'F') {
@@ -331,6 +343,7 @@ void Server::advance(sim::WallTime now) {
 
 std::vector<std::uint16_t> Server::pass_client_time(sim::Duration time) {
     client_time_ += time;
+    work_queues_.pass_time(time, node_);
     return has_client_time() ? exchange_heartbeats() : std::vector<std::uint16_t>();
 }
 
@@ -345,17 +358,19 @@ std::vector<std::uint16_t> Server::exchange_heartbeats() {
     for (auto& [id, connection] : connections_) {
         if (!has_heartbeats(connection) || now < heartbeat_due(connection)) continue;
         connection.last_heartbeat = now;
-        if (!enforces || now - connection.last_input <= 2 * connection.heartbeat) {
+        if (!enforces || connection.is_blocked ||
+            now - connection.last_input <= 2 * connection.heartbeat) {
             connection.output += heartbeat_frame();
             continue;
         }
+        drop(id);
+        if (connection.abandoned_at) continue;
         if (options_.is_test)
             report("sent nothing for two heartbeat timeouts of " +
                        std::to_string(connection.heartbeat.count()) +
                        " s, so RabbitMQ closed its connection",
                    false);
         dropped.push_back(connection.port);
-        drop(id);
     }
     return dropped;
 }

@@ -4,8 +4,12 @@
 #include "model/rabbitmq/wire/definitions.h"
 #include "model/rabbitmq/wire/frames.h"
 #include "model/rabbitmq/wire/protocol.h"
+#include "model/rabbitmq/wire/work_queues.h"
 
 namespace redeliver::model::rabbitmq::wire {
+
+/// The pseudo-queue of direct reply-to.
+inline constexpr std::string_view reply_to_name = "amq.rabbitmq.reply-to";
 
 struct Channel {
     /// The server has sent channel.close, and ignores all else until the client confirms it.
@@ -14,6 +18,8 @@ struct Channel {
     std::uint64_t published = 0;
     /// An empty queue name stands for this one.
     std::string last_queue = {};
+    /// The queue behind its latest consumer of `reply_to_name`. It ends with that consumer.
+    std::string reply_queue = {};
     std::map<std::string, ConsumerId> consumers = {};
     /// In a test, the queue and the message of the latest tags, also after they are settled.
     std::map<DeliveryTag, std::pair<std::string, MessageId>> delivered = {};
@@ -37,6 +43,9 @@ struct Connection {
     bool is_blocked = false;
     /// Its consumers are paused until it has read its output.
     bool is_congested = false;
+    std::string user = {};
+    /// Since when its client cannot be reached, on the scale of `Server::heartbeat_time`.
+    std::optional<sim::WallTime> abandoned_at = {};
     /// The client's name for its library.
     std::string product = {};
     std::string output = {};
@@ -48,11 +57,6 @@ struct Connection {
     /// Sends the method's `-ok`, unless the client has asked for none.
     void confirm(const Command& command, const Writer& arguments = {});
 };
-
-/// Exclusive and auto-delete queues carry a library's own traffic, and not the work.
-inline bool is_temporary(const Queue& queue) {
-    return queue.settings.owner != 0 || queue.settings.is_auto_delete;
-}
 
 /// Executes AMQP commands on a node, and writes what follows to the connections' output.
 class Server {
@@ -78,6 +82,8 @@ public:
     /// RabbitMQ's memory alarm: whether the command is a basic.publish that must wait until
     /// consumers have made room. It tells the client when the wait starts and ends.
     bool blocks(Connection& connection, const Command& command);
+    /// Tells the client that its publishing waits, or goes on.
+    void set_blocked(Connection& connection, bool is_blocked) const;
     /// Pauses or resumes the connection's consumers.
     void set_congested(Connection& connection, bool is_congested);
     /// Tells clients what the node has done, and delivers what needs no step. Call it after any
@@ -104,8 +110,7 @@ public:
     /// Answers the basic.publish with basic.nack.
     static void fail_publish(Connection& connection, const Command& command);
 
-    /// The queues that are not temporary and that clients have read, in order of the first read.
-    const std::vector<std::string>& read_queues() const { return read_queues_; }
+    const WorkQueues& work_queues() const { return work_queues_; }
     std::vector<std::string> notes() const;
     const std::vector<std::string>& refusals() const { return refusals_; }
 
@@ -129,16 +134,17 @@ private:
     /// The queue that the command's first text names. A test creates it if it is unknown.
     const Queue& named_queue(const Connection& connection, const Channel& channel,
                              const Command& command);
+    const Queue& open_reply_queue(const Connection& connection, Channel& channel, bool is_auto_ack);
     void assume_queue(const std::string& name);
     void assume_exchange(const std::string& name);
 
     void consume(Connection& connection, Channel& channel, const Command& command);
     void get(Connection& connection, Channel& channel, const Command& command);
+    Message message_of(const Connection& connection, const Command& publish) const;
     void publish(Connection& connection, const Command& command);
     void settle(Connection& connection, const Command& command);
     void send_content(ChannelId channel, const Queue& queue, const Delivery& delivery);
     void send_cancel(ChannelId channel, const std::string& tag);
-    void note_read(const Queue& queue);
     std::size_t memory_needed(const Command& publish) const;
     bool has_room_for(std::size_t bytes) const;
 
@@ -152,7 +158,7 @@ private:
     /// Nobody has declared these, so the first declaration decides their settings.
     std::set<std::string> guessed_queues_;
     std::set<std::string> guessed_exchanges_;
-    std::vector<std::string> read_queues_;
+    WorkQueues work_queues_;
     std::set<std::string> notes_;
     std::vector<std::string> refusals_;
 };

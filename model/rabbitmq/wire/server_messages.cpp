@@ -28,33 +28,30 @@ constexpr std::size_t max_undelivered_output = std::size_t{1} << 20U;
 
 }  // namespace
 
-void Server::note_read(const Queue& queue) {
-    if (options_.is_test && !is_temporary(queue) &&
-        std::ranges::count(read_queues_, queue.name) == 0)
-        read_queues_.push_back(queue.name);
-}
-
 void Server::consume(Connection& connection, Channel& channel, const Command& command) {
     std::string tag = command.texts[1];
     if (tag.empty()) tag = "amq.ctag-" + std::to_string(++last_name_);
     if (channel.consumers.contains(tag))
         throw Refusal(Code::not_allowed, "attempt to reuse consumer tag '" + tag + "'");
-    const Queue& queue = named_queue(connection, channel, command);
+    const Queue& queue = command.texts[0] == reply_to_name
+                             ? open_reply_queue(connection, channel, command.bit(1))
+                             : named_queue(connection, channel, command);
     const ConsumerId consumer =
         node_.consume({.channel = connection.channel_id(command.channel),
                        .queue = queue.name,
                        .tag = tag,
                        .is_auto_ack = command.bit(1),
                        .is_exclusive = command.bit(2),
-                       .timeout = rules_from(command.table, "x-").consumer_timeout});
+                       .timeout = rules_from(command.table, "x-").consumer_timeout,
+                       .priority = consumer_priority_from(command.table)});
     channel.consumers[tag] = consumer;
-    note_read(queue);
+    if (options_.is_test) work_queues_.note_read(queue);
     connection.confirm(command, Writer().short_text(tag));
 }
 
 void Server::get(Connection& connection, Channel& channel, const Command& command) {
     const Queue& queue = named_queue(connection, channel, command);
-    note_read(queue);
+    if (options_.is_test) work_queues_.note_read(queue);
     const ChannelId id = connection.channel_id(command.channel);
     const auto delivery = node_.get(id, queue.name, command.bit(0));
     if (!delivery)
@@ -85,10 +82,10 @@ void Server::send_content(ChannelId channel, const Queue& queue, const Delivery&
     connection.output +=
         content_frames(number, delivered_properties(delivery, queue.settings.type, clock_ahead),
                        delivery.message.body, connection.frame_max);
-    if (!options_.is_test || is_temporary(queue)) return;
+    if (!options_.is_test || !work_queues_.carries_work(queue)) return;
     constexpr std::size_t most_remembered = 10'000;
     auto& delivered = connection.channels.at(number).delivered;
-    delivered[delivery.tag] = {queue.name, delivery.id};
+    delivered[delivery.tag] = {work_queues_.name_of(queue.name), delivery.id};
     if (delivered.size() > most_remembered) delivered.erase(delivered.begin());
 }
 
@@ -129,16 +126,22 @@ bool Server::blocks(Connection& connection, const Command& command) {
                        bytes <= options_.max_memory && !has_room_for(bytes);
     // The server does not read the heartbeats of a blocked client, so it must not miss them.
     if (waits || connection.is_blocked) connection.last_input = node_.now();
-    if (std::exchange(connection.is_blocked, waits) == waits) return waits;
+    if (connection.is_blocked == waits) return waits;
     if (waits)
         report("is blocked, because the queues are at their limit of " +
                    std::to_string(options_.max_memory) +
                    " bytes: consume messages, or raise --max-memory",
                false);
-    if (connection.understands_blocked)
-        connection.send(0, waits ? Method::connection_blocked : Method::connection_unblocked,
-                        waits ? Writer().short_text("low on memory") : Writer());
+    set_blocked(connection, waits);
     return waits;
+}
+
+void Server::set_blocked(Connection& connection, bool is_blocked) const {
+    connection.is_blocked = is_blocked;
+    connection.last_input = heartbeat_time();
+    if (connection.understands_blocked)
+        connection.send(0, is_blocked ? Method::connection_blocked : Method::connection_unblocked,
+                        is_blocked ? Writer().short_text("low on memory") : Writer());
 }
 
 void Server::set_congested(Connection& connection, bool is_congested) {
@@ -146,6 +149,20 @@ void Server::set_congested(Connection& connection, bool is_congested) {
     for (const auto& [number, channel] : connection.channels)
         for (const auto& [tag, consumer] : channel.consumers)
             node_.set_paused(consumer, is_congested);
+}
+
+Message Server::message_of(const Connection& connection, const Command& publish) const {
+    Properties properties = Properties::read(publish.properties);
+    if (const auto& user = properties.values[Properties::user_id]; user && user != connection.user)
+        throw Refusal(Code::precondition_failed, "user_id property set to " + quote(*user) +
+                                                     " but authenticated user was " +
+                                                     quote(connection.user));
+    if (auto& reply_to = properties.values[Properties::reply_to]; reply_to == reply_to_name) {
+        reply_to = connection.channels.at(publish.channel).reply_queue;
+        if (!node_.queues().contains(*reply_to))
+            throw Refusal(Code::precondition_failed, "fast reply consumer does not exist");
+    }
+    return published_message(publish.texts[0], publish.texts[1], properties, publish.body);
 }
 
 void Server::publish(Connection& connection, const Command& command) {
@@ -158,12 +175,12 @@ void Server::publish(Connection& connection, const Command& command) {
                                                      std::to_string(command.body_size) +
                                                      " is larger than configured max size " +
                                                      std::to_string(max_message_bytes));
-    const Message message = published_message(exchange, key, command.properties, command.body);
+    const Message message = message_of(connection, command);
     if (exchange.empty())
         assume_queue(key);
     else
         assume_exchange(exchange);
-    if (!has_room_for(memory_needed(command)))
+    if (!has_room_for(node_.route(message).size() * memory_of(message)))
         throw Refusal(Code::resource_error, "the queues would exceed redeliver's limit of " +
                                                 std::to_string(options_.max_memory) + " bytes");
 
@@ -211,7 +228,7 @@ std::vector<Event> Server::flush() {
     // A delivery can uncover an expired message, whose dead letter goes to an earlier queue.
     for (bool has_delivered = true; std::exchange(has_delivered, false);)
         for (const auto& [name, queue] : node_.queues())
-            if (!options_.is_test || is_temporary(queue))
+            if (!options_.is_test || !work_queues_.carries_work(queue))
                 for (auto next = node_.next_consumer(name); next && deliver(*next);
                      next = node_.next_consumer(name))
                     has_delivered = true;

@@ -50,10 +50,19 @@ void Server::assume_exchange(const std::string& name) {
 const Queue& Server::named_queue(const Connection& connection, const Channel& channel,
                                  const Command& command) {
     const std::string& name = queue_name(channel, command);
-    if (name == "amq.rabbitmq.reply-to")
-        throw Unsupported("redeliver has no direct reply-to: declare an exclusive reply queue");
     assume_queue(name);
     return node_.queue_for(name, connection.id);
+}
+
+const Queue& Server::open_reply_queue(const Connection& connection, Channel& channel,
+                                      bool is_auto_ack) {
+    if (node_.queues().contains(channel.reply_queue))
+        throw Refusal(Code::precondition_failed, "reply consumer already set");
+    if (!is_auto_ack) throw Refusal(Code::precondition_failed, "reply consumer cannot acknowledge");
+    channel.reply_queue = std::string(reply_to_name) + "." + std::to_string(++last_name_);
+    node_.declare_queue(channel.reply_queue,
+                        {.is_durable = false, .is_auto_delete = true, .owner = connection.id});
+    return node_.queues().at(channel.reply_queue);
 }
 
 void Server::declare_exchange(Connection& connection, const Command& command) {
@@ -76,6 +85,11 @@ void Server::declare_exchange(Connection& connection, const Command& command) {
 
 void Server::declare_queue(Connection& connection, Channel& channel, const Command& command) {
     std::string name = command.texts[0];
+    if (name.starts_with(reply_to_name)) {
+        // This creates nothing. It tells a responder whether the requester is still there.
+        if (name != reply_to_name && !node_.queues().contains(name)) node_.queue_for(name, 0);
+        return connection.confirm(command, Writer().short_text(name).number(0, 4).number(1, 4));
+    }
     if (const bool is_passive = command.bit(0); is_passive) {
         name = named_queue(connection, channel, command).name;
     } else {
@@ -96,9 +110,8 @@ void Server::declare_queue(Connection& connection, Channel& channel, const Comma
         }
         guessed_queues_.erase(name);
         node_.declare_queue(name, settings);
-        for (const char* const ignored : {"x-max-priority", "x-expires"})
-            if (find_field(command.table, ignored) && !is_temporary(node_.queues().at(name)))
-                note(std::string("redeliver ignores ") + ignored + " of the queue " + quote(name));
+        if (settings.expires && work_queues_.carries_work(node_.queues().at(name)))
+            note("redeliver ignores x-expires of the queue " + quote(name));
     }
     const Queue& queue = node_.queues().at(name);
     channel.last_queue = name;
@@ -117,6 +130,7 @@ void Server::bind(Connection& connection, const Channel& channel, const Command&
         assume_exchange(exchange);
         node_.exchanges().at(exchange);
         node_.bind(exchange, named_queue(connection, channel, command).name, key);
+        if (options_.is_test) work_queues_.note_binding(node_.queues().at(queue), exchange, key);
     } else {
         if (node_.queues().contains(queue)) node_.queue_for(queue, connection.id);
         node_.exchanges().unbind(exchange, queue, key);

@@ -4,7 +4,7 @@
 
 #include "model/worker_fault.h"
 
-/// The faults that `redeliver test` can inject with Redis. Few workers can make up for them.
+/// The faults that `redeliver test` can inject with Redis.
 namespace redeliver::model::redis::wire::faults {
 
 inline constexpr WorkerFault forgotten = {
@@ -30,6 +30,7 @@ inline constexpr WorkerFault memory_full = {.name = "memory full",
                                             .fires_anywhere = true,
                                             .is_default = false};
 
-inline constexpr std::array table = {forgotten, memory_full};
+inline constexpr std::array table = {forgotten, memory_full, silent_connection(false),
+                                     break_during_recovery};
 
 }  // namespace redeliver::model::redis::wire::faults

@@ -276,16 +276,17 @@ std::string RedisProtocol::why_cannot_publish() const {
            "pass the command that fills it, as in --publish 'node publish.js {keys}'";
 }
 
-Item RedisProtocol::publish(const MessageFields& fields) {
-    Words words = {"XADD", source_->stream, "*"};
+Item RedisProtocol::publish(const MessageFields& fields, const std::string& input) {
+    const std::string& stream = input.empty() ? source_->stream : input;
+    Words words = {"XADD", stream, "*"};
     for (const auto& [name, value] : fields) words.insert(words.end(), {name, value});
     const std::string reply = backend_->ask(source_->database, words);
     data_changed();
     if (!reply.starts_with('$'))
         throw ProtocolViolation(
-            fmt::format("left the stream '{}' in a state that refuses XADD", source_->stream));
+            fmt::format("left the stream '{}' in a state that refuses XADD", stream));
     const std::string entry = strings_in(reply).front();
-    return {.id = item_id(source_->database, source_->stream, entry), .short_id = entry};
+    return {.id = item_id(source_->database, stream, entry), .short_id = entry};
 }
 
 void RedisProtocol::set_time(sim::WallTime now) {

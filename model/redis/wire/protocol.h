@@ -60,7 +60,7 @@ public:
     bool can_publish() const override { return source_.has_value(); }
     std::string why_cannot_publish() const override;
     std::vector<std::string> inputs() const override;
-    Item publish(const MessageFields& fields) override;
+    Item publish(const MessageFields& fields, const std::string& input) override;
     bool has_own_clock() override { return backend_->has_own_clock(); }
     void set_time(sim::WallTime now) override;
     void rewind(sim::WallTime now) override;

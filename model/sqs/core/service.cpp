@@ -1,7 +1,6 @@
 #include "model/sqs/core/service.h"
 
 #include <algorithm>
-#include <ranges>
 
 namespace redeliver::model::sqs {
 
@@ -23,9 +22,15 @@ void Queue::add(StoredMessage stored, sim::WallTime now, sim::Duration delay) {
 StoredMessage Queue::remove(MessageId id) {
     const queue::MessageNumber number = numbers_.at(id);
     numbers_.erase(id);
+    const bool was_in_flight = messages_.entries().at(number).lease.has_value();
     StoredMessage stored = messages_.remove(number).payload;
     by_age_.erase({stored.sent_at, id});
     if (!settings.is_fifo) return stored;
+    constexpr std::size_t most_remembered = 10'000;
+    if (const std::uint32_t expired = stored.receive_count - (was_in_flight ? 1 : 0); expired > 0)
+        expired_receipts_[id] = expired;
+    if (expired_receipts_.size() > most_remembered)
+        expired_receipts_.erase(expired_receipts_.begin());
     auto& group = groups_.at(stored.message.group);
     group.erase(number);
     group_heads_.erase(number);
@@ -110,12 +115,7 @@ Service::Preview Service::preview(const std::string& queue, std::size_t max_mess
     if (!source.settings.is_fifo) take_from(visible);
     for (const queue::MessageNumber head : source.group_heads_) {
         if (is_full()) break;
-        const auto& group = source.groups_.at(entries.at(head).payload.message.group);
-        // Only the front of a group is ever received, so the rest cannot be in flight.
-        const bool is_locked = std::ranges::any_of(
-            group | std::views::take(max_batch_size),
-            [&](queue::MessageNumber number) { return entries.at(number).lease.has_value(); });
-        if (!is_locked) take_from(group);
+        take_from(source.groups_.at(entries.at(head).payload.message.group));
     }
     return preview;
 }
@@ -139,6 +139,7 @@ std::vector<StoredMessage> Service::receive(const std::string& queue, const Rece
             source.messages_.lease(source.numbers_.at(id), {command.consumer, ends}).payload;
         ++stored.receive_count;
         stored.last_received_at = now_;
+        stored.last_consumer = command.consumer;
         if (!stored.first_received_at) stored.first_received_at = now_;
         record(Event::Kind::received, queue, stored);
         received.push_back(stored);
@@ -159,15 +160,28 @@ bool Service::is_outdated(const std::string& queue, Receipt receipt) const {
     return entry != nullptr && entry->payload.receive_count != receipt.receive_count;
 }
 
+bool Service::has_expired(const std::string& queue, Receipt receipt) const {
+    const Queue& source = queues_.at(queue);
+    if (!source.settings.is_fifo) return false;
+    if (const auto* const entry = source.find(receipt.id))
+        return !entry->lease || is_outdated(queue, receipt);
+    const auto found = source.expired_receipts_.find(receipt.id);
+    return found != source.expired_receipts_.end() && receipt.receive_count <= found->second;
+}
+
 VisibilityChange Service::change_visibility(const std::string& queue, Receipt receipt,
                                             sim::Duration timeout) {
     Queue& source = queues_.at(queue);
     const auto* const entry = source.find(receipt.id);
+    if (has_expired(queue, receipt)) return VisibilityChange::expired;
     if (entry == nullptr || is_outdated(queue, receipt)) return VisibilityChange::no_such_message;
-    if (!entry->lease) return VisibilityChange::not_in_flight;
     if (now_ + timeout > entry->payload.last_received_at + max_visibility_timeout)
         return VisibilityChange::too_long;
-    source.messages_.extend(entry->number, now_ + timeout);
+    if (entry->lease)
+        source.messages_.extend(entry->number, now_ + timeout);
+    else if (timeout > sim::Duration{})  // The new lease is no delivery.
+        --source.messages_.lease(entry->number, {entry->payload.last_consumer, now_ + timeout})
+              .deliveries;
     if (timeout == sim::Duration{}) advance(now_);
     return VisibilityChange::changed;
 }
@@ -176,6 +190,7 @@ void Service::purge(const std::string& queue) {
     Queue& source = queues_.at(queue);
     while (!source.numbers_.empty())
         record(Event::Kind::purged, queue, source.remove(source.numbers_.begin()->first));
+    forget_deduplication_ids(queue);
 }
 
 void Service::forget_deduplication_ids(const std::string& queue) {

@@ -13,7 +13,8 @@
 #include "model/queue/core/leased_queue.h"
 #include "sim/time.h"
 
-/// Amazon SQS as a state machine. Source: the API description of 2012-11-05 that botocore ships.
+/// Amazon SQS as a state machine. Source: the API description of 2012-11-05 that botocore ships,
+/// and the answers of AWS that LocalStack's tests record.
 ///
 /// It makes no random choices: a standard queue delivers its oldest visible messages, and delivers
 /// a message twice only if the caller asks for that.
@@ -63,6 +64,7 @@ struct StoredMessage {
     sim::WallTime sent_at = {};
     std::optional<sim::WallTime> first_received_at = {};
     sim::WallTime last_received_at = {};
+    std::uint64_t last_consumer = 0;
     /// ApproximateReceiveCount, which includes the receives from earlier queues.
     std::uint32_t receive_count = 0;
     /// The queue that has moved it here as a dead letter, if any.
@@ -102,7 +104,7 @@ struct Receive {
     std::uint64_t consumer = 0;
 };
 
-enum class VisibilityChange : std::uint8_t { changed, no_such_message, not_in_flight, too_long };
+enum class VisibilityChange : std::uint8_t { changed, no_such_message, expired, too_long };
 
 class Queue {
 public:
@@ -128,6 +130,8 @@ private:
     /// The groups of a FIFO queue, and the oldest message of each.
     std::map<std::string, std::set<queue::MessageNumber>> groups_;
     std::set<queue::MessageNumber> group_heads_;
+    /// Of the latest messages that have left a FIFO queue: the last receipt that had expired.
+    std::map<MessageId, std::uint32_t> expired_receipts_;
     std::map<DeduplicationKey, MessageId> recently_sent_;
     std::deque<std::pair<sim::WallTime, DeduplicationKey>> deduplication_ends_;
 };
@@ -161,7 +165,7 @@ public:
 
     /// A short poll. Redrive is lazy: a message that has had its `max_receive_count` receives moves
     /// to the dead-letter queue only when another receive comes across it. A FIFO queue gives as
-    /// many messages of one group as it can, and none of a group that has a message in flight.
+    /// many messages of one group as it can, and none of a group whose oldest is in flight.
     /// The receipt of each is `{id, receive_count}`.
     std::vector<StoredMessage> receive(const std::string& queue, const Receive& command);
 
@@ -170,13 +174,17 @@ public:
     bool delete_message(const std::string& queue, Receipt receipt);
     /// Whether the message is still there, and has been received again since this receipt.
     bool is_outdated(const std::string& queue, Receipt receipt) const;
+    /// Whether this is a FIFO queue, and the receipt's visibility timeout has ended. SQS then
+    /// refuses a delete, so ask this first.
+    bool has_expired(const std::string& queue, Receipt receipt) const;
 
     /// The new timeout counts from now. Zero makes the message visible at once, which is also how
-    /// to get a duplicate delivery. An outdated receipt gets `no_such_message`.
+    /// to get a duplicate delivery. An outdated receipt gets `no_such_message`. A standard queue
+    /// hides a message again if its timeout has ended and nobody has received it since.
     VisibilityChange change_visibility(const std::string& queue, Receipt receipt,
                                        sim::Duration timeout);
 
-    /// Removes all messages, also those in flight. It still remembers deduplication ids.
+    /// Removes all messages, also those in flight, and forgets the deduplication ids.
     void purge(const std::string& queue);
     void forget_deduplication_ids(const std::string& queue);
 

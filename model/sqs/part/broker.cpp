@@ -144,6 +144,12 @@ std::vector<Received> Client::receive(std::size_t max_messages, sim::Duration wa
 bool Client::delete_message(const Received& message) {
     const auto execute = [&sqs = service_, queue = queue_, message](const Caller& caller) {
         const Receipt receipt{message.tag, message.deliveries};
+        if (sqs.core_.has_expired(queue, receipt)) {
+            sqs.record<Happening::late_acknowledgement>(
+                caller.node, message.message,
+                {"DeleteMessage", queue, "the call fails, because the receipt handle has expired"});
+            return Reply{.is_ok = false};
+        }
         if (sqs.core_.is_outdated(queue, receipt) || !sqs.core_.delete_message(queue, receipt))
             sqs.record<Happening::late_acknowledgement>(
                 caller.node, message.message,

@@ -58,7 +58,8 @@ public:
     /// A long poll for up to 10 messages.
     std::vector<Received> receive(std::size_t max_messages = 1,
                                   sim::Duration wait = std::chrono::seconds{20});
-    /// It succeeds, and deletes nothing, if the message has been received again since.
+    /// It succeeds, and deletes nothing, if the message has been received again since. A FIFO
+    /// queue refuses it once the visibility timeout has ended.
     bool delete_message(const Received& message);
     bool change_visibility(const Received& message, sim::Duration timeout);
 

@@ -92,6 +92,11 @@ Json Api::execute_batch(const Call& call, const std::string& queue, const Json& 
         }
     if (bytes > max_message_bytes)
         throw ApiError("BatchRequestTooLong", "The messages of a batch can hold at most 1 MiB.");
+    const auto has_group = [](const Json& entry) { return entry.contains("MessageGroupId"); };
+    if (call.action == "SendMessageBatch" && service.queues().at(queue).settings.is_fifo &&
+        !std::all_of(entries.begin(), entries.end(), has_group))
+        throw ApiError("InvalidParameterValue",
+                       "The request must contain the parameter MessageGroupId.");
 
     Json response = {{"Successful", Json::array()}, {"Failed", Json::array()}};
     for (const Json& entry : entries) try {
@@ -122,6 +127,8 @@ Json Api::execute_entry(const Call& call, const std::string& queue, const Json& 
             fmt::format("{} is no receipt handle of the queue {}.", quote(handle), quote(queue)));
     if (call.fault == faults::ignored.name || owed_duplicates_.contains(receipt->id))
         return Json::object();
+    if (service.has_expired(queue, *receipt))
+        throw ApiError("InvalidParameterValue", "The receipt handle has expired.");
     if (call.action.starts_with("Delete"))
         service.delete_message(queue, *receipt);
     else
@@ -245,10 +252,9 @@ void Api::change_visibility(const std::string& queue, Receipt receipt, const Jso
     switch (service.change_visibility(queue, receipt, *timeout)) {
     case VisibilityChange::changed: return;
     case VisibilityChange::no_such_message:
-        throw ApiError("ReceiptHandleIsInvalid",
+    case VisibilityChange::expired:
+        throw ApiError("InvalidParameterValue",
                        "Message does not exist or is not available for visibility timeout change.");
-    case VisibilityChange::not_in_flight:
-        throw ApiError("MessageNotInflight", "The message is not in flight.");
     case VisibilityChange::too_long:
         throw ApiError("InvalidParameterValue",
                        "VisibilityTimeout would end more than 12 hours after the receive.");

@@ -90,8 +90,8 @@ std::string normal_value(const std::string& queue, const std::string& name, std:
     const AttributeRule& rule = rule_of(name);
     if (value == "True" || value == "False") value = value == "True" ? "true" : "false";
     if (rule.needs_fifo && !is_fifo_name(queue)) {
-        if (name == "FifoQueue" && value == "false") return "";
-        throw ApiError(name == "FifoQueue" ? "InvalidParameterValue" : "InvalidAttributeName",
+        throw ApiError(name == "FifoQueue" && value != "false" ? "InvalidParameterValue"
+                                                               : "InvalidAttributeName",
                        name + " needs a FIFO queue, whose name ends in .fifo.");
     }
     if (rule.most > 0) {
@@ -310,6 +310,8 @@ Json Api::execute(const Call& call, const Json& request) {
     const std::string& action = call.action;
     if (call.fault == faults::failed.name)
         throw ApiError("InternalError", "redeliver has injected this error.");
+    if (call.fault == faults::blocked.name)
+        throw ApiError("RequestThrottled", "redeliver has injected this error.");
     if (action == "ReceiveMessage") return receive_messages(call, queue_in(request), request);
     for (const std::string single : {"SendMessage", "DeleteMessage", "ChangeMessageVisibility"}) {
         if (action == single) return execute_entry(call, queue_in(request), request);

@@ -96,8 +96,8 @@ std::string ApiError::code() const {
     const std::string name = type;
     if (name == "QueueNameExists") return "QueueAlreadyExists";
     if (name == "QueueDoesNotExist") return "AWS.SimpleQueueService.NonExistentQueue";
-    const bool has_prefix = name.find("Batch") != std::string::npos ||
-                            name == "MessageNotInflight" || name == "UnsupportedOperation";
+    const bool has_prefix =
+        name.find("Batch") != std::string::npos || name == "UnsupportedOperation";
     return has_prefix ? "AWS.SimpleQueueService." + name : name;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 
 #include "model/worker_fault.h"
 
@@ -28,6 +29,21 @@ inline constexpr WorkerFault delivered_twice = {
     .before = inject_and_disturb,
     .needs = WorkerFault::Needs::messages};
 
-inline constexpr std::array table = {failed, failed_in_part, ignored, delivered_twice};
+inline constexpr WorkerFault blocked = {
+    .name = "blocked",
+    .sentence = "SQS throttles all requests for 3 s, starting with {}",
+    .before =
+        [](FaultControls& controls) {
+            // Workers that retry at once reach the steps.
+            controls.inject_for(std::chrono::seconds{3}, 20);
+            controls.disturb_all();
+            controls.allow_exits();
+            controls.execute();
+        },
+    .needs = WorkerFault::Needs::messages,
+    .generation = 3};
+
+inline constexpr std::array table = {failed,          failed_in_part, ignored,
+                                     delivered_twice, blocked,        silent_connection(false)};
 
 }  // namespace redeliver::model::sqs::wire::faults

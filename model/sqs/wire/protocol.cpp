@@ -135,6 +135,7 @@ public:
         if (!client.http) return nullptr;
         try {
             if (is_new) parse(client);
+            if (is_new && is_throttling_) client.call.fault = faults::blocked.name;
             if (!client.error && (is_new || client.call.action == "ReceiveMessage"))
                 describe(client);
         } catch (const ApiError& error) {
@@ -176,7 +177,10 @@ public:
     void inject(std::string_view fault, ConnectionId connection) override {
         Client& client = clients_.at(connection);
         if (client.request.faults.contains(fault)) client.call.fault = fault;
+        is_throttling_ |= fault == faults::blocked.name;
     }
+
+    void heal(std::string_view /*fault*/) override { is_throttling_ = false; }
 
     const std::vector<Place>& places() override {
         places_.clear();
@@ -214,8 +218,8 @@ public:
                            quote(read_queues_.front()), has_chosen_queue_ ? "the first " : "");
     }
 
-    Item publish(const MessageFields& fields) override {
-        const std::string queue = source().value_or(api_.first_queue());
+    Item publish(const MessageFields& fields, const std::string& input) override {
+        const std::string queue = !input.empty() ? input : source().value_or(api_.first_queue());
         const auto found = api_.service.queues().find(queue);
         if (found == api_.service.queues().end())
             throw ProtocolViolation("has deleted the queue for the messages");
@@ -338,13 +342,15 @@ private:
         step.target = api_.queue_in(client.body);
         step.name = action + " " + step.target;
         step.shape = {step.name};
-        step.faults = {faults::failed.name};
+        step.faults = {faults::failed.name, faults::blocked.name};
         if (is_batch) step.faults.insert(faults::failed_in_part.name);
         if (single == "DeleteMessage") {
             step.meaning = Request::Meaning::settles;
             step.faults.insert(faults::ignored.name);
         }
-        if (action == "ReceiveMessage")
+        if (action == "ReceiveMessage" && client.call.fault == faults::blocked.name)
+            step.role = Request::Role::empty_poll;
+        else if (action == "ReceiveMessage")
             describe_receive(client.body, step);
         else if (is_batch)
             for (const Json& entry : entries_in(client.body)) describe_entry(entry, step);
@@ -420,7 +426,7 @@ private:
     Response failure(const Client& client, const ApiError& error) {
         constexpr std::size_t most_refusals = 10;
         const bool is_sender = error.is_senders_fault();
-        if (is_sender && refusals_.size() < most_refusals)
+        if (is_sender && !client.call.fault && refusals_.size() < most_refusals)
             refusals_.insert(fmt::format("SQS answered {}: {}", error.type, error.what()));
         const std::string_view status = is_sender ? "400 Bad Request" : "500 Internal Server Error";
         std::string body = json_text({{"__type", std::string("com.amazonaws.sqs#") + error.type},
@@ -447,6 +453,7 @@ private:
     Api api_;
     bool is_test_;
     bool has_chosen_queue_;
+    bool is_throttling_ = false;
     std::map<ConnectionId, Client> clients_;
     /// In the order of their first ReceiveMessage.
     std::vector<std::string> read_queues_;

@@ -18,13 +18,12 @@ from brokers import Broker, Failure, our_broker
 from client import Client
 from comparison import Difference, differences
 from conversation import OFFERED, error_codes
-from known_differences import INTENDED, NOT_FIXED
+from known_differences import KNOWN
 
 Script = Callable[[Client], None]
 SCRIPTS = (
     cluster_scripts.SCRIPTS | record_scripts.SCRIPTS | group_scripts.SCRIPTS | transaction_scripts.SCRIPTS
 )
-KNOWN = INTENDED + NOT_FIXED
 PARTITION = ("Responses", 0, "Partitions", 0)
 # Each changes one field in one of our answers: the script, the request, its label, the field and the change.
 PLANTED_ERRORS = [
@@ -39,7 +38,7 @@ PLANTED_ERRORS = [
         lambda n: n + 1,
     ),
     ("classic_rebalance", "JoinGroup", "second", ("Leader",), lambda _: "somebody"),
-    ("coordinators", "FindCoordinator", "of a group", ("Port",), lambda port: port + 1),
+    ("coordinators", "FindCoordinator", "of a group", ("Coordinators", 0, "Port"), lambda port: port + 1),
 ]
 
 
@@ -151,7 +150,7 @@ def compare_answers(redeliver: str, real_broker: Broker) -> bool:
         print(f"answers: FAILED: {problem}")
     if not problems:
         print(
-            f"answers: the others show {len(INTENDED)} intended differences and {len(NOT_FIXED)} known "
-            f"mistakes; all {len(PLANTED_ERRORS) + 1} planted errors were noticed"
+            f"answers: the others show {len(KNOWN)} intended differences; "
+            f"all {len(PLANTED_ERRORS) + 1} planted errors were noticed"
         )
     return not problems

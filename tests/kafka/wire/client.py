@@ -36,7 +36,8 @@ def offsets(topic: str, offset: int, partition: int = 0, metadata: str | None = 
 class Client(Conversation):
     def topic(self, word: str = "orders", partitions: int = 1, configs: dict | None = None) -> str:
         name = self.name(word)
-        self.ask(None, "CreateTopics", Topics=[new_topic(name, partitions, configs=configs)])
+        created = self.ask(None, "CreateTopics", Topics=[new_topic(name, partitions, configs=configs)])
+        self.topic_ids[name] = created["Topics"][0]["TopicId"]
         self.wait_for_partition(name, partitions - 1)
         return name
 
@@ -48,12 +49,12 @@ class Client(Conversation):
 
     def group(self, word: str = "payment") -> str:
         """Kafka creates the topic for offsets when a client first looks for a coordinator."""
-        self.ask(None, "FindCoordinator", Key=self.name(word), KeyType=GROUP)
+        self.ask(None, "FindCoordinator", CoordinatorKeys=[self.name(word)], KeyType=GROUP)
         self.committed(None, self.name(word), None)
         return self.name(word)
 
     def transactional_id(self, word: str = "copier") -> str:
-        self.ask(None, "FindCoordinator", Key=self.name(word), KeyType=TRANSACTION)
+        self.ask(None, "FindCoordinator", CoordinatorKeys=[self.name(word)], KeyType=TRANSACTION)
         return self.name(word)
 
     def produce(

@@ -47,8 +47,9 @@ def sasl(client: Client) -> None:
 
 
 def coordinators(client: Client) -> None:
-    client.ask("of a group", "FindCoordinator", Key=client.name("payment"), KeyType=GROUP)
-    client.ask("of a transaction", "FindCoordinator", Key=client.name("copier"), KeyType=TRANSACTION)
+    for label, key, kind in (("of a group", "payment", GROUP), ("of a transaction", "copier", TRANSACTION)):
+        name = client.name(key)
+        client.ask(label, "FindCoordinator", Key=name, CoordinatorKeys=[name], KeyType=kind)
     client.ask("brokers", "DescribeCluster")
     client.ask("controllers", "DescribeCluster", EndpointType=2)
     client.ask("with authorized operations", "DescribeCluster", IncludeClusterAuthorizedOperations=True)

@@ -94,6 +94,7 @@ class Conversation(contextlib.ExitStack):
         super().__init__()
         self.broker, self.prefix, self.level = broker, prefix, level
         self.answers: list[Answer] = []
+        self.topic_ids: dict[str, bytes] = {}
         self.connection = self.connect()
 
     def connect(self, port: int | None = None) -> Connection:
@@ -116,9 +117,15 @@ class Conversation(contextlib.ExitStack):
             return self.exchange(api, OFFERED[api][-1], body)
         return self.note(label, api, self.exchange(api, self.version(api), body))
 
+    def with_topic_ids(self, api: str, body: Message) -> Message:
+        """From version 13, a Fetch names its topics by id."""
+        for topic in body.get("Topics", []) if api == "Fetch" else []:
+            topic["TopicId"] = self.topic_ids.get(topic["Topic"], b"7" * 16)
+        return body
+
     def exchange(self, api: str, version: int, body: Message) -> Message:
         def attempt() -> Message | None:
-            self.connection.send(api, version, body)
+            self.connection.send(api, version, self.with_topic_ids(api, body))
             response = self.connection.receive(api, version)
             if response is CLOSED:
                 self.connection = self.connect()
@@ -129,5 +136,5 @@ class Conversation(contextlib.ExitStack):
     def ask_later(self, label: str, api: str, **body: Any) -> Callable[[], Message]:
         """Sends a request that the broker will hold. Call the result to get the answer."""
         connection = self.connect()
-        connection.send(api, self.version(api), body)
+        connection.send(api, self.version(api), self.with_topic_ids(api, body))
         return lambda: self.note(label, api, connection.receive(api, self.version(api)))

@@ -26,7 +26,7 @@ class Known:
 
 
 ANY = ".*"
-INTENDED = [
+KNOWN = [
     Known("ApiVersions", ANY, "ApiKeys|.*Features.*", "We serve fewer requests, and have no feature flags."),
     Known("SaslAuthenticate", "wrong password|after authentication", "ErrorCode", "Any login is accepted."),
     Known(
@@ -40,7 +40,6 @@ INTENDED = [
     Known("DescribeConfigs", ANY, "ReadOnly|ConfigType", "Settings have only a name, a value and a source."),
     Known("Produce", "duplicate.*", "LogAppendTimeMs", "Kafka returns the create time of the original here."),
     Known("Fetch", "asking for a session", "SessionId", "There are no fetch sessions."),
-    Known("Fetch", "newer leader epoch", ANY, "The leader epoch is always 0, and is not checked."),
     Known("OffsetFetch", "with a leader epoch", "CommittedLeaderEpoch", "The leader epoch is not stored."),
     Known("ConsumerGroupHeartbeat", "regular expression", ANY, "The broker evaluates no patterns."),
     Known(
@@ -49,32 +48,4 @@ INTENDED = [
         r"TargetAssignment\..*",
         "The assignment is shown as the target.",
     ),
-]
-# These are mistakes of our broker. Remove an entry when you fix it.
-NOT_FIXED = [
-    Known("JoinGroup", "without a member id", ANY, "From v4, Kafka first answers MEMBER_ID_REQUIRED."),
-    Known(
-        "DescribeGroups", "rebalancing", "Client.*|MemberAssignment", "Details are missing in a rebalance."
-    ),
-    Known("SyncGroup", "other protocol", ANY, "Kafka checks the protocol name of v5."),
-    Known("Heartbeat|SyncGroup|LeaveGroup", "no group id", ANY, "Kafka answers INVALID_GROUP_ID."),
-    Known("Produce", "cut off|no batch|no records|two batches", "ErrorCode", "Kafka answers INVALID_RECORD."),
-    Known(
-        "Produce",
-        "overlap|gap|.*sixth.*|.*epoch.*|no sequence|no records|control batch|outside.*",
-        "LogStartOffset",
-        "Kafka sends it when the log refuses a batch.",
-    ),
-    Known("Produce", "zstd in any version", ANY, "Kafka refuses zstd before v7."),
-    Known(
-        "OffsetCommit",
-        "current epoch|epoch from the future|last epoch, .*",
-        "ErrorCode",
-        "Kafka requires v9 from members of the consumer protocol.",
-    ),
-    Known("ConsumerGroupDescribe", ANY, "RackId|SubscribedTopicRegex", "Both are always null."),
-    Known("ConsumerGroupDescribe", "reconciling", r"Assignment\..*", "Kafka includes what is being revoked."),
-    Known("DescribeCluster", "controllers", ANY, "Kafka answers MISMATCHED_ENDPOINT_TYPE."),
-    Known("CreateTopics", "named twice", "Topics", "Kafka answers INVALID_REQUEST."),
-    Known("DescribeConfigs", ANY, "Documentation", "Kafka sends null."),
 ]

@@ -22,13 +22,20 @@ from programs import ROOT, Failure, fetch_jars
 
 TABLES = ROOT / "model/kafka/wire/schema_tables.cpp"
 SERVED = """
-    Produce 3-9  Fetch 4-12  ListOffsets 1-7  Metadata 0-12  OffsetCommit 2-9  OffsetFetch 1-9
-    FindCoordinator 0-3  JoinGroup 0-7  Heartbeat 0-4  LeaveGroup 0-4  SyncGroup 0-5  DescribeGroups 0-5
+    Produce 3-9  Fetch 4-13  ListOffsets 1-7  Metadata 0-12  OffsetCommit 2-9  OffsetFetch 1-9
+    FindCoordinator 0-4  JoinGroup 0-7  Heartbeat 0-4  LeaveGroup 0-4  SyncGroup 0-5  DescribeGroups 0-5
     ListGroups 0-5  SaslHandshake 0-1  ApiVersions 0-3  CreateTopics 2-7  DeleteTopics 1-5  InitProducerId 0-4
     OffsetForLeaderEpoch 2-4  AddPartitionsToTxn 0-3  AddOffsetsToTxn 0-3  EndTxn 0-3  TxnOffsetCommit 0-3
     DescribeConfigs 1-4  SaslAuthenticate 0-2  CreatePartitions 0-3  DescribeCluster 0-1
     ConsumerGroupHeartbeat 0-1  ConsumerGroupDescribe 0-0
 """
+# Kafka 4 has removed the first versions of these, which clients still send to older brokers.
+FROM_VERSION_0 = {"CreateTopics", "DeleteTopics", "ListOffsets"}
+# The fields that went with them, each with its position among the fields of a partition.
+REMOVED_FIELDS = {
+    "ListOffsetsRequest": (3, {"name": "MaxNumOffsets", "type": "int32", "versions": "0", "default": "1"}),
+    "ListOffsetsResponse": (2, {"name": "OldStyleOffsets", "type": "[]int64", "versions": "0"}),
+}
 TYPES = {"bool": "boolean", "records": "bytes"}
 HEAD = """\
 // Written by `tests/kafka/wire/tables.py --write`. The names, types and versions are those of the
@@ -89,17 +96,21 @@ def rows(fields: list[Definition], message: Definition, served: range, depth: in
 def source(jar: zipfile.ZipFile) -> list[str]:
     lines, apis = HEAD.splitlines(), []
     for name, span in re.findall(r"(\w+) (\d+-\d+)", SERVED):
-        served, tables = versions(span), []
+        tables = []
+        served = range(0 if name in FROM_VERSION_0 else versions(span).start, versions(span).stop)
         for side in ("Request", "Response"):
             text = jar.read(f"common/message/{name}{side}.json").decode()
             message = json.loads(re.sub(r"(?m)^\s*//.*$", "", text))
-            if not set(served) <= set(versions(message["validVersions"])):
+            if not set(versions(span)) <= set(versions(message["validVersions"])):
                 raise Failure(f"Kafka has {name} {message['validVersions']}, but {span} is served")
+            if name + side in REMOVED_FIELDS:
+                topics = next(field for field in message["fields"] if field["name"] == "Topics")
+                topics["fields"][-1]["fields"].insert(*REMOVED_FIELDS[name + side])
             tables.append(re.sub(r"(?<!^)(?=[A-Z])", "_", name + side).lower())
             fields = rows(message["fields"], message, served)
             lines += ["", f"constexpr Field {tables[-1]}[] = {{", *fields, "};"]
         flexible = within(message["flexibleVersions"], served)
-        apis.append(f'    {{{message["apiKey"]}, "{name}", {within(span, served)}, {flexible},')
+        apis.append(f'    {{{message["apiKey"]}, "{name}", {within("0+", served)}, {flexible},')
         apis.append(f"     {', '.join(tables)}}},")
     return [
         *lines,

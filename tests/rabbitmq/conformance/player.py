@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from typing import Any
 
 import pika
 from pika.exceptions import ChannelClosedByBroker, NackError, UnroutableError
+
+REPLY_TO = "amq.rabbitmq.reply-to"
 
 
 def connect(port: int) -> pika.BlockingConnection:
@@ -133,7 +136,11 @@ class Player:
         """The exchange `-` is the default exchange."""
         self.published += 1
         target = ("", self.prefix + key) if exchange == "-" else (self.prefix + exchange, key)
-        properties = pika.BasicProperties(delivery_mode=2, **settings(words))
+        values: dict[str, Any] = settings(words)
+        if "priority" in values:
+            values["priority"] = int(values["priority"])
+        keys = {name: [self.prefix + values.pop(name)] for name in ("CC", "BCC") if name in values}
+        properties = pika.BasicProperties(delivery_mode=2, headers=keys or None, **values)
         try:
             channel.amqp.basic_publish(*target, f"m{self.published}", properties, "mandatory" in words)
         except UnroutableError:
@@ -164,8 +171,27 @@ class Player:
                 lambda _, *message: self.receive(channel, "auto" in words, *message),
                 auto_ack="auto" in words,
                 exclusive="exclusive" in words,
+                arguments={key: int(value) for key, value in settings(words).items()},
                 consumer_tag=f"c{self.consumers:03}",  # A quorum queue sorts by it.
             )
+
+    def await_replies(self, channel: Channel, *words: str) -> None:
+        """Consumes from the pseudo-queue of direct reply-to."""
+
+        def on_reply(_channel: object, _method: object, _properties: object, body: bytes) -> None:
+            self.events.append(f"{channel.number} reply {body.decode()}")
+
+        channel.amqp.basic_consume(REPLY_TO, on_reply, auto_ack="auto" in words)
+
+    def declare_reply_to(self, channel: Channel) -> tuple[int, int]:
+        state = channel.amqp.queue_declare(REPLY_TO).method
+        return state.message_count, state.consumer_count
+
+    def respond(self, channel: Channel, queue: str) -> None:
+        """Answers the next request in the queue, if its sender is still there."""
+        _, properties, body = channel.amqp.basic_get(self.prefix + queue, auto_ack=True)
+        channel.amqp.queue_declare(properties.reply_to, passive=True)
+        channel.amqp.basic_publish("", properties.reply_to, body)
 
     def cancel(self, channel: Channel) -> None:
         if channel.consumer is not None:

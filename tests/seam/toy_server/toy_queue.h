@@ -124,7 +124,7 @@ public:
     bool can_publish() const override { return has_reader_; }
     std::string why_cannot_publish() const override { return "no worker has sent TAKE"; }
     std::vector<std::string> inputs() const override { return {"jobs"}; }
-    model::Item publish(const model::MessageFields& fields) override {
+    model::Item publish(const model::MessageFields& fields, const std::string& /*input*/) override {
         const std::string id = "job" + std::to_string(1000 + ++last_job_);
         jobs_[id] = {fields.front().second};
         return {.id = id, .short_id = id};

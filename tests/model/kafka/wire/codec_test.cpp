@@ -58,7 +58,7 @@ TEST(KafkaCodec, SaysWhatToDoAboutInputThatItRefuses) {
     EXPECT_THAT(refusal_of(framed("")), HasSubstr("malformed Kafka request"));
     EXPECT_THAT(refusal_of(framed("\0\35\0\1\0\0\0\7"s)), HasSubstr("API key 29"));
     EXPECT_THAT(refusal_of(framed("\0\1\0\3\0\0\0\7"s)),
-                HasSubstr("Fetch version 3, and versions 4 to 12"));
+                HasSubstr("Fetch version 3, and versions 4 to 13"));
     EXPECT_THAT(refusal_of(framed("\0\14\0\0\0\0\0\7\0\0\377\377"s)), HasSubstr("GroupId is null"));
     EXPECT_THAT(refusal_of(framed("\0\3\0\1\0\0\0\7\0\0\177\377\377\377"s)),
                 HasSubstr("malformed Metadata request (it ends too early)"));

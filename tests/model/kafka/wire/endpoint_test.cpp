@@ -83,7 +83,13 @@ Value named(std::string_view array, std::string_view name) {
 
 const WireBatch one_order{.records = {{.key = "o-1", .value = "paid", .timestamp_ms = 100}}};
 
-/// Speaks the newest version of each request.
+/// The newest, except that Fetch names its topics, and that a new member needs only one JoinGroup.
+std::int16_t version_of(std::string_view name) {
+    if (name == "Fetch") return 12;
+    if (name == "JoinGroup") return 3;
+    return api_named(name).versions.last;
+}
+
 class KafkaEndpoint : public testing::Test {
 protected:
     KafkaEndpoint() {
@@ -92,15 +98,14 @@ protected:
     }
 
     void feed(ConnectionId connection, std::string_view name, const Value& body) {
-        endpoint.feed(connection, frame_of(api_named(name), api_named(name).versions.last, body));
+        endpoint.feed(connection, frame_of(api_named(name), version_of(name), body));
     }
     void send(ConnectionId connection, std::string_view name, const Value& body) {
         feed(connection, name, body);
         endpoint.execute(connection);
     }
     Value receive(ConnectionId connection, std::string_view name) {
-        return body_of(endpoint.reply(connection).value().bytes, api_named(name),
-                       api_named(name).versions.last);
+        return body_of(endpoint.reply(connection).value().bytes, api_named(name), version_of(name));
     }
     Value ask(std::string_view name, const Value& body) {
         send(alice, name, body);
@@ -124,7 +129,9 @@ TEST_F(KafkaEndpoint, CreatesATopicOnFirstUseAndAdvertisesThePortOfEachConnectio
     const Value response = receive(bob, "Metadata");
     EXPECT_EQ(first(response, "Topics")["Partitions"].items().size(), 3U);
     EXPECT_EQ(first(response, "Brokers")["Port"].number(), 2222);
-    EXPECT_EQ(ask("FindCoordinator", {})["Port"].number(), 1111);
+    Value groups;
+    groups.add("CoordinatorKeys", Value("g"));
+    EXPECT_EQ(first(ask("FindCoordinator", groups), "Coordinators")["Port"].number(), 1111);
 }
 
 TEST_F(KafkaEndpoint, ShowsARequestBeforeItTakesEffect) {

@@ -1,0 +1,63 @@
+#include "model/rabbitmq/wire/work_queues.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace redeliver::model::rabbitmq::wire {
+namespace {
+
+bool is_temporary(const Queue& queue) {
+    return queue.settings.owner != 0 || queue.settings.is_auto_delete;
+}
+
+}  // namespace
+
+void WorkQueues::note_binding(const Queue& queue, const std::string& exchange,
+                              const std::string& key) {
+    if (!is_temporary(queue)) return;
+    // Any word matches a wildcard of a topic exchange.
+    std::string routing_key = key;
+    std::ranges::replace_if(
+        routing_key, [](char c) { return c == '*' || c == '#'; }, 'x');
+    bindings_.emplace(queue.name, Route{exchange, routing_key});
+}
+
+void WorkQueues::note_read(const Queue& queue) {
+    has_read_lasting_queue_ |= !is_temporary(queue);
+    if (carries_work(queue) && std::ranges::count(read_, name_of(queue.name)) == 0)
+        read_.push_back(name_of(queue.name));
+}
+
+void WorkQueues::pass_time(sim::Duration time, const Node& node) {
+    // Celery reads its control queues for a second or two before it reads its tasks.
+    constexpr std::chrono::seconds enough{5};
+    if (route_ || has_read_lasting_queue_) return;
+    for (const auto& [id, consumer] : node.consumers()) {
+        const auto binding = bindings_.find(consumer.queue);
+        // Without a binding, no producer can know a queue that the broker has named.
+        if (binding == bindings_.end() && consumer.queue.starts_with("amq.")) continue;
+        if ((waited_ += time) < enough) return;
+        route_ = binding == bindings_.end() ? Route{"", consumer.queue} : binding->second;
+        return note_read(node.queues().at(consumer.queue));
+    }
+}
+
+void WorkQueues::reset() {
+    read_.clear();
+    bindings_.clear();
+}
+
+bool WorkQueues::carries_work(const Queue& queue) const {
+    if (!is_temporary(queue)) return true;
+    return route_ && name_of(queue.name) ==
+                         (route_->exchange.empty() ? route_->routing_key : route_->exchange);
+}
+
+const std::string& WorkQueues::name_of(const std::string& queue) const {
+    const auto binding = bindings_.find(queue);
+    const bool is_routed =
+        route_ && binding != bindings_.end() && binding->second.exchange == route_->exchange;
+    return is_routed ? route_->exchange : queue;
+}
+
+}  // namespace redeliver::model::rabbitmq::wire
