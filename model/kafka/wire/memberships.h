@@ -29,7 +29,7 @@ public:
     void note_offsets_of(const std::string& group) { last_offsets_group_ = group; }
     bool has_no_offsets() const { return assigns_by_hand() && last_offsets_group_.empty(); }
     /// The group under which the offsets of a subscription's group are stored.
-    const std::string& group_with_offsets(const std::string& group) const {
+    std::string group_with_offsets(const std::string& group) const {
         return group.empty() ? last_offsets_group_ : group;
     }
 

@@ -89,7 +89,7 @@ Item RabbitmqProtocol::publish(const MessageFields& fields, const std::string& i
 const std::vector<Place>& RabbitmqProtocol::places() {
     places_.clear();
     for (const auto& [own_name, queue] : server_.node().queues()) {
-        const std::string& name = server_.work_queues().name_of(own_name);
+        const std::string name = server_.work_queues().name_of(own_name);
         if (!server_.work_queues().carries_work(queue) || queue.messages.entries().empty())
             continue;
         const bool is_read = std::ranges::count(server_.work_queues().read(), name) > 0;

@@ -134,7 +134,7 @@ std::optional<Request> RabbitmqProtocol::describe_push(Client& client) const {
             const Consumer& consumer = node.consumers().at(id);
             if (!server_.work_queues().carries_work(node.queues().at(consumer.queue))) continue;
             Request request{.meaning = Meaning::reads, .name = "basic.deliver"};
-            const std::string& queue = server_.work_queues().name_of(consumer.queue);
+            const std::string queue = server_.work_queues().name_of(consumer.queue);
             make_step(request, queue, queue);
             request.reads_published = is_source(queue);
             for (const MessageId message : node.deliverable(id))

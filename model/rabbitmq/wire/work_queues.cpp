@@ -36,7 +36,8 @@ void WorkQueues::pass_time(sim::Duration time, const Node& node) {
         const auto binding = bindings_.find(consumer.queue);
         // Without a binding, no producer can know a queue that the broker has named.
         if (binding == bindings_.end() && consumer.queue.starts_with("amq.")) continue;
-        if ((waited_ += time) < enough) return;
+        waited_ += time;
+        if (waited_ < enough) return;
         route_ = binding == bindings_.end() ? Route{"", consumer.queue} : binding->second;
         return note_read(node.queues().at(consumer.queue));
     }
@@ -53,7 +54,7 @@ bool WorkQueues::carries_work(const Queue& queue) const {
                          (route_->exchange.empty() ? route_->routing_key : route_->exchange);
 }
 
-const std::string& WorkQueues::name_of(const std::string& queue) const {
+std::string WorkQueues::name_of(const std::string& queue) const {
     const auto binding = bindings_.find(queue);
     const bool is_routed =
         route_ && binding != bindings_.end() && binding->second.exchange == route_->exchange;

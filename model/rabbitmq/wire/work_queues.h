@@ -30,7 +30,7 @@ public:
 
     bool carries_work(const Queue& queue) const;
     /// A temporary queue goes by the name of its exchange, because its own name changes.
-    const std::string& name_of(const std::string& queue) const;
+    std::string name_of(const std::string& queue) const;
     /// Those that clients have read, by `name_of`, in order of the first read.
     const std::vector<std::string>& read() const { return read_; }
     /// Set if temporary queues carry the work.
