@@ -85,10 +85,11 @@ AppendResult produce_to(const Call& call, const std::string& topic, const Value&
 }
 
 /// Kafka's answer has the start of the log unless the request was refused before it got there.
-bool has_reached_log(Error error, std::string_view bytes, const Value& request) {
+bool has_reached_log(Error error, std::string_view bytes) {
     if (error == Error::none || error == Error::out_of_order_sequence_number) return true;
-    // The coordinator of a transaction checks the epoch first.
-    if (error == Error::invalid_producer_epoch) return request["TransactionalId"].text().empty();
+    // The coordinator checks a transactional batch before the log does.
+    if (error == Error::invalid_producer_epoch || error == Error::invalid_txn_state)
+        return !read_batch(bytes).is_transactional;
     constexpr std::size_t length_at = 8;
     constexpr std::size_t length_end = 12;
     if (error != invalid_record || bytes.size() < length_end) return false;
@@ -190,7 +191,7 @@ Value produce(const Call& call) {
             const AppendResult appended = produce_to(call, name, data, work);
             Value& result = results.add("PartitionResponses").set("Index", data["Index"]);
             result.set("ErrorCode", appended.error).set("BaseOffset", appended.base_offset);
-            if (has_reached_log(appended.error, data["Records"].text(), call.body))
+            if (has_reached_log(appended.error, data["Records"].text()))
                 result.set("LogStartOffset",
                            partition_named(call.node, topic["Name"], data["Index"])
                                ->replica.log()
