@@ -32,5 +32,5 @@ class Reports(WithKafka):
                 "throws",
             )
 
-        self.is_deaf("is down", ("--broker", "sqs", "--first"), worker("14.2.6"))
-        self.survives("short-outage", ("--broker", "sqs"), worker("14.2.8"))
+        self.is_deaf("SQS throttles", ("--broker", "sqs", "--first"), worker("14.2.6"))
+        self.survives("blocked", ("--broker", "sqs"), worker("14.2.8"))
