@@ -266,8 +266,11 @@ void KafkaProtocol::lose_offsets(std::string_view fault, const Client& client) {
 
 std::vector<std::string> KafkaProtocol::inputs() const {
     std::set<std::string> topics = fetched_topics_;
-    for (const auto& [group, topic] : memberships_.subscriptions()) topics.insert(topic);
+    // A changelog is fetched without a subscription, to restore a store. Faust subscribes to its
+    // assignor's topic only to elect a leader. Any other topic may have a handler.
     for (const std::string& topic : internal_topics_) topics.erase(topic);
+    for (const auto& [group, topic] : memberships_.subscriptions())
+        if (!topic.ends_with("-__assignor-__leader")) topics.insert(topic);
     return {topics.begin(), topics.end()};
 }
 

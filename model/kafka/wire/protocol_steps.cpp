@@ -41,6 +41,8 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client, bool 
                 step.name += " " + produced.topic;
                 step.target = produced.topic;
             }
+            // A race between the client's threads decides which topics share a request.
+            step.former_names.push_back("Produce " + produced.topic);
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }
         // Without acknowledgements there is no reply that could carry an error.
