@@ -100,12 +100,15 @@ class Clients(WithClients):
         self.check_loss("killed-before", go("kafka-go", "read_message"))
 
     def test_kafka_go_with_a_writer_that_asks_for_no_acks(self):
-        options = (*ONE, *ALONE, "--topic", "orders", "--topic", "copies", *only("short-outage"))
-        # An outage at the commit may also copy the record again, if the client rejoins first.
-        (self.folder / "accept.txt").write_text("version 2\nTWICE  short outage  OffsetCommit orders\n")
-        command = go("kafka-go", "copies_without_acks")
-        report = self.finds({"LOST"}, *options, "--accept", "accept.txt", *command)
-        self.assertEqual(faults_with("broken", report), {("short outage", "Produce copies")})
+        # Under an outage, the verdict depends on whether the record or the commit leaves the client first.
+        options = (*ONE, *ALONE, "--topic", "orders", "--topic", "copies", *only("request-lost"))
+        report = self.finds({"LOST", "TWICE"}, *options, *go("kafka-go", "copies_without_acks"))
+        broken = {
+            each["fault"]["command"]: each["breaches"][0]["what"]
+            for each in report["tried"]
+            if "breaches" in each
+        }
+        self.assertEqual(broken, {"Produce copies": "LOST", "OffsetCommit orders": "TWICE"})
 
     def test_franz_go(self):
         self.check_right_form(go("franz-go", "right"))
