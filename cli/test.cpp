@@ -39,7 +39,7 @@ public:
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
         setup_ = so_far.setup;
         if (options_.is_json) return;
-        if (!so_far.setup.is_redis()) print("broker", so_far.broker);
+        if (!so_far.setup.is_redis() && !so_far.setup.request) print("broker", so_far.broker);
         print(reports::baseline_line(first, so_far.summary, streams_.look));
     }
 
@@ -56,7 +56,8 @@ public:
     void on_confirmed(const tester::Finding& finding, double seconds) override {
         if (options_.is_json || std::exchange(has_first_, true)) return;
         const std::uint32_t message = finding.breach.message;
-        const std::string key = message == 0 ? "" : shown_key(setup_, message) + " ";
+        const std::string key =
+            message == 0 || setup_.request ? "" : shown_key(setup_, message) + " ";
         print("first",
               fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
                           key, std::ceil(seconds), reports::sentence(finding)));
@@ -125,11 +126,12 @@ private:
             return ExitCode::inconclusive;
         }
         for (const tester::Breach& breach : breaches) {
-            const std::string key =
-                breach.message == 0 ? "" : record.keys.at(breach.message - 1) + "  ";
-            display_.print(
-                info_of(breach.promise).breach,
-                key + reports::sentence({.breach = breach, .plan = plan, .record = record}));
+            const tester::Finding finding = {.breach = breach, .plan = plan, .record = record};
+            const std::string key = breach.message == 0 || record.application
+                                        ? ""
+                                        : record.keys.at(breach.message - 1) + "  ";
+            display_.print(info_of(breach.promise).breach, key + reports::sentence(finding));
+            display_.print(reports::rows_and_ignores(finding));
         }
         for (const tester::EndedWorker& ended : record.ended)
             display_.print(reports::output_lines(*ended.log));
@@ -185,12 +187,15 @@ private:
     }
 
     std::string typed_without_password() const {
-        const std::optional<std::string>& url = options_.setup.postgres;
-        if (!url) return streams_.typed;
-        const std::string safe = tester::without_password(*url);
-        return tester::replaced(
-            tester::replaced(streams_.typed, reports::shell_word(*url), reports::shell_word(safe)),
-            *url, safe);
+        const tester::Setup& setup = options_.setup;
+        std::string typed = streams_.typed;
+        for (const std::optional<std::string>& url : {setup.postgres, setup.mysql, setup.mongodb}) {
+            if (!url) continue;
+            const std::string safe = tester::without_password(*url);
+            typed = tester::replaced(typed, reports::shell_word(*url), reports::shell_word(safe));
+            typed = tester::replaced(typed, *url, safe);
+        }
+        return typed;
     }
 
     /// A missing --accept file is written with everything that breaks now.

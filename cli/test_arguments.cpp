@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <stdexcept>
 
 #include "cli/errors.h"
@@ -89,6 +90,10 @@ InitWorkerOptions TestArguments::init_options() const try {
     add_typed(options.test);
     if (options.test.case_file || options.test.is_json || options.test.prints_schema)
         throw UsageError("init worker: --schema, --case and --json work only with redeliver test");
+    tester::Setup& setup = options.test.setup;
+    if (worker_.empty() && !setup.procfile && setup.services.empty() &&
+        std::filesystem::exists("Procfile"))
+        setup.procfile = "Procfile";
     check_for_file(options.test, read_file);
     return options;
 } catch (const std::invalid_argument& error) {

@@ -37,6 +37,7 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
     for (const auto& log : logs) {
         std::string name = log->worker();
         if (name.find("--publish") != std::string::npos) name = "publish";
+        if (name.find("--set-up") != std::string::npos) name = "set-up";
         const auto [text, is_first] = texts.emplace(name, "");
         text->second += (is_first ? "" : "[redeliver starts it again]\n") + log->text();
     }
@@ -75,6 +76,9 @@ std::vector<std::string> WorkerFiles::keep_logs(const Logs& logs, const std::str
 
 std::string WorkerFiles::worker_line() const {
     std::string command;
+    if (options_.command.empty())
+        for (const std::string& service : options_.setup.services)
+            command += (command.empty() ? "" : ", ") + service.substr(0, service.find(':'));
     for (const std::string& word : options_.command)
         command.append(command.empty() ? "" : " ").append(one_line_word(word));
     return command;
@@ -83,8 +87,8 @@ std::string WorkerFiles::worker_line() const {
 reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
                                        const tester::Result& result) const {
     const std::uint32_t message = finding.breach.message;
-    const fs::path folder = claim_folder(
-        reports::file_name(finding, message > 0 ? shown_key(result.setup, message) : ""));
+    const fs::path folder = claim_folder(reports::file_name(
+        finding, message > 0 && !result.setup.request ? shown_key(result.setup, message) : ""));
     reports::ToldFinding told =
         keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
@@ -117,10 +121,12 @@ reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
                                              std::string page) const {
     reports::ToldFinding told = {
         .finding = &finding, .case_file = std::move(case_file), .page = std::move(page)};
-    if (finding.breach.message > 0) told.key = shown_key(result.setup, finding.breach.message);
+    if (finding.breach.message > 0 && !result.setup.request)
+        told.key = shown_key(result.setup, finding.breach.message);
     for (const std::uint32_t message : finding.others)
         told.other_keys.push_back(shown_key(result.setup, message));
-    told.replay = "redeliver test --case " + one_line_word(told.case_file) + " -- " + worker_line();
+    told.replay = "redeliver test --case " + one_line_word(told.case_file);
+    if (!options_.command.empty()) told.replay += " -- " + worker_line();
 
     write_file(fs::absolute(told.case_file), write_case(case_of(finding, result)));
     reports::WorkerTrial trial = {result.broker, worker_line(), told.replay, {}};

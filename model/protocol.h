@@ -46,7 +46,8 @@ struct Request {
     Meaning meaning = Meaning::none;
     /// The name of the step in tables, cases and --accept files: `XACK`, `POST /charges`.
     std::string name = {};
-    /// Names that released versions gave this step. Stored files still use them.
+    /// Other names that plans and stored files may have for this step: those of released versions,
+    /// and those of the steps that a batch covers.
     std::vector<std::string> former_names = {};
     /// What it works on, if the name does not say: the key of a Redis command.
     std::string target = {};
@@ -100,7 +101,7 @@ struct Item {
     enum class State : std::uint8_t { untracked, unread, delivered, settled };
 
     std::string text = {};
-    /// Only for places of the kind `map`, where `text` is the field.
+    /// In a `map`, where `text` is the field. In `calls`, the part that is compared.
     std::string value = {};
     /// Unique in the server. Empty if the server gives it no id.
     std::string id = {};

@@ -131,6 +131,12 @@ public:
     /// gets its first message.
     virtual bool is_cached_by_clients() const { return false; }
 
+    /// Where clients look for such a server if their settings are those of a developer's machine.
+    /// The services of an application also reach it at these ports.
+    virtual std::vector<std::uint16_t> usual_ports() const { return {}; }
+    /// It passes requests on to the service that listens at the port which the client has chosen.
+    virtual bool leads_to_service() const { return false; }
+
     /// Whether it needs a second port for each worker, so that clients can be sent to another node.
     virtual bool has_second_node() const { return false; }
     virtual void set_second_port(std::uint16_t /*port*/, std::uint16_t /*second*/) {}
@@ -196,6 +202,10 @@ public:
     virtual void clear(const std::vector<Place>& /*places*/) {}
     /// Removes all data, as a restart without persistence does. No client is connected.
     virtual void reset() {}
+    /// Remembers the data that an application has when it has started.
+    virtual void keep_start_state() {}
+    /// Goes back to it while clients stay connected. Returns false if it cannot.
+    virtual bool restore_start_state() { return true; }
     /// Remembers the data for `roll_back`.
     virtual void checkpoint() {}
     virtual void roll_back() {}

@@ -1,5 +1,7 @@
 add_folder_library(tester
     COLD
+        campaign/application_data.cpp
+        campaign/application_trials.cpp
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/coverage.cpp
@@ -8,8 +10,11 @@ add_folder_library(tester
         campaign/plans.cpp
         campaign/process_runner.cpp
         campaign/run.cpp
+        campaign/set_up_command.cpp
         checks/checks.cpp
+        checks/data_comparison.cpp
         checks/known.cpp
+        decide/application.cpp
         decide/calibration.cpp
         decide/conclude.cpp
         decide/cpu_account.cpp
@@ -28,6 +33,7 @@ add_folder_library(tester
         history/fault.cpp
         history/plan.cpp
         history/record.cpp
+        history/rows.cpp
         messages/decoding.cpp
         messages/message_numbers.cpp
         messages/message_template.cpp
@@ -48,15 +54,30 @@ add_folder_library(tester
         process/thread_watch.cpp
         process/worker_clock.cpp
         process/worker_log.cpp
+        servers/bson.cpp
         servers/database_address.cpp
         servers/http_stub.cpp
+        servers/mongodb_namer.cpp
+        servers/mysql_namer.cpp
+        servers/namers.cpp
         servers/postgres_answers.cpp
         servers/postgres_proxy.cpp
         servers/postgres_reader.cpp
         servers/real_redis.cpp
         servers/real_redis_snapshot.cpp
+        servers/relay.cpp
         servers/schema_registry.cpp
         servers/server_clock.cpp
+        servers/smtp_stub.cpp
+        stores/mongodb_store.cpp
+        stores/mysql_store.cpp
+        stores/postgres_store.cpp
+        stores/private_folder.cpp
+        stores/programs.cpp
+        stores/sql_store.cpp
+        stores/sqlite_store.cpp
+        stores/store_address.cpp
+        topology/application.cpp
         topology/built_in.cpp
         topology/case.cpp
         topology/fault_choice.cpp

@@ -216,5 +216,16 @@ inline constexpr Milliseconds longest_hold_up = 1min;
 /// Between two events that happen while the clock stands still.
 inline constexpr std::chrono::microseconds event_gap = 1us;
 
+// Applications.
+
+/// Skipped after the start. Consumer groups rebalance, and services that wait for others retry.
+inline constexpr Milliseconds application_start = 30s;
+/// Skipped before the baselines, to see what timers do. It covers jobs that run every hour.
+inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
+/// Skipped between a break of the connections and the request.
+inline constexpr Milliseconds application_recovery = 5min;
+/// Migrations can take minutes.
+inline constexpr std::chrono::seconds set_up_timeout = 15min;
+
 }  // namespace timing
 }  // namespace redeliver::tester

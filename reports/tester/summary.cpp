@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "reports/tester/advice.h"
+#include "reports/tester/application_words.h"
 #include "reports/tester/fault_table.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
@@ -104,6 +105,7 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
         : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
                                                        : nullptr;
     if (log) lines += output_lines(*log);
+    lines += rows_and_ignores(finding);
     if (!place_of(finding.breach, finding.record).empty())
         lines += labelled(
             "", "If that place does not show an effect, choose one with --effects-in.", look);
@@ -127,8 +129,9 @@ std::string evidence_of(const Record& record) {
 }
 
 /// When a fault is injected, in the form that its sentence needs.
-std::string moment_of(const tester::PlannedFault& planned) {
-    const tester::Step& at = planned.at;
+std::string moment_of(const tester::PlannedFault& planned, bool names_service) {
+    tester::Step at = planned.at;
+    if (!names_service) at.service.clear();
     if (at.command == tester::publish_step) return "right away";
     if (!is_request(at))
         return at.message == 0 ? "while the workers are idle" : "after it has been processed";
@@ -175,13 +178,19 @@ std::string cause_of(const tester::Finding& finding) {
         std::string happens(pattern_of(planned, finding));
         const std::string server = server_of(planned.at, finding.record);
         const bool is_cached = finding.record.cached_servers.contains(server);
-        happens = tester::replaced(
-            happens, "{}",
-            is_cached ? "when new workers get their first message" : moment_of(planned));
+        const bool starts_with_service = finding.record.application &&
+                                         !planned.at.service.empty() &&
+                                         happens.starts_with("its worker");
+        if (starts_with_service)
+            happens = tester::replaced(happens, "its worker", planned.at.service);
+        happens = tester::replaced(happens, "{}",
+                                   is_cached ? "when new workers get their first message"
+                                             : moment_of(planned, !starts_with_service));
         if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
             happens.replace(0, any.size(),
                             server.empty()     ? "the broker"
                             : server == "HTTP" ? "the HTTP stub"
+                            : server == "SMTP" ? "the mail server"
                             : is_cached        ? "the " + server
                                                : server);
         }
@@ -204,6 +213,11 @@ std::string consequence_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
     const std::uint32_t message = finding.breach.message;
     const Record& record = finding.record;
+    if (std::string data = data_consequence(finding); !data.empty()) return data;
+    if (record.application && promise == Promise::none_deaf)
+        return fmt::format("{} is alive, but does not do its part of three more requests{}",
+                           record.deaf.front().name,
+                           record.is_deafness_hidden ? ", which a replica hides" : "");
     std::string text(info_of(promise).consequence);
     if (const std::string place = place_of(finding.breach, record); !place.empty())
         text =
@@ -245,8 +259,10 @@ std::string consequence_of(const tester::Finding& finding) {
                                             : fmt::format(" (checked{})", evidence_of(record)));
     if (promise != Promise::none_stuck || !has_place) return text;
     return fmt::format("{} is still unfinished in '{}'{}",
-                       message == record.poison ? "this poison message" : "it", place->second,
-                       evidence_of(record));
+                       message == record.poison ? "this poison message"
+                       : record.application     ? "a message"
+                                                : "it",
+                       place->second, evidence_of(record));
 }
 
 /// The end of the result. It holds for only some of what the workers read, and must say so itself.
@@ -262,6 +278,8 @@ std::string labelled(std::string_view label, const std::string& text, const Look
 }
 
 std::string baseline_line(const Record& first, const tester::Summary& words, const Look& look) {
+    if (first.application && !first.application->changes.empty())
+        return labelled("baseline", application_baseline(first), look);
     std::uint64_t effects = 0;
     for (const auto& [message, times] : first.effects) effects += times;
     return labelled(
@@ -349,6 +367,16 @@ std::string finding_text(const ToldFinding& told) {
     return text;
 }
 
+std::string rows_and_ignores(const tester::Finding& finding) {
+    std::string text;
+    for (const std::string& line : row_lines(finding))
+        text += whole_line(text.empty() ? "rows" : "", line);
+    std::string options;
+    for (const std::string& name : suggested_ignores(finding))
+        options += " --ignore " + shell_word(name);
+    return options.empty() ? text : text + whole_line("", "if that is expected, add" + options);
+}
+
 std::string output_lines(const tester::WorkerLog& log) {
     std::string text;
     for (const std::string& line : tester::failure_lines(log.text()))
@@ -388,7 +416,8 @@ std::string file_name(const tester::Finding& finding, const std::string& key) {
 std::string timeline(const Record& record, const Look& look) {
     Columns table({{.align = Align::right}, {}, {}, {.wraps = true}});
     for (const Event& event : record.events) {
-        const std::string key = event.message == 0 ? "" : record.keys.at(event.message - 1);
+        const std::string key =
+            event.message == 0 || record.application ? "" : record.keys.at(event.message - 1);
         table.add({{moment(sim::at(event.at)), Tone::faint},
                    {event.who, Tone::plain},
                    {key, Tone::plain},

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "reports/tester/advice.h"
+#include "reports/tester/application_words.h"
 #include "reports/text/json_text.h"
 
 namespace redeliver::reports {
@@ -17,6 +18,7 @@ Json json_of(const PlannedFault& fault) {
                  {"command", fault.at.command},
                  {"message", fault.at.message},
                  {"occurrence", fault.at.occurrence}};
+    if (!fault.at.service.empty()) json.add("service", fault.at.service);
     if (fault.at.is_inferred) json.add("inferred", true);
     return json;
 }
@@ -67,6 +69,9 @@ Json json_of(const ToldFinding& told) {
                  {"confirmed", finding.is_confirmed()},
                  {"untested_advice", advice_for(finding)}};
     if (finding.is_race()) json.add("race", true);
+    if (const auto rows = row_lines(finding); !rows.empty()) json.add("rows", rows);
+    if (const auto names = suggested_ignores(finding); !names.empty())
+        json.add("suggested_ignores", names);
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));

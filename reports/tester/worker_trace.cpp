@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "reports/tester/advice.h"
+#include "reports/tester/application_words.h"
 #include "reports/tester/summary.h"
 #include "reports/trace/table_changes.h"
 #include "scenarios/build_info.h"
@@ -52,6 +53,7 @@ TraceWords words_of(const Event& event) {
     case Kind::other_fault: return {"Disturbed", "partition"};
     case Kind::stopped: return {"Stopped"};
     case Kind::deaf: return {"Deaf", "pause"};
+    case Kind::compared: return {"Compared"};
     }
     return {};
 }
@@ -110,6 +112,8 @@ std::string_view sentence_of(Promise promise) {
     case Promise::none_overtaken: return "Messages that belong together take effect in order.";
     case Promise::none_deaf: return "Every worker goes on taking messages.";
     case Promise::none_late: return "Every message takes effect in time.";
+    case Promise::none_half_done: return "A request that fails makes all of its changes, or none.";
+    case Promise::none_different: return "The data ends as it does without faults.";
     }
     return "";
 }
@@ -124,6 +128,8 @@ std::string_view evidence_of(Promise promise) {
     case Promise::none_overtaken: return "takes effect after a later one";
     case Promise::none_deaf: return "A worker is alive and takes no messages";
     case Promise::none_late: return "takes effect too late";
+    case Promise::none_half_done: return "is half done";
+    case Promise::none_different: return "leaves other data behind";
     }
     return "";
 }
@@ -138,6 +144,8 @@ std::string_view name_of(Promise promise) {
     case Promise::none_overtaken: return "none_is_overtaken";
     case Promise::none_deaf: return "no_worker_goes_deaf";
     case Promise::none_late: return "none_is_late";
+    case Promise::none_half_done: return "none_is_half_done";
+    case Promise::none_different: return "data_is_as_in_the_baseline";
     }
     return "";
 }
@@ -153,7 +161,8 @@ const Event* last_about(const Record& record, const Breach& breach) {
         const bool is_about_effects = breach.promise == Promise::none_twice ||
                                       breach.promise == Promise::none_overtaken ||
                                       breach.promise == Promise::none_late;
-        const bool counts = !is_about_effects || event.kind == Event::Kind::took_effect;
+        const bool counts = !is_about_effects || event.kind == Event::Kind::took_effect ||
+                            event.kind == Event::Kind::compared;
         if (is_about && counts) last = &event;
     }
     return last;
@@ -226,6 +235,8 @@ private:
             step.node = event.server;
         step.served = true;
         if (event.tables) add_tables(*event.tables, step);
+        if (event.kind == Event::Kind::compared)
+            add_tables(row_tables(record_.application.value()), step);
     }
 
     void add_fault(const Event& event, TraceStep& step) {
@@ -317,7 +328,9 @@ std::string whose(const tester::Step& step, const std::vector<std::string>& keys
 }
 
 std::vector<TraceNode> nodes_of(const Record& record) {
-    std::vector<TraceNode> nodes = {{"producer", "gateway"}, {record.broker, "broker"}};
+    const bool has_request = std::ranges::count(record.events, "request", &Event::who) > 0;
+    std::vector<TraceNode> nodes = {{has_request ? "request" : "producer", "gateway"},
+                                    {record.broker, "broker"}};
     const auto add = [&](const std::string& name, const char* role) {
         if (!name.empty() && std::ranges::count(nodes, name, &TraceNode::name) == 0)
             nodes.push_back({name, role});
@@ -346,6 +359,10 @@ std::vector<TraceRun> runs_of(const Record& record, const std::vector<std::strin
         run.status = std::ranges::count(record.left, i) > 0 ? "pending"
                      : run.counts["effects"] > 0            ? "done"
                                                             : "without an effect";
+        if (record.application && !record.application->differences.empty()) {
+            run.counts.erase("effects");
+            run.status = "differs from the baseline";
+        }
         run.accepted = true;
         runs.push_back(std::move(run));
     }
@@ -364,7 +381,7 @@ Trace worker_trace(const tester::Finding& finding, const WorkerTrial& trial) {
         trace.sentence += finding.tries == 0
                               ? " This trial was not repeated."
                               : " The violation did not occur again with fresh processes.";
-    if (record.keys != trial.shown_keys)
+    if (record.keys != trial.shown_keys && !record.application)
         trace.sentence +=
             fmt::format(" This page numbers the messages from 1: {} is {} in the logs.",
                         trial.shown_keys.front(), record.keys.front());

@@ -70,6 +70,38 @@ void check_database(const Record& points, const Usage& usage, std::vector<Gap>& 
                     true});
 }
 
+void check_application(const Record& points, const Setup& setup, const Usage& usage,
+                       std::vector<Gap>& gaps) {
+    if (points.steps.empty())
+        gaps.push_back({Gap::Kind::settlement,
+                        "no service sends a request that redeliver sees, so no fault was injected",
+                        true});
+    for (const auto& [is_given, server] : {std::pair(setup.postgres.has_value(), "PostgreSQL"),
+                                           std::pair(setup.mysql.has_value(), "MySQL"),
+                                           std::pair(setup.mongodb.has_value(), "MongoDB")})
+        if (is_given && !usage.servers.contains(server))
+            gaps.push_back(
+                {Gap::Kind::database, fmt::format("no service connected to {}", server), true});
+    const auto add = [&](Gap::Kind kind, const Names& names, std::string_view which) {
+        if (!names.empty()) gaps.push_back({kind, fmt::format("{}: {}", which, listed(names))});
+    };
+    add(Gap::Kind::inputs, usage.idle_services, "services that take no step");
+    add(Gap::Kind::effects, usage.background_data, "data that changes without any request");
+    add(Gap::Kind::effects, usage.unstable_data,
+        "values that differ between trials without faults");
+    if (setup.sqlite)
+        gaps.push_back(
+            {Gap::Kind::database, "faults at the statements of SQLite, which is no server"});
+    if (usage.polls_database)
+        gaps.push_back(
+            {Gap::Kind::database,
+             "work that waits for a time on the database's clock, which is not skipped"});
+    if (!usage.is_probed)
+        gaps.push_back({Gap::Kind::faults,
+                        "whether services go deaf, because their data cannot be restored while "
+                        "they run, or they then answer differently"});
+}
+
 void list_requests(const CampaignResult& result, const CampaignPlan& plan, const Usage& usage,
                    std::vector<Gap>& gaps) {
     Names steps;
@@ -90,12 +122,14 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
     if (plan.has_pairs || plan.random > 0)
         steps.insert(result.recovery_steps.begin(), result.recovery_steps.end());
     add(result.recovery_steps, "steps that come only after a fault (use --faults 2)");
-    add(skipped[Skipped::no_message], "requests that belong to no message");
+    if (!result.calm.application)
+        add(skipped[Skipped::no_message], "requests that belong to no message");
     for (const std::string& name : skipped[Skipped::background])
         if (!skipped[Skipped::poll].contains(name.substr(0, name.find(' '))))
             skipped[Skipped::poll].insert(name);
     add(skipped[Skipped::poll], "polls and background requests");
-    if (!plan.has_starts) add(skipped[Skipped::start_up], "requests at start-up (use --at-start)");
+    if (!plan.has_starts && !result.calm.application)
+        add(skipped[Skipped::start_up], "requests at start-up (use --at-start)");
 }
 
 void list_faults(const CampaignResult& result, const CampaignPlan& plan,
@@ -107,7 +141,10 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
     for (const Fault fault : plan.faults)
         if (plan_singles(result.baseline.points, {fault}, plan.expected).empty())
             missing.emplace(fault.name);
-    if (!missing.empty()) add("kinds of fault with no injection point: " + listed(missing));
+    // The plan of an application has the faults of every broker, also of those that it does not
+    // use.
+    if (!missing.empty() && !result.calm.application)
+        add("kinds of fault with no injection point: " + listed(missing));
     Names late;
     has_step(result.baseline.points, [&](const Step& step, const StepTraits& traits) {
         if (traits.is_late && !traits.can_undo) late.insert(step.name());
@@ -209,7 +246,10 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (!result.baseline.problem.empty())
         gaps.push_back({Gap::Kind::baseline,
                         "a trial without faults was undecided: " + result.baseline.problem, true});
-    check_settlement(result.baseline, gaps);
+    if (setup.is_application())
+        check_application(result.baseline.points, setup, usage, gaps);
+    else
+        check_settlement(result.baseline, gaps);
     if (usage.commits_by_timer &&
         plan_singles(result.baseline.points, {Fault{"killed late"}}, plan.expected).empty())
         gaps.push_back(
@@ -221,15 +261,20 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (setup.within && !usage.has_worker_clock)
         gaps.push_back({Gap::Kind::faults,
                         "--within cannot be checked, because the workers run in real time", true});
-    if (setup.postgres) check_database(result.baseline.points, usage, gaps);
+    if (setup.postgres && !setup.is_application())
+        check_database(result.baseline.points, usage, gaps);
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});
     list_choices_by_name(usage, gaps);
-    list_inputs(setup, usage, gaps);
+    if (!setup.is_application()) list_inputs(setup, usage, gaps);
     if (!usage.other_servers.empty())
         gaps.push_back(
-            {Gap::Kind::servers, "failures of servers that the workers reach without redeliver: " +
-                                     listed(usage.other_servers)});
+            {Gap::Kind::servers,
+             fmt::format("{}: {} (use --relay PORT)",
+                         setup.is_application() && setup.is_isolated == true
+                             ? "servers that the services try to reach outside the test"
+                             : "failures of servers that the workers reach without redeliver",
+                         listed(usage.other_servers))});
     list_requests(result, plan, usage, gaps);
     list_faults(result, plan, left_out, gaps);
     list_options(result, plan, setup, usage, gaps);

@@ -51,6 +51,16 @@ struct Usage {
     /// Offsets are committed some time after the work, and not as part of it.
     bool commits_by_timer = false;
     bool has_worker_clock = true;
+
+    // Only for an application.
+    /// Those without a step in the baseline.
+    std::set<std::string> idle_services = {};
+    /// Tables and columns that change without a request, and those that differ between baselines.
+    std::set<std::string> background_data = {};
+    std::set<std::string> unstable_data = {};
+    /// Whether services can serve a second request after their data was restored.
+    bool is_probed = true;
+    bool polls_database = false;
 };
 
 /// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.

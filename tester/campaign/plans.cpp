@@ -33,12 +33,13 @@ std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& 
                 steps.push_back({std::string(publish_step), message});
         return steps;
     }
-    std::set<Step> steps = {{std::string(idle_step)}};
+    std::set<Step> steps;
+    if (calm.uses_broker) steps.insert({std::string(idle_step)});
     if (first_row(fault).when_idle) {
         const auto row = std::ranges::find(calm.idle_faults, fault.name, &WorkerFault::name);
         if (row == calm.idle_faults.end() || ((*row)->needs_clock && !calm.has_worker_clock))
             return {};
-        return {*steps.begin()};
+        return {steps.begin(), steps.end()};
     }
     if (fault != Fault::empty_restart) {
         for (const auto& [step, traits] : calm.traits)

@@ -13,10 +13,11 @@
 namespace redeliver::tester {
 namespace {
 
-std::optional<ShellCommand> effects_command(const Setup& setup) {
+std::optional<ShellCommand> effects_command(const Setup& setup, const ServerSet& servers) {
     if (!setup.effects) return {};
     ShellCommand command = {.text = *setup.effects};
-    if (setup.postgres) {
+    for (const Store* const store : servers.stores()) command = store->directed(std::move(command));
+    if (setup.postgres && !setup.is_application()) {
         const DatabaseAddress database(*setup.postgres);
         command.environment = database.environment();
         if (is_query(command.text)) command = command_of_query(command.text, database);
@@ -38,8 +39,9 @@ std::optional<std::vector<std::uint16_t>> allowed_ports(const Setup& setup) {
     return ports;
 }
 
-/// The log that is most likely to explain a failed trial.
-std::shared_ptr<const WorkerLog> telling_log(const Record& record) {
+}  // namespace
+
+std::shared_ptr<const WorkerLog> ProcessRunner::telling_log(const Record& record) {
     for (const auto& log : record.logs)
         if (record.why.starts_with(log->worker() + " ") && !log->text().empty()) return log;
     for (const auto& log : record.logs)
@@ -47,20 +49,21 @@ std::shared_ptr<const WorkerLog> telling_log(const Record& record) {
     return {};
 }
 
-}  // namespace
-
 ProcessRunner::ProcessRunner(Options options)
     : options_(std::move(options)),
       message_(options_.setup.message, options_.setup.key),
       poison_(options_.setup.poison),
-      servers_(options_.topology, options_.setup, [this] { options_.attend("the broker"); }),
-      effects_(options_.setup, effects_command(options_.setup), servers_.all()),
+      servers_(
+          options_.topology, options_.setup, [this] { options_.attend("the servers"); },
+          [this](std::uint16_t port) { return pool_.connect_to_service(port); }),
+      effects_(options_.setup, effects_command(options_.setup, servers_), servers_.all()),
       pool_(time_, gate_, options_.topology, servers_,
             {.on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
                             : std::function<void(std::string_view)>(),
              .why_real_time = options_.setup.is_real_time ? "--real-time is given" : "",
-             .allowed_ports = allowed_ports(options_.setup)}),
+             .allowed_ports = allowed_ports(options_.setup),
+             .is_application = options_.setup.is_application()}),
       numbers_(message_, options_.folder) {
     for (model::Server* const broker : servers_.brokers()) {
         if (broker->has_own_clock()) continue;
@@ -82,6 +85,7 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     effects_.copy_choice(other.effects_);
     numbers_.start_after(other.numbers_);
     has_checked_clock_ = true;
+    application_ = other.application_;
 }
 
 void ProcessRunner::end_baseline() {
@@ -184,10 +188,13 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
         prepare(which);
         record = run_trial(plan, messages, true);
     }
+    if (record.application && record.was_struck && !must_repeat_) probe_application(record);
     return record;
 }
 
 Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
+    const bool is_application = options_.setup.is_application();
+    if (is_application && !std::exchange(has_loaded_seed_, true)) copy_data();
     const std::string existing =
         effects_.existing_effects([&] { options_.attend("the --effects command"); });
     numbers_.start_after(existing, message_);
@@ -197,25 +204,18 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
         prepare(Processes::fresh);
     else
         start_and_check_clock();
-    Record record = run_trial(plan, messages);
+    Record record = is_application ? learn_application() : run_trial(plan, messages);
     if (must_repeat_) return record;
     calibration_.needs_single_messages |= effects_.needs_single_messages();
     if (calibration_.needs_single_messages && record.unpublished.empty() && messages > 1) {
         prepare(Processes::fresh);
         record = run_trial(plan, messages);
     }
-    if (!record.ended.empty()) {
-        const EndedWorker& ended = record.ended.front();
-        throw NotTestable(
-            fmt::format("{} exited with {} in a trial without faults", ended.name, ended.how),
-            ended.log);
-    }
-    if (record.ending == Record::Ending::undecided)
-        throw NotTestable("in a trial without faults, " + record.why, telling_log(record));
+    refuse_broken_baseline(record);
     // The poison message may keep the workers from ever showing an effect.
     if (must_repeat_ || (poison_ && !record.deaf.empty() && record.effects.empty())) return record;
     try {
-        effects_.choose(record);
+        if (!options_.setup.compares_data()) effects_.choose(record);
     } catch (const NotTestable& error) {
         const bool is_silence = std::string_view(error.what()).starts_with("no effect");
         throw NotTestable(error.what(), is_silence ? telling_log(record) : nullptr);
@@ -224,6 +224,17 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     calibration_.has_baseline = true;
     calibration_.has_free_sleep = record.has_free_sleep;
     return record;
+}
+
+void ProcessRunner::refuse_broken_baseline(const Record& record) {
+    if (!record.ended.empty()) {
+        const EndedWorker& ended = record.ended.front();
+        throw NotTestable(
+            fmt::format("{} exited with {} in a trial without faults", ended.name, ended.how),
+            ended.log);
+    }
+    if (record.ending == Record::Ending::undecided)
+        throw NotTestable("in a trial without faults, " + record.why, telling_log(record));
 }
 
 void ProcessRunner::start_and_check_clock() {
@@ -280,6 +291,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (!message_.is_ordered()) record.order.clear();
     if (messages == 0) return record;
     record.start = start_;
+    if (record.application) conclude_application(record);
     if (has_outrun_a_timer(record, messages)) {
         must_repeat_ = true;
         can_keep_ = false;
@@ -294,6 +306,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
 void ProcessRunner::describe_servers(Record& record) {
     seen_.other_servers.insert(pool_.other_servers().begin(), pool_.other_servers().end());
     record.broker = servers_.entry().name();
+    record.uses_broker = !record.application || seen_.servers.contains(record.broker);
     record.broker_redelivers = servers_.style_of(servers_.entry()).redelivers;
     record.idle_faults = servers_.idle_faults();
     record.is_of_producer = options_.setup.is_producer;
@@ -327,6 +340,10 @@ void ProcessRunner::start_all() {
         broker->inbox()->start_ids_at(ids_per_message * numbers_.next());
     for (model::Server* const server : servers_.all()) server->reset();
     used_places_.clear();
+    if (options_.setup.is_application()) {
+        if (!std::exchange(has_loaded_seed_, true)) data_.use_seed(application_.seed);
+        data_.reset();
+    }
     start_missing();
 }
 
@@ -338,7 +355,13 @@ void ProcessRunner::start_missing() {
 
 /// Returns when no broker holds a message and every worker waits for one.
 void ProcessRunner::prepare(Processes which) {
-    if (which == Processes::kept && can_keep_) {
+    const bool is_application = options_.setup.is_application();
+    if (which == Processes::kept && can_keep_ && is_application) {
+        const auto has_ended = [](const Worker& each) { return !each.child && !each.is_spare; };
+        if (!application_.needs_fresh_processes &&
+            std::ranges::none_of(pool_.workers(), has_ended) && data_.restore(seen_.servers))
+            return;
+    } else if (which == Processes::kept && can_keep_) {
         for (model::Server* const broker : servers_.brokers()) {
             std::vector<model::Place>& used = used_places_[servers_.index_of(*broker)];
             // A library's own records must stay, because its workers rely on them. So must locks.
@@ -365,11 +388,31 @@ void ProcessRunner::prepare(Processes which) {
         check_guess();
         throw NotTestable(record.why, telling_log(record));
     }
+    if (is_application) {
+        choose_entry();
+        data_.begin();
+    }
     start_ = record.steps;
     start_places_.clear();
     for (model::Server* const broker : servers_.brokers())
         for (const model::Place& place : broker->places()) start_places_.insert(place.name);
     can_keep_ = true;
+}
+
+/// An application's entry is a broker that it uses, and without a request one that it reads.
+void ProcessRunner::choose_entry() {
+    const auto fits = [&](model::Server* broker) {
+        return options_.setup.request ? seen_.servers.contains(std::string(broker->name()))
+                                      : broker->inbox()->can_publish();
+    };
+    if (fits(&servers_.entry())) return;
+    const auto broker = std::ranges::find_if(servers_.brokers(), fits);
+    if (broker != servers_.brokers().end() && !options_.setup.broker)
+        return servers_.choose_entry(**broker);
+    if (!options_.setup.request)
+        throw NotTestable(
+            "no service reads a topic, queue or stream to which redeliver can publish: give the "
+            "application its work with --request");
 }
 
 /// Some consumers join no group and read no lasting queue. Only their own broker can tell, by
@@ -405,16 +448,28 @@ bool ProcessRunner::is_hasty() const {
 Usage ProcessRunner::usage() const {
     std::map<std::string, bool> untested = seen_.inputs;
     std::erase_if(untested, [&](const auto& input) { return seen_.reached.contains(input.first); });
-    return {.skipped = seen_.requests.skipped(),
-            .servers = seen_.servers,
-            .other_servers = seen_.other_servers,
-            .untested_inputs = std::move(untested),
-            .taken_for_dead_letters = seen_.taken_for_dead_letters,
-            .disputed_effects = seen_.disputed_effects,
-            .was_restarted = seen_.was_restarted,
-            .unchecked_effects = effects_.unchecked(),
-            .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
-            .has_worker_clock = pool_.has_clock()};
+    Usage usage = {.skipped = seen_.requests.skipped(),
+                   .servers = seen_.servers,
+                   .other_servers = seen_.other_servers,
+                   .untested_inputs = std::move(untested),
+                   .taken_for_dead_letters = seen_.taken_for_dead_letters,
+                   .disputed_effects = seen_.disputed_effects,
+                   .was_restarted = seen_.was_restarted,
+                   .unchecked_effects = effects_.unchecked(),
+                   .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
+                   .has_worker_clock = pool_.has_clock()};
+    if (!options_.setup.is_application()) return usage;
+    for (const Service& service : options_.topology.services)
+        if (!service.is_request &&
+            std::ranges::count(application_.working_services, service.name) == 0)
+            usage.idle_services.insert(service.name.empty() ? "the worker" : service.name);
+    usage.is_probed = !application_.needs_fresh_processes;
+    usage.polls_database = seen_.polls_database;
+    if (const auto& comparison = application_.comparison) {
+        usage.background_data = comparison->background();
+        usage.unstable_data = comparison->unstable();
+    }
+    return usage;
 }
 
 std::vector<std::string> ProcessRunner::notes() const {
@@ -440,6 +495,13 @@ std::vector<std::string> ProcessRunner::notes() const {
     if (seen_.has_resent)
         notes.emplace_back(
             "after some faults a message reached the broker twice, so consumers must deduplicate");
+    for (const std::string& port : options_.setup.relays)
+        notes.push_back(
+            fmt::format("the server at port {} has no private copy, and gets real writes", port));
+    if (options_.setup.is_application() && options_.setup.is_isolated == false)
+        notes.emplace_back(
+            "the services share this machine's network, so they can reach real servers, and calls "
+            "between them are no steps");
     if (shortcuts_.ignores_sigterm)
         notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
     return notes;

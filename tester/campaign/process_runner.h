@@ -7,7 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "tester/campaign/application_data.h"
 #include "tester/campaign/coverage.h"
+#include "tester/checks/data_comparison.h"
 #include "tester/history/record.h"
 #include "tester/trial/trial_context.h"
 
@@ -74,6 +76,19 @@ private:
     void check_guess() const;
     void start_all();
     void start_missing();
+    void choose_entry();
+    /// Throws unless a trial without faults has run to its end.
+    static void refuse_broken_baseline(const Record& record);
+    /// The log that is most likely to explain a failed trial.
+    static std::shared_ptr<const WorkerLog> telling_log(const Record& record);
+
+    // application_trials.cpp
+    void copy_data();
+    Record learn_application();
+    std::vector<Changes> watch_background();
+    Record run_baseline();
+    void conclude_application(Record& record);
+    void probe_application(Record& record);
 
     Options options_;
     MessageTemplate message_;
@@ -95,6 +110,17 @@ private:
         RequestHistory requests;
     };
     std::optional<Knowledge> before_faults_;
+
+    ApplicationData data_{servers_};
+    /// What the baselines have shown about an application.
+    struct Application {
+        std::shared_ptr<const ApplicationData::Seed> seed;
+        std::shared_ptr<const DataComparison> comparison;
+        /// Those with a step, in the order of their first ones.
+        std::vector<std::string> working_services;
+        bool needs_fresh_processes = false;
+    } application_;
+    bool has_loaded_seed_ = false;
 
     std::set<std::string> other_refusals_;
     bool has_checked_clock_ = false;

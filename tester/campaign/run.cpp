@@ -22,9 +22,13 @@ struct OutOfTime : std::exception {};
 std::uint32_t jobs_for(const Options& options) {
     if (options.jobs) return *options.jobs;
     // Where trials share a database or a file, one could repair what another has lost.
-    if (options.setup.postgres || options.setup.effects) return 1;
+    const Setup& setup = options.setup;
+    const bool shares_servers =
+        setup.is_application() ? setup.is_isolated == false : setup.postgres.has_value();
+    if (shares_servers || setup.effects || !setup.relays.empty()) return 1;
     // Trials mostly wait, but starting their workers takes a core.
     constexpr std::uint32_t most = 8;
+    if (setup.is_application()) return std::clamp(std::thread::hardware_concurrency(), 1U, most);
     return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
 }
 
@@ -170,7 +174,9 @@ private:
 
     void inspect(const Record& first) {
         result_.broker = runner_->alone().entry_description();
-        summary_.effects_from = runner_->alone().effects().source();
+        summary_.effects_from = options_.setup.compares_data()
+                                    ? "the data of the application"
+                                    : runner_->alone().effects().source();
         const auto repeats = [](const auto& each) { return each.second > 1; };
         if (std::ranges::all_of(first.effects, repeats))
             summary_.notes.push_back(fmt::format(
@@ -222,6 +228,14 @@ Result run_on_any_broker(const Options& options, const Topology& topology, Liste
     Options again = options;
     try {
         return Run(options, topology, listener).finish();
+    } catch (const PublishesThroughService&) {
+        again.setup.request = std::exchange(again.setup.publish, std::nullopt);
+        again.setup.is_isolated = options.setup.is_isolated.value_or(false);
+        again.setup.messages = 1;
+        Result result = Run(again, topology_of(again), listener).finish();
+        result.summary.notes.emplace_back(
+            "the --publish command goes through the worker, so it is taken for --request");
+        return result;
     } catch (const WrongGuess& guess) {
         again.setup.broker = guess.server;
     }
@@ -248,7 +262,11 @@ Case case_of(const Finding& finding, const Result& result) {
             setup.effects_in = each.name;
     if (plan.messages > 0) setup.messages = plan.messages - (setup.poison ? 1 : 0);
     if (has_single_message(plan)) setup.messages = 1;
-    if (plan.workers > 0) setup.workers = plan.workers;
+    if (plan.workers > 0) {
+        setup.workers = plan.workers;
+        std::erase_if(setup.replicas,
+                      [](const std::string& each) { return !each.ends_with("=0"); });
+    }
     return {setup, plan.fault, plan.then, plan.clock, finding.breach};
 }
 

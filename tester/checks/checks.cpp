@@ -14,8 +14,42 @@ std::uint32_t count_of(const Effects& effects, std::uint32_t message) {
     return found == effects.end() ? 0 : found->second;
 }
 
+bool has_failed_request(const Record& record) {
+    return record.application && !record.application->request_failure.empty();
+}
+
+/// Whether a table differs in this way although the request has succeeded.
+bool differs(const Record& record, TableDifference::Kind kind) {
+    return record.application && !has_failed_request(record) &&
+           std::ranges::count(record.application->differences, kind, &TableDifference::kind) > 0;
+}
+
+/// A service that is down or deaf, or a message that is stuck, explains work that is not done.
+bool has_work_pending(const Record& record) {
+    return !record.left.empty() || !record.ended.empty() ||
+           (!record.deaf.empty() && !record.is_deafness_hidden);
+}
+
+Violations half_done(const History& history) {
+    const Record& record = history.record;
+    if (!record.application || !has_failed_request(record) || has_work_pending(record)) return {};
+    const ApplicationResult& result = *record.application;
+    return result.changes.empty() || result.differences.empty() ? Violations() : Violations{1};
+}
+
+/// Work that is lost or repeated often leaves other values behind too.
+Violations different(const History& history) {
+    using Kind = TableDifference::Kind;
+    const Record& record = history.record;
+    const bool is_explained =
+        differs(record, Kind::lost) || differs(record, Kind::repeated) || has_work_pending(record);
+    return differs(record, Kind::different) && !is_explained ? Violations{1} : Violations();
+}
+
 Violations lost(const History& history) {
     const Record& record = history.record;
+    if (has_failed_request(record) || (record.application && has_work_pending(record))) return {};
+    if (differs(record, TableDifference::Kind::lost)) return {1};
     Violations messages;
     for (const auto& [message, times] : history.expected) {
         std::uint32_t fewest = count_of(record.effects, message);
@@ -31,6 +65,7 @@ Violations lost(const History& history) {
 }
 
 Violations repeated(const History& history) {
+    if (differs(history.record, TableDifference::Kind::repeated)) return {1};
     Violations messages;
     for (const auto& [message, times] : history.expected)
         if (count_of(history.record.effects, message) > times &&
@@ -126,6 +161,10 @@ constexpr std::array promises = {
     PromiseInfo{Promise::none_deaf, "DEAF", "the worker stays alive and takes no more messages",
                 deafness},
     PromiseInfo{Promise::none_late, "LATE", "it takes effect too late", late},
+    PromiseInfo{Promise::none_half_done, "HALF DONE",
+                "the request fails, and leaves a part of its changes behind", half_done},
+    PromiseInfo{Promise::none_different, "DIFFERENT", "the data differs from the baseline's",
+                different},
 };
 
 }  // namespace
@@ -153,7 +192,9 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
             breaches.push_back({.promise = check.promise,
                                 .message = message,
                                 .is_about_poison = record.poison != 0 && message == record.poison,
-                                .service = check.service ? check.service(record, message) : ""});
+                                .service = check.service && !record.application
+                                               ? check.service(record, message)
+                                               : ""});
     return breaches;
 }
 

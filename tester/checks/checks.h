@@ -20,7 +20,9 @@ enum class Promise : std::uint8_t {
     all_at_work,
     none_overtaken,
     none_deaf,
-    none_late
+    none_late,
+    none_half_done,
+    none_different
 };
 
 /// What a trial did, and how often each message was to take effect.

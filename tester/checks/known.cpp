@@ -95,11 +95,11 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
-        if (number != "1" && number != "2" && number != "3" && number != "4")
+        if (number != "1" && number != "2" && number != "3" && number != "4" && number != "5")
             throw scenarios::BadInput(place,
-                                      fmt::format("found version '{}', expected 1, 2, 3 or 4",
+                                      fmt::format("found version '{}', expected 1, 2, 3, 4 or 5",
                                                   scenarios::printable(number, 60)));
-        fault_generation_ = number == "1" ? 1 : number == "4" ? 3 : 2;
+        fault_generation_ = number == "1" ? 1 : number >= "4" ? 3 : 2;
         return;
     }
     all_.emplace(parse(content, place), line);
@@ -196,7 +196,10 @@ std::vector<Promise> KnownBreaches::given_up() const {
 std::string KnownBreaches::text(int fault_generation) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
     // The oldest version that can hold the lines.
-    if (fault_generation > 2)
+    if (std::ranges::any_of(
+            all_, [](const auto& each) { return each.first.promise >= Promise::none_half_done; }))
+        text += "version 5\n";
+    else if (fault_generation > 2)
         text += "version 4\n";
     else if (std::ranges::any_of(all_, [](const auto& each) { return each.first.faults.empty(); }))
         text += "version 3\n";

@@ -23,6 +23,7 @@ public:
         const Memory& memory = trial_.memory;
         record_.waited = memory.waited;
         record_.waited_on_broker = memory.waited_on_servers;
+        if (trial_.plan.is_application) return {};
         record_.last_seen_in = memory.last_seen_in;
         find_deaf_workers();
         for (const auto& [number, each] : backlog_.messages)

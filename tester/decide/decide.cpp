@@ -24,6 +24,7 @@ Decision Decider::decide() && {
 
 bool Decider::choose() {
     if (trial_.busy_with) return act(Wait(), *trial_.busy_with);
+    if (trial_.plan.is_application) return chooses_for_application();
     // Only consumer groups need time to pass before they have started.
     if (trial_.plan.is_start_up && !has_members()) return ends_start_up();
 
@@ -130,8 +131,9 @@ bool Decider::awaits_held_request() {
     const Milliseconds until_commit = trial_.has_clock
                                           ? std::max(timing::auto_commit, 2 * known_.commit_delay)
                                           : known_.work_time() + 2 * known_.commit_delay;
-    const Milliseconds length =
-        held.length.value_or(is_uncommitted(held.message) ? until_commit : Milliseconds::zero());
+    const Milliseconds length = held.length.value_or(
+        trial_.plan.is_application || is_uncommitted(held.message) ? until_commit
+                                                                   : Milliseconds::zero());
     const Milliseconds left =
         length - (trial_.progress.clock_time(trial_.now, trial_.has_clock) - held.since);
     const WorkerView& worker = trial_.workers.at(held.worker);

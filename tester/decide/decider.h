@@ -59,6 +59,10 @@ private:
     Messages left_for_readers();
     Messages missing_effects();
 
+    // application.cpp: services that are judged by their data.
+    bool chooses_for_application();
+    bool skips_quiet_time(Milliseconds length, const std::string& what);
+
     // work.cpp: work and effects that no request shows.
     bool may_be_working(bool counts_all);
     bool awaits_effects();

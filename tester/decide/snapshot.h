@@ -231,6 +231,7 @@ struct Snapshot {
         model::DeliveryStyle entry = {};
         /// The longest delay that the user allows.
         std::optional<Milliseconds> within = {};
+        bool is_application = false;
     };
     /// The first request of a worker that a real server has not answered yet.
     struct Running {
@@ -276,6 +277,7 @@ struct Snapshot {
     std::optional<std::string> busy_with = {};
     std::optional<Running> running = {};
     bool has_orphaned_requests = false;
+    bool has_unseen_servers = false;
     bool has_exits = false;
     bool has_fault_fired = false;
     /// At start-up, while the workers have not shown where messages must go.

@@ -37,6 +37,11 @@ Start start_of_consumer(const WorkerState& worker, Moment now) {
     return is_silent ? Start::unless_it_runs : Start::not_yet;
 }
 
+Start start_of_service(const WorkerState& worker, Moment now, bool listens) {
+    if (listens || worker.has_read || worker.repeats >= 3) return Start::done;
+    return now - worker.heard > timing::start_silence ? Start::unless_it_runs : Start::not_yet;
+}
+
 Start start_of_producer(const WorkerState& worker, Moment now, bool has_connected) {
     const Milliseconds silence =
         has_connected ? timing::producer_silence : timing::unconnected_producer_silence;

@@ -97,6 +97,8 @@ struct WorkerState : ProcessState {
     std::size_t broker = 0;
     model::DeliveryStyle style = {};
     State state = State::ended;
+    /// It runs the --request command, which gets no faults.
+    bool is_request = false;
 
     bool is_served() const { return state == State::working || state == State::leaving; }
     bool is_listening() const;
@@ -109,6 +111,7 @@ struct WorkerState : ProcessState {
 /// What shows that a process has finished its start-up.
 enum class Start : std::uint8_t { not_yet, unless_it_runs, done };
 Start start_of_consumer(const WorkerState& worker, Moment now);
+Start start_of_service(const WorkerState& worker, Moment now, bool listens);
 Start start_of_producer(const WorkerState& worker, Moment now, bool has_connected);
 
 /// A worker that has not gone to sleep since the last jump or step, which was `waited` ago.

@@ -67,6 +67,8 @@ struct TrialPlan {
     std::uint32_t workers = 0;
     /// Publishes only one message, and no poison.
     bool is_single = false;
+    /// It follows a trial with faults, to see whether an application still works.
+    bool is_probe = false;
     /// Publishes nothing, and watches the workers for this long.
     std::chrono::milliseconds idle_for{0};
     friend bool operator==(const TrialPlan&, const TrialPlan&) = default;

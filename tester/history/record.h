@@ -11,6 +11,7 @@
 
 #include "model/table.h"
 #include "tester/history/plan.h"
+#include "tester/history/rows.h"
 #include "tester/process/worker_log.h"
 
 namespace redeliver::tester {
@@ -40,7 +41,8 @@ struct Event {
         other_fault,
         server_back,  ///< an outage is over
         stopped,      ///< by redeliver, and not as a fault
-        deaf
+        deaf,
+        compared  ///< a table differs from the baseline
     };
     Kind kind = Kind::asked;
     /// Since the start of the trial, including the time that was skipped.
@@ -172,10 +174,15 @@ struct Record {
     /// Empty if the order does not matter.
     EffectOrder order = {};
 
+    /// Only in the test of an application, whose one request is message 1.
+    std::optional<ApplicationResult> application = {};
+
     std::vector<Event> events = {};
     std::vector<OutputLine> output = {};
     /// The name of the broker's node: `Redis`.
     std::string broker = {};
+    /// An application may have none.
+    bool uses_broker = true;
     /// If the broker's data became too large to record, how many items it held.
     std::size_t items_left_out = 0;
     std::vector<std::string> keys = {};

@@ -18,6 +18,11 @@ bool has_digit(std::string_view text) {
     return text.find_first_of("0123456789") != std::string_view::npos;
 }
 
+std::string kind_of_reply(const std::string& shape, const model::Response& reply) {
+    return shape + (reply.changed_data ? "\nchanged " : "\n") +
+           (reply.texts.empty() ? masked(reply.content) : "data");
+}
+
 }  // namespace
 
 std::string masked(std::string_view text) {
@@ -99,6 +104,14 @@ void RequestHistory::add_background(const model::Request& request) {
     if (!request.target.empty()) common_ids_.insert(request.target);
     for (const std::string& text : request.texts)
         for (std::string& id : ids_in(text)) common_ids_.insert(std::move(id));
+}
+
+void RequestHistory::add_idle_reply(const std::string& shape, const model::Response& reply) {
+    if (idle_replies_.size() < max_remembered) idle_replies_.insert(kind_of_reply(shape, reply));
+}
+
+bool RequestHistory::is_idle_reply(const std::string& shape, const model::Response& reply) const {
+    return idle_replies_.contains(kind_of_reply(shape, reply));
 }
 
 bool RequestHistory::is_new(const model::Request& request, const model::Response& reply) {

@@ -40,6 +40,10 @@ public:
     void add_background(const model::Request& request);
     bool is_background(const std::string& shape) const { return background_.contains(shape); }
 
+    /// Remembers what kind of reply a request gets while an application has nothing to do.
+    void add_idle_reply(const std::string& shape, const model::Response& reply);
+    bool is_idle_reply(const std::string& shape, const model::Response& reply) const;
+
     /// Whether this exact request has never had this exact reply. Remembers both.
     bool is_new(const model::Request& request, const model::Response& reply);
 
@@ -56,6 +60,7 @@ public:
 
 private:
     std::set<std::string> background_;
+    std::set<std::string> idle_replies_;
     std::unordered_set<std::size_t> exchanges_;
     std::map<std::string, std::uint32_t> inferred_;
     std::set<std::string> common_ids_;

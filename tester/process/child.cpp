@@ -103,7 +103,7 @@ Child::Child(const Command& command)
     keeper_ = has_socket ? ::fork() : -1;
     if (keeper_ == 0)
         become_keeper(word_list.data(), variable_list.data(), output_.writer.get(),
-                      errors.writer.get(), ends[1], command.fence);
+                      errors.writer.get(), ends[1], command);
     KeeperReport report = {.status = keeper_ < 0 ? errno : EIO};
     ::close(ends[1]);
     while (keeper_ > 0 && ::recv(control_.get(), &report, sizeof report, 0) < 0 && errno == EINTR) {

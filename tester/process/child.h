@@ -17,6 +17,12 @@ namespace redeliver::tester {
 
 class NetworkFence;
 
+/// A program finds `source` at the path `target`. Other processes do not.
+struct Mount {
+    std::string source;
+    std::string target;
+};
+
 /// A program with every process that it starts. None of them outlives this object or redeliver,
 /// however redeliver ends.
 class Child {
@@ -37,6 +43,10 @@ public:
         const NetworkFence* fence = nullptr;
         /// A prefix such as `AWS_`. Inherited variables that start with it are removed.
         std::string without_variables = {};
+        /// In this order. Without root, they need a fence.
+        std::vector<Mount> mounts = {};
+        /// Only root can choose another user.
+        std::optional<uid_t> user = {};
     };
 
     /// The exit code or the signal.

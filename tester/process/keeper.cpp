@@ -4,6 +4,8 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -13,6 +15,7 @@
 
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 
 #include "tester/process/network_fence.h"
@@ -27,6 +30,27 @@ void close_from(int first) {
     if (::syscall(SYS_close_range, first, ~0U, 0) == 0) return;
     constexpr int highest_in_use = 65'536;
     for (int number = first; number < highest_in_use; ++number) ::close(number);
+}
+
+bool mount_all(const std::vector<Mount>& mounts) {
+    if (mounts.empty()) return true;
+    std::array<char, PATH_MAX> folder{};
+    if (::syscall(SYS_getcwd, folder.data(), folder.size()) < 0 || ::unshare(CLONE_NEWNS) != 0 ||
+        ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
+        return false;
+    // A file may have been removed since it was listed.
+    for (const auto& [source, target] : mounts)
+        if (::mount(source.c_str(), target.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0 &&
+            errno != ENOENT)
+            return false;
+    // The working folder may be one that is now covered.
+    return ::chdir(folder.data()) == 0;
+}
+
+/// The C library's functions would signal threads that this process does not have.
+bool become_user(uid_t user) {
+    return ::chdir("/") == 0 && ::syscall(SYS_setgroups, 0, nullptr) == 0 &&
+           ::syscall(SYS_setgid, user) == 0 && ::syscall(SYS_setuid, user) == 0;
 }
 
 [[noreturn]] void start_program(char* const* words, char* const* variables, int failure) {
@@ -73,7 +97,7 @@ bool reap(int program, bool& has_ended) {
 }  // namespace
 
 void become_keeper(char* const* words, char* const* variables, int output, int errors, int control,
-                   const NetworkFence* fence) {
+                   const Child::Command& command) {
     // Signals for redeliver's process group or name must not end the keeper before its work.
     ::sigset_t signals;
     ::sigfillset(&signals);
@@ -82,7 +106,8 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::setsid();
     ::prctl(PR_SET_NAME, "worker-keeper");
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-    if (fence && !fence->enter()) {
+    if ((command.fence && !command.fence->enter()) || !mount_all(command.mounts) ||
+        (command.user && !become_user(*command.user))) {
         const KeeperReport failure = {.status = errno};
         ::send(control, &failure, sizeof failure, MSG_NOSIGNAL);
         ::_exit(1);

@@ -1,8 +1,8 @@
 #pragma once
 
-namespace redeliver::tester {
+#include "tester/process/child.h"
 
-class NetworkFence;
+namespace redeliver::tester {
 
 /// What a keeper sends on its control socket: once when the program has started or could not start,
 /// and once when it has ended.
@@ -15,8 +15,7 @@ struct KeeperReport {
 /// Turns a freshly forked process into the keeper of a program. The keeper starts the program and
 /// adopts its orphans. When the program ends or the control socket closes, it kills every
 /// descendant. The socket also closes if redeliver is killed, so nothing is left behind even then.
-/// The fence may be null.
 [[noreturn]] void become_keeper(char* const* words, char* const* variables, int output, int errors,
-                                int control, const NetworkFence* fence);
+                                int control, const Child::Command& command);
 
 }  // namespace redeliver::tester

@@ -24,6 +24,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/ensure.h"
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
 
@@ -198,7 +199,13 @@ bool NetworkFence::enter() const {
 }
 
 Descriptor NetworkFence::open_socket(int family) const {
-    // A socket stays in the namespace in which it was created.
+    // A socket stays in the namespace in which it was created. Root can visit one without a fork.
+    const Descriptor home(::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
+    if (::setns(home.get(), CLONE_NEWNET) == 0 && ::setns(namespace_.get(), CLONE_NEWNET) == 0) {
+        Descriptor socket(::socket(family, stream_type, 0));
+        sim::ensure(::setns(home.get(), CLONE_NEWNET) == 0, "a thread returns to its own network");
+        return socket;
+    }
     return open_in_child([&] { return enter() ? ::socket(family, stream_type, 0) : -1; });
 }
 
@@ -226,6 +233,25 @@ Descriptor NetworkFence::listen(std::uint16_t& port) const {
         return socket;
     }
     throw NotTestable("cannot listen in the workers' network namespace: " + system_error_text());
+}
+
+Descriptor NetworkFence::listen_at(std::uint16_t port) const {
+    Descriptor socket = open_socket(AF_INET);
+    return listen_on(socket, AF_INET, port) ? std::move(socket) : Descriptor();
+}
+
+Descriptor NetworkFence::connect(std::uint16_t port) const {
+    for (const int family : {AF_INET, AF_INET6}) {
+        Descriptor socket = open_socket(family);
+        // On loopback, the first call has already got its answer when it returns.
+        on_loopback(::connect, socket, family, port);
+        ::pollfd event = {socket.get(), POLLOUT, 0};
+        constexpr int longest_wait_ms = 100;
+        if (::poll(&event, 1, longest_wait_ms) != 1 || event.revents != POLLOUT) continue;
+        turn_on(socket, IPPROTO_TCP, TCP_NODELAY);
+        return socket;
+    }
+    return Descriptor();
 }
 
 void NetworkFence::forward() const {

@@ -25,6 +25,10 @@ public:
     /// Like `listen_on_loopback`, but inside. No other open listener of this process has the port.
     /// Throws NotTestable.
     Descriptor listen(std::uint16_t& port) const;
+    /// The same at this port. The socket is closed if the port is taken.
+    Descriptor listen_at(std::uint16_t port) const;
+    /// Connects to a program inside. The socket is closed if none listens there.
+    Descriptor connect(std::uint16_t port) const;
 
     /// Moves the calling process inside, between fork and exec. Sets errno if it returns false.
     bool enter() const;

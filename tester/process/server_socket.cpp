@@ -92,6 +92,11 @@ void ServerSocket::wait(std::chrono::milliseconds timeout) const {
     ::poll(&event, 1, static_cast<int>(timeout.count()));
 }
 
+bool ServerSocket::has_input() const {
+    ::pollfd event = {socket_.get(), POLLIN, 0};
+    return !has_ended_ && ::poll(&event, 1, 0) > 0;
+}
+
 void ServerSocket::finish() const { ::shutdown(socket_.get(), SHUT_WR); }
 
 void stop_listening(const Descriptor& socket, std::uint16_t port) {

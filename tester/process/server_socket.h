@@ -21,6 +21,9 @@ public:
     static std::optional<ServerSocket> to_loopback(const std::string& address, std::uint16_t port);
     static std::optional<ServerSocket> to_path(const std::string& path);
 
+    /// Takes a socket that is connected.
+    explicit ServerSocket(Descriptor socket) : socket_(std::move(socket)) {}
+
     void send(std::string_view bytes);
     /// Sends what it can, and returns what has arrived, up to 1 MiB.
     std::string receive();
@@ -29,13 +32,14 @@ public:
     /// Tells the server that the client has gone. It closes its end when its work is finished.
     void finish() const;
 
+    /// Whether `receive` has something to return, or an end to find.
+    bool has_input() const;
     bool has_ended() const { return has_ended_; }
     model::Server::Socket watched() const {
         return {has_ended_ ? -1 : socket_.get(), sent_ < output_.size()};
     }
 
 private:
-    explicit ServerSocket(Descriptor socket) : socket_(std::move(socket)) {}
     static std::optional<ServerSocket> connect(int family, const void* address, std::size_t size);
 
     Descriptor socket_;

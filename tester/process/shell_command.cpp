@@ -12,9 +12,15 @@ namespace redeliver::tester {
 
 Printed run_shell(const ShellCommand& command, std::chrono::seconds timeout,
                   const std::function<void()>& attend) {
-    Child shell({.words = {"/bin/sh", "-c", command.text},
-                 .environment = command.environment,
-                 .output = Child::Output::two_pipes});
+    return run_program(
+        {.words = {"/bin/sh", "-c", command.text}, .environment = command.environment},
+        command.name, timeout, attend);
+}
+
+Printed run_program(Child::Command command, const std::string& name, std::chrono::seconds timeout,
+                    const std::function<void()>& attend) {
+    command.output = Child::Output::two_pipes;
+    Child shell(command);
     const auto deadline = std::chrono::steady_clock::now() + timeout;
     Printed printed;
     while (true) {
@@ -22,8 +28,8 @@ Printed run_shell(const ShellCommand& command, std::chrono::seconds timeout,
         printed.text += shell.read_output();
         printed.errors += shell.read_errors();
         if (printed.text.size() + printed.errors.size() > model::max_input_bytes)
-            throw NotTestable(fmt::format("{} printed more than {} MiB, which is the limit",
-                                          command.name, model::max_input_bytes >> 20U));
+            throw NotTestable(fmt::format("{} printed more than {} MiB, which is the limit", name,
+                                          model::max_input_bytes >> 20U));
         if (end) {
             printed.exit_code = end->signal == 0 ? end->code : 128 + end->signal;
             return printed;
@@ -31,7 +37,7 @@ Printed run_shell(const ShellCommand& command, std::chrono::seconds timeout,
         if (std::chrono::steady_clock::now() > deadline)
             throw NotTestable(
                 fmt::format("{} did not finish within {} s: if it needs longer, raise --patience",
-                            command.name, timeout.count()));
+                            name, timeout.count()));
         if (attend) attend();
         std::vector<::pollfd> events;
         for (const int descriptor : shell.descriptors()) events.push_back({descriptor, POLLIN, 0});

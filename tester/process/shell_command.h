@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "tester/process/child.h"
+
 namespace redeliver::tester {
 
 struct ShellCommand {
@@ -26,5 +28,8 @@ struct Printed {
 /// Throws NotTestable if the command takes longer than `timeout` or prints more than 64 MiB.
 Printed run_shell(const ShellCommand& command, std::chrono::seconds timeout,
                   const std::function<void()>& attend);
+/// The same without a shell.
+Printed run_program(Child::Command command, const std::string& name, std::chrono::seconds timeout,
+                    const std::function<void()>& attend);
 
 }  // namespace redeliver::tester

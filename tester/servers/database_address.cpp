@@ -158,6 +158,19 @@ void DatabaseAddress::judge_host() const {
                     "of its socket");
 }
 
+std::string DatabaseAddress::database() const {
+    if (path_.size() > 1) return decoded(path_.substr(1));
+    return user_.empty() ? "postgres" : decoded(user_.substr(0, user_.find_first_of(":@")));
+}
+
+DatabaseAddress DatabaseAddress::copy_in(const std::string& folder) const {
+    DatabaseAddress copy = *this;
+    copy.host_ = folder;
+    if (!user_.empty()) copy.user_ = user_.substr(0, user_.find_first_of(":@")) + "@";
+    copy.url_ = fmt::format("{}://{}{}?host={}&port={}", scheme_, copy.user_, path_, folder, port_);
+    return copy;
+}
+
 std::string DatabaseAddress::url_without_password() const { return without_password(url_); }
 
 std::string DatabaseAddress::url_by_way_of(std::uint16_t port) const {

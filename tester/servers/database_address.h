@@ -20,6 +20,11 @@ public:
     const std::string& host() const { return host_; }
     std::uint16_t port() const { return port_; }
 
+    /// By libpq's rules, that is the user's name if the URL has none.
+    std::string database() const;
+    /// The same database in a server without passwords, whose socket is in this folder.
+    DatabaseAddress copy_in(const std::string& folder) const;
+
     std::string url_without_password() const;
     /// The same database, by way of another port of the loopback interface.
     std::string url_by_way_of(std::uint16_t port) const;

@@ -42,6 +42,8 @@ public:
         return {{"{database}", database_.url_by_way_of(port)}};
     }
 
+    std::vector<std::uint16_t> usual_ports() const override { return {database_.port()}; }
+
     void open(ConnectionId connection, std::uint16_t /*port*/) override {
         auto server = connect_to(database_.host(), database_.port());
         if (!server)

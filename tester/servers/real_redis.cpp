@@ -131,19 +131,23 @@ public:
     }
 
     void checkpoint(const std::set<std::uint32_t>& databases) override {
-        for (const std::uint32_t database : databases)
-            checkpoints_[database] = wire::strings_in(ask(database, {"EVAL", dump_script, "0"}));
+        checkpoints_ = dump(databases);
     }
+    void roll_back() override { restore(std::exchange(checkpoints_, {})); }
 
-    void roll_back() override {
-        for (const auto& [database, keys] : std::exchange(checkpoints_, {})) {
-            Words words = {"EVAL", restore_script, "0"};
-            words.insert(words.end(), keys.begin(), keys.end());
-            if (ask(database, words).starts_with('-')) fail("could not restore its data");
-        }
+    void keep_start_state(const std::set<std::uint32_t>& databases) override {
+        start_state_ = dump(databases);
+    }
+    bool restore_start_state(const std::set<std::uint32_t>& databases) override {
+        for (const std::uint32_t database : databases) start_state_.try_emplace(database);
+        restore(start_state_);
+        return true;
     }
 
 private:
+    /// For each key of a database its name, the milliseconds that it has left or 0, and its dump.
+    using Dumps = std::map<std::uint32_t, std::vector<std::string>>;
+
     struct Link {
         ServerSocket socket;
         std::string input = {};
@@ -151,6 +155,21 @@ private:
         std::string pushed = {};
         bool has_subscribed = false;
     };
+
+    Dumps dump(const std::set<std::uint32_t>& databases) {
+        Dumps dumps;
+        for (const std::uint32_t database : databases)
+            dumps[database] = wire::strings_in(ask(database, {"EVAL", dump_script, "0"}));
+        return dumps;
+    }
+
+    void restore(const Dumps& dumps) {
+        for (const auto& [database, keys] : dumps) {
+            Words words = {"EVAL", restore_script, "0"};
+            words.insert(words.end(), keys.begin(), keys.end());
+            if (ask(database, words).starts_with('-')) fail("could not restore its data");
+        }
+    }
 
     /// Another job may take the port before the server does, or still hold the socket that chose
     /// it.
@@ -254,8 +273,8 @@ private:
     std::optional<Link> own_;
     std::uint32_t selected_ = 0;
     std::map<ConnectionId, Link> links_;
-    /// For each key its name, the milliseconds that it has left or 0, and its dump.
-    std::map<std::uint32_t, std::vector<std::string>> checkpoints_;
+    Dumps checkpoints_;
+    Dumps start_state_;
 };
 
 }  // namespace

@@ -22,6 +22,8 @@
 #include "tester/servers/postgres_proxy.h"
 #include "tester/servers/real_redis.h"
 #include "tester/servers/schema_registry.h"
+#include "tester/stores/store.h"
+#include "tester/topology/application.h"
 
 namespace redeliver::tester {
 namespace {
@@ -62,30 +64,31 @@ bool is_in_environment(const ServerSpec& server) {
 }  // namespace
 
 ServerSpec built_in_broker(std::string_view name, const Options& options) {
-    using Attend = const std::function<void()>&;
     const Setup& setup = options.setup;
     if (name == "kafka") {
         const kafka::Options own = {topics_of(setup), setup.has_groups()};
-        return {"Kafka", [=](Attend) { return kafka::kafka_protocol(own); }, kafka::faults::table};
+        return {"Kafka", [=](const Attend&) { return kafka::kafka_protocol(own); },
+                kafka::faults::table};
     }
     if (name == "rabbitmq") {
         const rabbitmq::Options own = {.queues = setup.queues,
                                        .definitions = options.definitions_text,
                                        .is_chosen = setup.broker == name};
-        return {"RabbitMQ", [=](Attend) { return rabbitmq::rabbitmq_protocol(own); },
+        return {"RabbitMQ", [=](const Attend&) { return rabbitmq::rabbitmq_protocol(own); },
                 rabbitmq::faults::table};
     }
     if (name == "sqs")
-        return {"SQS", [=](Attend) { return sqs::sqs_protocol({.queues = setup.queues}); },
+        return {"SQS", [=](const Attend&) { return sqs::sqs_protocol({.queues = setup.queues}); },
                 sqs::faults::table};
     if (name != "redis")
         throw std::invalid_argument(
             fmt::format("--broker: found '{}', expected redis, kafka, rabbitmq or sqs", name));
-    const auto start = [=](Attend attend) {
+    const auto start = [=](const Attend& attend) {
         return std::make_unique<redis::RedisProtocol>(
             setup.redis ? real_redis_backend(attend) : redis::built_in_backend(),
-            redis::RedisProtocol::Options{.stream = setup.stream,
-                                          .publishes = !setup.publish && setup.is_redis()});
+            redis::RedisProtocol::Options{
+                .stream = setup.stream,
+                .publishes = !setup.publish && !setup.request && setup.is_redis()});
     };
     return {"Redis", start, redis::faults::table};
 }
@@ -116,7 +119,6 @@ void check_servers(Options& options) {
 }
 
 Topology topology_of(const Options& options) {
-    using Attend = const std::function<void()>&;
     const Setup& setup = options.setup;
     const ServerSpec broker = built_in_broker(setup.broker.value_or("redis"), options);
     Topology topology = {.services = {{.command = options.command,
@@ -129,15 +131,27 @@ Topology topology_of(const Options& options) {
                          .hidden_variables = setup.broker == "sqs" ? "AWS_" : ""};
     std::vector<ServerSpec>& servers = topology.servers;
     servers.push_back(
-        {"HTTP", [=](Attend) { return http_stub(setup.answer.value_or(default_stub_answer)); },
+        {"HTTP",
+         [=](const Attend&) { return http_stub(setup.answer.value_or(default_stub_answer)); },
          http_stub_faults()});
+    std::ranges::move(further_servers(setup), std::back_inserter(servers));
+    if (setup.is_application()) {
+        topology.services = services_of(options);
+        for (Service& service : topology.services) service.broker = broker.name;
+        topology.is_entry_guessed = false;
+        servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
+        for (const char* const name : {"redis", "kafka", "rabbitmq"})
+            if (ServerSpec other = built_in_broker(name, options); other.name != broker.name)
+                servers.emplace_back(std::move(other)).is_broker = true;
+        return topology;
+    }
     if (setup.postgres)
-        servers.push_back({"PostgreSQL", [=](Attend) {
+        servers.push_back({"PostgreSQL", [=](const Attend&) {
                                return postgres_proxy(DatabaseAddress(*setup.postgres));
                            }});
     // A Redis worker keeps the registry and the brokers that the user has given it.
     if (setup.is_kafka() || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
-        servers.push_back({"schema registry", [](Attend) { return schema_registry(); }});
+        servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
     if (!setup.is_redis()) {
         servers.push_back(built_in_broker("redis", options));
         return topology;

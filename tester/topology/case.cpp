@@ -29,6 +29,7 @@ PlannedFault read_fault(Reader in) {
     for (const Fault fault : every_fault()) kinds.push_back(fault.name);
     PlannedFault read{};
     read.at.command = in.text("command").value_or("");
+    read.at.service = in.text("service").value_or("");
     in.number("message", read.at.message, {0, any});
     in.number("occurrence", read.at.occurrence, {1, any});
     in.boolean("inferred", read.at.is_inferred);
@@ -57,6 +58,7 @@ Value fault_value(const PlannedFault& planned) {
     Value fault = scenarios::json::object_value();
     put(fault, "kind", text_value(std::string(planned.fault.name)));
     put(fault, "command", text_value(planned.at.command));
+    if (!planned.at.service.empty()) put(fault, "service", text_value(planned.at.service));
     put(fault, "message", number_value(planned.at.message));
     put(fault, "occurrence", number_value(planned.at.occurrence));
     if (planned.at.is_inferred)
@@ -72,13 +74,15 @@ bool came_with_kafka(Fault fault) {
 /// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
 /// that are published twice, empty restarts, DEAF and the options for time. Version 5 adds Kafka.
 /// Version 6 adds producers, values from files, brokers with queues, and the fence. Version 7 adds
-/// the third generation of faults, several inputs, a chosen key and LATE.
+/// the third generation of faults, several inputs, a chosen key and LATE. Version 8 adds
+/// applications, the mail server and relays.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (setup.is_application() || setup.has_smtp || !setup.relays.empty()) return 8;
     if (generation > 2 || !setup.inputs.empty() || setup.key || setup.within) return 7;
     if ((!setup.is_redis() && !setup.is_kafka()) || setup.is_isolated ||
         !setup.allowed_ports.empty() || setup.is_producer ||

@@ -33,6 +33,7 @@ std::vector<Fault> default_faults(const Setup& setup, const Topology& topology) 
         if ((row.site != WorkerFault::Site::none || row.when_idle) &&
             Fault{row.name} != Fault::renamed)
             add(row);
+    std::erase_if(faults, [&](Fault fault) { return !fits_application(fault, setup); });
     return faults;
 }
 
@@ -62,6 +63,7 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
             return std::ranges::count(list, fault) > 0;
         };
         const bool is_refused = fault == Fault::renamed || fault == Fault::published_twice ||
+                                !fits_application(fault, options.setup) ||
                                 (options.setup.publish && fault.name == "slow");
         if (!is_in(faults) && !is_in(defaults) && !is_in(options.without) && !is_refused)
             choice.optional.push_back(fault);

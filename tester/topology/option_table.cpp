@@ -25,10 +25,10 @@ OptionField no_isolation() {
             }};
 }
 
-OptionField database_url() {
-    OptionField url = field(&Setup::postgres, OptionField::Type::text);
-    url.get = [](const Options& options) {
-        const std::optional<std::string>& text = options.setup.postgres;
+OptionField database_url(std::optional<std::string> Setup::*member) {
+    OptionField url = field(member, OptionField::Type::text);
+    url.get = [member](const Options& options) {
+        const std::optional<std::string>& text = options.setup.*member;
         return text ? option_fields::encode(without_password(*text)) : std::nullopt;
     };
     return url;
@@ -78,12 +78,12 @@ const std::vector<OptionInfo>& option_table() {
          "RabbitMQ's definitions file, with exchanges, queues and policies",
          R"("definitions.json")", field(&Setup::definitions, Type::text)},
         {"--isolate", "", "isolate",
-         "give each worker a network of its own, as is the default with SQS", "true",
-         field(&Setup::is_isolated, Type::flag)},
+         "give each worker a network of its own, as is the default for applications and with SQS",
+         "true", field(&Setup::is_isolated, Type::flag)},
         {"--no-isolation",
          "",
          "",
-         "let an SQS worker use this machine's network, from which it could reach AWS",
+         "let an application or an SQS worker use this machine's network, with its real servers",
          "",
          no_isolation(),
          Scope::setup,
@@ -109,7 +109,41 @@ const std::vector<OptionInfo>& option_table() {
          "the workers' PostgreSQL on this machine; its statements become steps, and "
          "workers reach it through DATABASE_URL, PGHOST and PGPORT, or {database}; a "
          "file needs the password in PGPASSWORD",
-         R"("postgres://user@localhost/database")", database_url()},
+         R"("postgres://user@localhost/database")", database_url(&Setup::postgres)},
+        {"--smtp", "", "smtp",
+         "record mail as an effect; workers reach the mail server through SMTP_HOST and SMTP_PORT",
+         "true", field(&Setup::has_smtp, Type::flag)},
+        {"--relay", "PORT", "relays",
+         "inject faults into the requests to the server at this port of 127.0.0.1, which gets real "
+         "writes",
+         R"(["9000"])", field(&Setup::relays, Type::texts)},
+        {"--procfile", "FILE", "procfile",
+         "test an application with the services in this file, and compare its data after each "
+         "trial with the baseline's",
+         R"("Procfile")", field(&Setup::procfile, Type::text)},
+        {"--service", "'NAME: COMMAND'", "services",
+         "a service of the application, as in a Procfile", R"(["api: python3 api.py"])",
+         field(&Setup::services, Type::texts)},
+        {"--replicas", "NAME=N", "replicas", "number of processes of a service (default 1)",
+         R"(["billing=2"])", field(&Setup::replicas, Type::texts)},
+        {"--request", "COMMAND", "request",
+         "a shell command that gives the application its work, and fails if that is refused; {key} "
+         "becomes a word that is new in each trial",
+         R"("curl -sf -d @order.json localhost:5000/orders")", field(&Setup::request, Type::text)},
+        {"--set-up", "COMMAND", "set_up",
+         "a shell command that runs once before the services, to create the data that they need",
+         R"("python3 manage.py migrate")", field(&Setup::set_up, Type::text)},
+        {"--mysql", "URL", "mysql",
+         "the application's MySQL or MariaDB database, of which it gets a private copy; as with "
+         "--postgres, the word empty gives it a new one",
+         R"("mysql://user@localhost/database")", database_url(&Setup::mysql)},
+        {"--mongodb", "URL", "mongodb", "the same for MongoDB", R"("mongodb://localhost/database")",
+         database_url(&Setup::mongodb)},
+        {"--sqlite", "FILE", "sqlite", "the same for SQLite", R"("db.sqlite3")",
+         field(&Setup::sqlite, Type::text)},
+        {"--ignore", "TABLE[.COLUMN]", "ignore",
+         "leave this out when the data is compared; * stands for any text",
+         R"(["outbox.attempts"])", field(&Setup::ignored, Type::texts)},
         {"--effects", "COMMAND", "effects",
          "a shell command that prints one line with the message's key for each effect; "
          "with --postgres it can be a query (default: effects are HTTP calls and data in"

@@ -12,6 +12,7 @@
 #include "tester/messages/message_template.h"
 #include "tester/messages/statements.h"
 #include "tester/servers/database_address.h"
+#include "tester/topology/application.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/fault_choice.h"
 
@@ -110,7 +111,8 @@ void check_setup(const Setup& setup) {
     check("--input", [&] { check_inputs(setup); });
     if (setup.poison) check("--poison", [&] { return MessageTemplate(*setup.poison); });
     if (setup.postgres) {
-        check("--postgres", [&] { return DatabaseAddress(*setup.postgres); });
+        if (setup.postgres != "empty")
+            check("--postgres", [&] { return DatabaseAddress(*setup.postgres); });
         // They may name another server, and the workers and psql would inherit them. An empty value
         // would not do, because lib/pq panics if they are set at all.
         ::unsetenv("PGSERVICE");
@@ -126,6 +128,8 @@ void check_servers_and_faults(Options& options, const ReadFile& read_file) {
     const Setup& setup = options.setup;
     if (setup.definitions && setup.broker.value_or("rabbitmq") == "rabbitmq")
         options.definitions_text = read_file(*setup.definitions);
+    read_procfile(options.setup, read_file);
+    check_application(options);
     check_servers(options);
     if (choose_faults(options, topology_of(options)).faults.empty())
         throw std::invalid_argument(
@@ -136,14 +140,23 @@ void check_servers_and_faults(Options& options, const ReadFile& read_file) {
 }  // namespace
 
 void check_for_file(Options& options, const ReadFile& read_file) {
+    const Setup typed = options.setup;
     check_servers_and_faults(options, read_file);
+    if (typed.is_application()) {
+        // A run finds out what these imply, and on another machine the answer may differ.
+        options.setup.is_isolated = typed.is_isolated;
+        options.setup.redis = typed.redis;
+        options.setup.messages = typed.messages;
+        options.setup.has_smtp = typed.has_smtp;
+    }
     Setup with_files = options.setup;
     read_message_files(with_files);
     check_setup(with_files);
 }
 
 void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed_patience) {
-    if (options.command.empty() || options.command.front().empty())
+    const bool has_services = options.setup.procfile || !options.setup.services.empty();
+    if (options.command.empty() ? !has_services : options.command.front().empty())
         throw std::invalid_argument(
             "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
     if (options.accepted) options.known = {};

@@ -30,6 +30,7 @@ std::size_t input_of(const Setup& setup, std::uint32_t message) {
 }
 
 std::string shown_key(const Setup& setup, std::uint32_t message) {
+    if (setup.request && setup.request->find("{key") == std::string::npos) return "the request";
     if (setup.poison && message == 1) return MessageTemplate(*setup.poison).key(message);
     const std::size_t input = input_of(setup, message);
     return (input == 0 ? MessageTemplate(setup.message, setup.key)

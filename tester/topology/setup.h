@@ -16,6 +16,9 @@ inline constexpr std::uint32_t most_messages = 1000;
 inline constexpr std::uint32_t most_patience = 3600;
 inline constexpr std::uint32_t most_horizon = 30 * 24 * 3600;
 
+/// What logs and timelines call the --request command.
+inline constexpr std::string_view request_name = "request";
+
 /// What a command is tested with.
 struct Setup {
     std::uint32_t workers = 2;
@@ -71,10 +74,39 @@ struct Setup {
     std::optional<std::chrono::seconds> horizon = {};
     /// A message that takes effect later than this after it was published is late.
     std::optional<std::chrono::seconds> within = {};
+    /// Starts the mail server.
+    bool has_smtp = false;
+    /// Ports of this machine whose servers are relayed.
+    std::vector<std::string> relays = {};
 
+    // Each of the next seven makes it the test of an application.
+
+    /// Until its lines have become `services`.
+    std::optional<std::string> procfile = {};
+    /// `api: python3 api.py`
+    std::vector<std::string> services = {};
+    /// Shell commands: one gives the application its work, and one creates the data that it needs.
+    std::optional<std::string> request = {};
+    std::optional<std::string> set_up = {};
+    /// Databases of which the services get a private copy, as they then do of `postgres`.
+    std::optional<std::string> mysql = {};
+    std::optional<std::string> mongodb = {};
+    std::optional<std::string> sqlite = {};
+    /// `billing=2`
+    std::vector<std::string> replicas = {};
+    /// Tables and columns that are not compared.
+    std::vector<std::string> ignored = {};
+
+    bool is_application() const {
+        return procfile || !services.empty() || request || set_up || mysql || mongodb || sqlite ||
+               postgres == "empty";
+    }
+    bool compares_data() const {
+        return is_application() && !effects && !effects_in && !effects_output;
+    }
     bool is_kafka() const { return broker == "kafka"; }
     bool is_redis() const { return !broker || broker == "redis"; }
-    bool has_groups() const { return is_kafka() && !is_producer; }
+    bool has_groups() const { return (is_kafka() || is_application()) && !is_producer; }
     friend bool operator==(const Setup&, const Setup&) = default;
 };
 

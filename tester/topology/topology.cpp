@@ -5,7 +5,7 @@
 namespace redeliver::tester {
 
 bool Topology::is_broker(const ServerSpec& server) const {
-    return std::ranges::count(services, server.name, &Service::broker) > 0;
+    return server.is_broker || std::ranges::count(services, server.name, &Service::broker) > 0;
 }
 
 std::vector<const WorkerFault*> Topology::faults_of(const ServerSpec& server,
@@ -18,6 +18,12 @@ std::vector<const WorkerFault*> Topology::faults_of(const ServerSpec& server,
     for (const WorkerFault& row : server.faults)
         if (row.needs <= most) rows.push_back(&row);
     return rows;
+}
+
+bool fits_application(Fault fault, const Setup& setup) {
+    return !setup.is_application() ||
+           (fault.name != "rolling deployment" && fault != Fault::empty_restart &&
+            (fault != Fault::published_twice || !setup.request));
 }
 
 }  // namespace redeliver::tester

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -21,8 +22,14 @@ struct Service {
     std::vector<std::string> command = {};
     std::uint32_t replicas = 1;
     /// The server where it waits for messages, or for a producer, where it sends them.
+    /// An application's services show theirs.
     std::string broker = {};
+    std::map<std::string, std::string> environment = {};
+    /// It is the --request command. Each trial runs it once, in place of publishing a message.
+    bool is_request = false;
 };
+
+class Store;
 
 struct ServerSpec {
     /// As `Server::name` gives it.
@@ -30,6 +37,10 @@ struct ServerSpec {
     /// Each job starts its own. `attend` is called while a real server starts or answers.
     std::function<std::unique_ptr<model::Server>(const std::function<void()>& attend)> start = {};
     std::span<const WorkerFault> faults = {};
+    /// In place of `start`: makes an empty private store, which may have a server.
+    std::function<std::unique_ptr<Store>(const std::function<void()>& attend)> copy = {};
+    /// It carries messages even if no service names it.
+    bool is_broker = false;
 };
 
 /// What is tested. Every worker can reach every server.
@@ -48,5 +59,8 @@ struct Topology {
     /// The rows of its table that its place here allows.
     std::vector<const WorkerFault*> faults_of(const ServerSpec& server, const Setup& setup) const;
 };
+
+/// False for the kinds of fault that need several messages.
+bool fits_application(Fault fault, const Setup& setup);
 
 }  // namespace redeliver::tester

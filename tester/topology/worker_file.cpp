@@ -19,8 +19,10 @@ using scenarios::json::Value;
 /// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
 /// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`,
 /// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`. Version 6 adds
-/// `inputs`, `key` and `within_s`, and the third generation of faults.
-constexpr std::uint32_t worker_file_version = 6;
+/// `inputs`, `key` and `within_s`, and the third generation of faults. Version 7 adds applications,
+/// `smtp` and `relays`.
+constexpr std::uint32_t worker_file_version = 7;
+constexpr std::uint32_t first_version_with_all_faults = 6;
 constexpr std::uint32_t first_version_with_outages = 3;
 
 /// However long it is, so that it is easy to edit.
@@ -107,11 +109,11 @@ Options read_worker_file(std::string_view text, const std::string& file) {
     Options options;
     std::uint32_t version = 1;
     in.number("worker_file", version, {1, worker_file_version});
-    if (version < worker_file_version) {
+    if (version < first_version_with_all_faults) {
         options.fault_generation = version < first_version_with_outages ? 1 : 2;
         options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
     }
-    in.require({"command"});
+    if (!document.find("services") && !document.find("procfile")) in.require({"command"});
     read_options(in, OptionInfo::Scope::other, options);
     if (const Value* const command = in.take("command");
         command != nullptr && (options.command.empty() || options.command.front().empty()))
@@ -138,8 +140,9 @@ std::string worker_file_text(const Options& options) {
         const std::optional<Value> value = option.field.get(options);
         const std::optional<Value> usual = option.field.get({});
         const bool is_set = value && !(usual && print(*value) == print(*usual));
-        // Every test needs these.
-        const bool is_shown = is_set || option.key == "command" || option.key == "message";
+        // Every test of a worker needs these.
+        const bool is_shown = is_set || (!options.setup.is_application() &&
+                                         (option.key == "command" || option.key == "message"));
         text += fmt::format("\n{}  {}\"{}\": {},\n", comment_of(option), is_shown ? "" : "// ",
                             option.key, is_set ? on_one_line(*value) : std::string(option.example));
     }
@@ -163,7 +166,11 @@ std::string worker_file_schema() {
     put(schema, "$schema", text_value("http://json-schema.org/draft-07/schema#"));
     put(schema, "title", text_value("A worker file of redeliver test"));
     put(schema, "type", text_value("object"));
-    put(schema, "required", scenarios::json::list_value({text_value("command")}));
+    Value choices = scenarios::json::list_value();
+    for (const char* const key : {"command", "services", "procfile"})
+        put(choices.children.emplace_back(scenarios::json::object_value()), "required",
+            scenarios::json::list_value({text_value(key)}));
+    put(schema, "anyOf", choices);
     put(schema, "additionalProperties", {.kind = Value::Kind::boolean, .text = "false"});
     put(schema, "properties", properties);
     return print(schema);

@@ -49,6 +49,15 @@ std::uint16_t Gate::listen(ClientId client, model::Server& server, NetworkFence*
     return port;
 }
 
+void Gate::listen_at(ClientId client, model::Server& server, const NetworkFence& fence,
+                     std::uint16_t port) {
+    Descriptor socket = fence.listen_at(port);
+    if (!socket.is_open()) return;
+    ports_.insert(port);
+    const std::uint16_t known_port = server.leads_to_service() ? port : port_of(client, server);
+    clients_.at(client).listeners.push_back({std::move(socket), &server, port, known_port});
+}
+
 std::uint16_t Gate::port_of(ClientId client, const model::Server& server) const {
     return std::ranges::find(clients_.at(client).listeners, &server, &Listener::server)->port;
 }
@@ -72,7 +81,7 @@ bool Gate::await_disconnect(ClientId client, std::chrono::milliseconds timeout) 
 void Gate::remove_client(ClientId client) {
     for (const ConnectionId id : connections_of(client)) cut(id);
     for (const Listener& listener : clients_.at(client).listeners)
-        listener.server->client_gone(listener.port);
+        listener.server->client_gone(listener.known_port);
     clients_.erase(client);
 }
 
@@ -179,7 +188,7 @@ void Gate::accept(ClientId client, Listener& listener) {
         ::setsockopt(descriptor.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
         listener.has_connected = true;
         const ConnectionId id{++last_connection_};
-        listener.server->open(id, listener.port);
+        listener.server->open(id, listener.known_port);
         sockets_.emplace(id, Socket{{.client = client,
                                      .server = listener.server,
                                      .client_port = ntohs(peer.sin_port),
@@ -199,6 +208,9 @@ void Gate::read(ConnectionId id) try {
         socket.has_left = size <= 0;
         if (socket.has_left) break;
         socket.server->feed(id, {block.data(), static_cast<std::size_t>(size)});
+        if (auto& input = clients_.at(socket.client).input; input && socket.server->inbox())
+            input->push_back({std::string(socket.server->name()), id,
+                              std::string(block.data(), static_cast<std::size_t>(size))});
         received += static_cast<std::size_t>(size);
     }
     // Nagle's algorithm holds a client's next write until this one is acknowledged. If that were

@@ -47,12 +47,22 @@ public:
         std::uint16_t server_port = 0;
     };
 
+    /// Bytes that a client has sent to a broker.
+    struct Input {
+        std::string server;
+        ConnectionId connection{};
+        std::string bytes;
+    };
+
     explicit Gate(SharedTime& time) : time_(time) {}
 
     /// The log has the client's name, and is attached to errors.
     ClientId add_client(std::shared_ptr<const WorkerLog> log);
     /// Returns the port, which is inside the fence if there is one.
     std::uint16_t listen(ClientId client, model::Server& server, NetworkFence* fence = nullptr);
+    /// One more way to the server, after `listen`. It does nothing if the port is taken.
+    void listen_at(ClientId client, model::Server& server, const NetworkFence& fence,
+                   std::uint16_t port);
     std::uint16_t port_of(ClientId client, const model::Server& server) const;
     bool has_listened_on(std::uint16_t port) const { return ports_.contains(port); }
     /// Waits for the connections of a killed process to close. False if one stays open.
@@ -60,6 +70,11 @@ public:
     /// Resets the client's connections and closes its ports.
     void remove_client(ClientId client);
     bool has_connected(ClientId client, const model::Server& server) const;
+
+    void record_input(ClientId client) { clients_.at(client).input.emplace(); }
+    std::vector<Input> take_input(ClientId client) {
+        return std::move(clients_.at(client).input.value());
+    }
 
     /// Closes the client's connections to the server, and refuses new ones until `end_outage`.
     void begin_outage(ClientId client, const model::Server& server);
@@ -109,6 +124,8 @@ private:
         Descriptor descriptor;
         model::Server* server = nullptr;
         std::uint16_t port = 0;
+        /// The port by which the server knows the client.
+        std::uint16_t known_port = port;
         bool has_connected = false;
         bool is_down = false;
     };
@@ -116,6 +133,7 @@ private:
         std::shared_ptr<const WorkerLog> log;
         std::vector<Listener> listeners = {};
         std::size_t received = 0;
+        std::optional<std::vector<Input>> input = {};
     };
 
     void accept(ClientId client, Listener& listener);

@@ -252,7 +252,7 @@ void Injector::begin_outage(model::Server& server, Milliseconds length) {
                             .skipped = trial_.progress.skipped,
                             .steps = trial_.progress.steps};
     for (Worker& worker : trial_.pool.workers()) {
-        if (!worker.child) continue;
+        if (!worker.child || worker.is_request) continue;
         worker.cut_off.emplace(index, connections_to(worker, server));
         trial_.gate.begin_outage(worker.client, server);
         trial_.disturb(worker);

@@ -157,6 +157,7 @@ std::map<std::size_t, std::vector<model::Place>> Ledger::used_places() {
 }
 
 void Ledger::count_effects(const std::function<void()>& meanwhile) {
+    if (trial_.setup.compares_data()) return;
     Record& record = trial_.record;
     const Effects before = record.effects;
     const std::string problem = trial_.effects.count(record, [&] {

@@ -26,7 +26,8 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
                  .is_ordered = trial_.message.is_ordered(),
                  .has_poison = trial_.poison.has_value(),
                  .entry = trial_.entry_style(),
-                 .within = trial_.setup.within},
+                 .within = trial_.setup.within,
+                 .is_application = trial_.setup.is_application()},
         .progress = progress,
         .faults = trial_.faults,
         .memory = trial_.memory,
@@ -35,6 +36,7 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
         .chosen_horizon = trial_.setup.horizon,
         .busy_with = std::move(busy_with),
         .running = running_request(),
+        .has_unseen_servers = !trial_.pool.other_servers().empty(),
         .has_exits = !trial_.record.ended.empty(),
         .has_fault_fired = trial_.record.was_struck,
         .measures_retry_delay = from_.commits.measures_retry_delay(),
@@ -71,7 +73,9 @@ std::optional<Snapshot::Running> Observer::running_request() {
             if (connection.state != Gate::Connection::State::running) continue;
             const Exchange& exchange = from_.requests.of(id);
             // A request to join a group waits for the other members, and so for their timers.
+            // A call of another service waits for that service's steps.
             if (!trial_.servers.style_of(*connection.server).has_groups &&
+                !connection.server->leads_to_service() &&
                 (exchange.step || !trial_.seen.requests.is_background(exchange.shape)))
                 return {{id, std::string(connection.server->name()), connection.request.name,
                          connection.asked_at}};
@@ -86,11 +90,15 @@ model::TimeLimits Observer::time_limits() const {
     };
     model::TimeLimits all = {.horizon = {}};
     for (model::Server* const broker : trial_.servers.brokers()) {
+        if (trial_.setup.is_application() &&
+            !trial_.seen.servers.contains(std::string(broker->name())))
+            continue;
         const model::TimeLimits own = broker->time_limits();
         lower(all.longest_jump, own.longest_jump);
         lower(all.longest_blind_jump, own.longest_blind_jump);
         all.horizon = std::max(all.horizon, own.horizon);
     }
+    if (all.horizon.count() == 0) all.horizon = model::TimeLimits().horizon;
     return all;
 }
 

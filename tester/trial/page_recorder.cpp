@@ -35,7 +35,7 @@ void cut_to_length(std::string& text, std::size_t longest) {
 
 std::shared_ptr<const std::vector<model::Table>> PageRecorder::keep(
     std::vector<model::Table> tables, const std::vector<std::string>& keys) {
-    using Row = std::vector<std::string>;
+    using Cells = std::vector<std::string>;
     // Searching for the keys of hundreds of messages would take longer than the step itself.
     const auto last_key = keys.begin() + std::min<std::ptrdiff_t>(std::ssize(keys), 10);
     const auto has_key = [&](const std::string& text) {
@@ -43,7 +43,7 @@ std::shared_ptr<const std::vector<model::Table>> PageRecorder::keep(
             return text.find(key) != std::string::npos;
         });
     };
-    const auto row_has_key = [&](const Row& row) { return std::ranges::any_of(row, has_key); };
+    const auto row_has_key = [&](const Cells& row) { return std::ranges::any_of(row, has_key); };
     // The hashes of a library's old jobs must not crowd out its queues.
     const auto matters = [&](const model::Table& table) {
         const auto shows = [](const model::Column& each) {
@@ -60,7 +60,7 @@ std::shared_ptr<const std::vector<model::Table>> PageRecorder::keep(
             left_out.rows.push_back(
                 {fmt::format("rows of {}", table.title), std::to_string(count)});
         bytes_ += sizeof(table) + table.title.size();
-        for (Row& row : table.rows)
+        for (Cells& row : table.rows)
             for (std::string& cell : row) {
                 cut_to_length(cell, longest_cell);
                 constexpr std::size_t bytes_of_a_string = 32;

@@ -93,7 +93,14 @@ void PublishCommand::check(const std::optional<Child::End>& end) const {
     model::Server& entry = trial_.servers.entry();
     if (end && (end->code != 0 || end->signal != 0))
         throw NotTestable("the --publish command failed with " + text(*end), log_);
-    if (end && !setup.is_producer && !trial_.gate.has_connected(client_, entry))
+    const bool has_missed_broker =
+        end && !setup.is_producer && !trial_.gate.has_connected(client_, entry);
+    const auto listens = [](const Worker& worker) {
+        return worker.child && !socket_use_of(worker.child->processes()).listening_ports.empty();
+    };
+    if (has_missed_broker && std::ranges::any_of(trial_.pool.workers(), listens))
+        throw PublishesThroughService();
+    if (has_missed_broker)
         throw NotTestable(
             fmt::format(
                 "the --publish command did not connect to {}: it must use the address in {}; to "

@@ -39,6 +39,8 @@ public:
     void serve_command();
 
 private:
+    void start_request();
+
     TrialState& trial_;
     Timeline& timeline_;
     Ledger& ledger_;

@@ -27,7 +27,10 @@ void Requests::observe(ConnectionId id, Worker& worker, const model::Request& re
 
     if (shapes_.size() < max_shapes && shapes_.insert(exchanges_[id].shape).second)
         trial_.progress.note_novelty();
-    if (trial_.is_start_up()) trial_.seen.requests.add_background(request);
+    if (trial_.setup.is_application())
+        observe_service(*connection.server, worker, request);
+    else if (trial_.is_start_up())
+        trial_.seen.requests.add_background(request);
     for (const std::string& text : request.texts) trial_.numbers.avoid(text);
     worker.has_read |= worker.style.has_groups
                            ? request.joins_group
@@ -37,6 +40,25 @@ void Requests::observe(ConnectionId id, Worker& worker, const model::Request& re
     if (!is_read(worker, request)) return;
     worker.has_read_since_jump = true;
     ++worker.reads;
+}
+
+void Requests::observe_service(const model::Server& server, const Worker& worker,
+                               const model::Request& request) {
+    if (trial_.plan.idle_for.count() > 0 && request.role == RequestRole::ordinary)
+        trial_.seen.requests.add_background(request);
+    const bool consumes = request.joins_group || request.meaning == Meaning::reads;
+    if (consumes && trial_.servers.is_broker(server) && &server != &trial_.broker_of(worker))
+        trial_.pool.set_broker(worker.service, server);
+}
+
+/// A fault at a statement that only prepares the next one shows nothing new.
+bool Requests::may_be_work(const Worker& worker, const model::Request& request) const {
+    static const std::set<std::string, std::less<>> preparations = {
+        "BEGIN", "DEALLOCATE", "DISCARD", "LISTEN", "RELEASE",
+        "RESET", "SAVEPOINT",  "SET",     "SHOW",   "USE"};
+    const bool has_key = !request.target.empty();
+    return worker.is_ready && !worker.is_request && request.role == RequestRole::ordinary &&
+           (has_key || !preparations.contains(request.name));
 }
 
 void Requests::check_guess(const model::Server& server, const model::Request& request) const {
@@ -70,18 +92,29 @@ void Requests::note_claim(Worker& worker, const model::Request& request) {
 
 /// Whether it asks for the trial's messages.
 bool Requests::is_read(const Worker& worker, const model::Request& request) const {
+    if (trial_.setup.is_application())
+        return request.role == RequestRole::waiting || request.meaning == Meaning::reads;
     if (worker.style.is_tracked) return request.reads_published;
     return request.role == RequestRole::waiting ||
            (!trial_.calibration.blocks && trial_.calibration.fetches.contains(request.name));
 }
 
-void Requests::attribute(ConnectionId id, const model::Request& request) {
+void Requests::attribute(ConnectionId id, const Worker& worker, const model::Request& request) {
     Exchange& exchange = exchanges_.at(id);
     const RequestHistory& history = trial_.seen.requests;
     exchange.item_ids = request.item_ids;
     if (!request.continues_transaction) transactions_.erase(id);
     if (request.role != RequestRole::ordinary || !ledger_.has_messages()) {
         exchange.messages.clear();
+        return;
+    }
+    if (trial_.setup.is_application()) {
+        const bool is_work =
+            may_be_work(worker, request) &&
+            (transactions_.contains(id) ||
+             (!history.is_background(exchange.shape) && request.name != "ROLLBACK"));
+        exchange.messages = is_work ? Messages{1} : Messages();
+        if (is_work) transactions_[id] = {exchange.messages, false};
         return;
     }
     exchange.messages = ledger_.tracker().named_by(request);
@@ -156,6 +189,11 @@ bool Requests::is_late_step(ConnectionId id, const Worker& worker, const Message
         if (last == fruitless_.end() ||
             (!reply.changed_data && last->second.last_reply == masked(reply.content)))
             return false;
+    } else if (trial_.setup.is_application()) {
+        if (!may_be_work(worker, request) || !history.is_background(exchange.shape) ||
+            history.is_idle_reply(exchange.shape, reply))
+            return false;
+        messages = {1};
     } else if (messages = moved; messages.empty()) {
         // A query or a poll also returns messages that other workers are processing.
         messages = ledger_.tracker().named_by(reply);
@@ -186,6 +224,8 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     const Exchange& exchange = exchanges_.at(id);
     Calibration& known = trial_.calibration;
     RequestHistory& history = trial_.seen.requests;
+    if (worker.is_request) return;
+    if (trial_.plan.idle_for.count() > 0) history.add_idle_reply(exchange.shape, connection.reply);
     const bool is_background = history.is_background(exchange.shape);
     const bool is_named = !exchange.messages.empty();
     const bool is_poll =
@@ -263,7 +303,9 @@ std::uint32_t Requests::max_occurrences(const Exchange& exchange) const {
 }
 
 std::string Requests::name_of(const Exchange& exchange, const model::Request& request) {
-    if (exchange.is_inferred) return inferred_name(request);
+    const bool names_no_place = request.name.find(' ') == std::string::npos;
+    if (exchange.is_inferred || (trial_.setup.is_application() && names_no_place))
+        return inferred_name(request);
     const bool has_path = request.name.find(" /") != std::string::npos;
     return has_path ? without_path_ids(ledger_.tracker().generalised(request.name)) : request.name;
 }

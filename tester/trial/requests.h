@@ -34,7 +34,8 @@ struct Exchange {
 /// A request is a step if it names a message, by its key or by an id. It is a late step if only its
 /// result shows a message: the reply has one, or one has moved in a broker. In a trial with a
 /// single message, any other request that does something is an inferred step, unless it is
-/// background.
+/// background. In an application, every request is a step that an idle service does not send, or
+/// that gets another kind of reply than it does then.
 class Requests {
 public:
     Requests(TrialState& trial, Ledger& ledger) : trial_(trial), ledger_(ledger) {}
@@ -44,7 +45,7 @@ public:
     /// Learns from a request that has just arrived. Throws WrongGuess.
     void observe(ConnectionId id, Worker& worker, const model::Request& request);
     /// Finds the messages that it names.
-    void attribute(ConnectionId id, const model::Request& request);
+    void attribute(ConnectionId id, const Worker& worker, const model::Request& request);
     /// Returns whether a blocking read goes on waiting.
     bool keeps_waiting(ConnectionId id, Worker& worker, const model::Request& request);
     bool is_step(ConnectionId id, const Worker& worker, const model::Request& request);
@@ -73,6 +74,9 @@ private:
     };
 
     void check_guess(const model::Server& server, const model::Request& request) const;
+    void observe_service(const model::Server& server, const Worker& worker,
+                         const model::Request& request);
+    bool may_be_work(const Worker& worker, const model::Request& request) const;
     void note_claim(Worker& worker, const model::Request& request);
     bool is_read(const Worker& worker, const model::Request& request) const;
     /// Its `occurrence` is how many there have been so far.

@@ -7,9 +7,14 @@
 namespace redeliver::tester {
 
 ServerSet::ServerSet(const Topology& topology, const Setup& setup,
-                     const std::function<void()>& attend) {
+                     const std::function<void()>& attend,
+                     const decltype(RelayOptions::connect)& connect_to_service) {
     for (const ServerSpec& spec : topology.servers) {
-        Member& member = members_.emplace_back(Member{spec.start(attend)});
+        if (spec.copy) stores_.push_back(owned_stores_.emplace_back(spec.copy(attend)).get());
+        std::unique_ptr<model::Server> started =
+            spec.copy ? stores_.back()->server() : spec.start(attend);
+        if (!started) continue;
+        Member& member = members_.emplace_back(Member{std::move(started)});
         model::Server& server = *member.server;
         sim::ensure(server.name() == spec.name, "a server has the name of its specification");
         all_.push_back(&server);
@@ -19,8 +24,15 @@ ServerSet::ServerSet(const Topology& topology, const Setup& setup,
         brokers_.push_back(&server);
         member.style = server.inbox()->style();
         // What redeliver publishes itself, any broker can track. A producer reads nothing.
-        const bool is_by_command = setup.publish && spec.name == topology.entry;
+        const bool is_by_command =
+            setup.is_application() || (setup.publish && spec.name == topology.entry);
         member.style.is_tracked = !is_by_command || (member.style.is_tracked && !setup.is_producer);
+    }
+    if (setup.is_application() && setup.is_isolated == true) {
+        members_.push_back({relay({.name = "the network between the services",
+                                   .connect = connect_to_service,
+                                   .is_service = true})});
+        all_.push_back(members_.back().server.get());
     }
     entry_ = index_of(topology.entry);
     sim::ensure(is_broker(entry()), "a service gets its messages from the entry");

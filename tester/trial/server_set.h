@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "model/server.h"
+#include "tester/servers/relay.h"
+#include "tester/stores/store.h"
 #include "tester/topology/topology.h"
 
 namespace redeliver::tester {
@@ -15,14 +17,19 @@ namespace redeliver::tester {
 /// The running servers of a topology. A broker is any server that carries messages to a service.
 class ServerSet {
 public:
-    /// `attend` is called while a real server starts or answers.
-    ServerSet(const Topology& topology, const Setup& setup, const std::function<void()>& attend);
+    /// `attend` is called while a real server starts or answers. Isolated services reach each
+    /// other through a relay, which calls `connect_to_service`.
+    ServerSet(const Topology& topology, const Setup& setup, const std::function<void()>& attend,
+              const decltype(RelayOptions::connect)& connect_to_service);
 
     /// In the order of the topology.
     const std::vector<model::Server*>& all() const { return all_; }
     const std::vector<model::Server*>& brokers() const { return brokers_; }
     /// The broker into which messages are published.
     model::Server& entry() const { return *all_.at(entry_); }
+    /// An application shows its entry when it has started.
+    void choose_entry(const model::Server& broker) { entry_ = index_of(broker); }
+    const std::vector<Store*>& stores() const { return stores_; }
     model::Server& at(std::size_t index) const { return *all_.at(index); }
     std::size_t index_of(std::string_view name) const;
     std::size_t index_of(const model::Server& server) const { return index_of(server.name()); }
@@ -44,6 +51,8 @@ private:
         std::vector<const WorkerFault*> faults = {};
     };
 
+    std::vector<std::unique_ptr<Store>> owned_stores_;
+    std::vector<Store*> stores_;
     std::vector<Member> members_;
     std::vector<model::Server*> all_;
     std::vector<model::Server*> brokers_;

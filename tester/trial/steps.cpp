@@ -104,7 +104,9 @@ std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange
     for (const std::string& each : request.former_names) {
         const std::string former = ledger_.tracker().generalised(each);
         if (step.is_inferred || std::ranges::count(former_names, former) > 0) continue;
-        addresses.push_back({former, step.message, ++former_occurrences_[{former, step.message}]});
+        addresses.push_back({former, step.message,
+                             ++former_occurrences_[{former + step.service, step.message}], false,
+                             step.service});
         if (former != step.command) former_names.push_back(former);
     }
     if (matches_batches_)
@@ -116,6 +118,7 @@ std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange
 
 void Steps::finish(ConnectionId id, Worker& worker, const Locations& before,
                    const Messages& moved) {
+    if (trial_.setup.is_application()) return finish_in_application(id, worker);
     const Gate::Connection& connection = *trial_.gate.find(id);
     const model::Request& request = connection.request;
     const Exchange& exchange = requests_.of(id);
@@ -166,6 +169,26 @@ void Steps::finish(ConnectionId id, Worker& worker, const Locations& before,
     }
     note_progress(id, worker);
     if (!trial_.effects.runs_a_command() && !ledger_.has_much_data()) ledger_.count_effects();
+}
+
+void Steps::finish_in_application(ConnectionId id, Worker& worker) {
+    using Meaning = model::Request::Meaning;
+    // A loop over many rows would cost a trial for each row and each kind of fault.
+    constexpr std::uint32_t most_occurrences = 10;
+    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Meaning meaning = connection.request.meaning;
+    const Step& step = requests_.of(id).step.value();
+    StepTraits& traits = trial_.record.traits.at(step);
+    traits.is_fetch = meaning == Meaning::reads || meaning == Meaning::claims;
+    traits.changes_broker = traits.is_for_broker && connection.reply.changed_data;
+    traits.is_incidental = step.occurrence > most_occurrences;
+    if (traits.is_incidental)
+        trial_.seen.requests.add_skipped(step.name(), RequestHistory::Skipped::repeated);
+    const Event::Kind kind = traits.is_fetch               ? Event::Kind::delivered
+                             : meaning == Meaning::settles ? Event::Kind::acknowledged
+                                                           : Event::Kind::asked;
+    timeline_.add_request(timeline_.log(kind, worker.name, step.message, step.command), id);
+    note_progress(id, worker);
 }
 
 bool Steps::follow_message(std::uint32_t message, ConnectionId id, Worker& worker,

@@ -39,6 +39,7 @@ private:
     /// Everything that a plan may call this step.
     std::vector<Step> addresses_of(const Step& step, const Exchange& exchange,
                                    const model::Request& request);
+    void finish_in_application(ConnectionId id, Worker& worker);
     /// Returns whether the step took the message out of a place, which may be what settles it.
     bool follow_message(std::uint32_t message, ConnectionId id, Worker& worker,
                         const Locations& before, bool is_fetch);

@@ -43,6 +43,14 @@ void Supervisor::check_for_exits() {
 }
 
 void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
+    if (worker.is_request) {
+        const bool has_failed = end.code != 0 || end.signal != 0;
+        trial_.record.application.value().request_failure = has_failed ? text(end) : "";
+        timeline_.log(Event::Kind::stopped, worker.name, 1,
+                      has_failed ? "fails with " + text(end) : "succeeds");
+        trial_.progress.moved = trial_.now();
+        return trial_.pool.stop(worker);
+    }
     // A launcher hides the signal. If the exit had another cause, it happens again.
     if (worker.is_armed) {
         trial_.memory.shortcuts.is_arming_unsafe = true;
@@ -58,12 +66,14 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
         return restart(worker);
     }
     constexpr std::uint32_t max_restarts = 15;
-    // Many workers exit if their start-up fails, and leave the rest to a supervisor.
+    // Many workers exit if their start-up fails, and leave the rest to a supervisor. A service may
+    // also need another one that has not started yet.
     constexpr std::uint32_t max_failed_starts = 3;
-    const bool is_supervised =
-        trial_.setup.is_supervised && !trial_.is_start_up() && restarts_++ < max_restarts;
+    const bool is_supervised = (trial_.setup.is_supervised || trial_.plan.is_probe) &&
+                               !trial_.is_start_up() && restarts_++ < max_restarts;
     const bool may_start_again =
-        trial_.is_start_up() && trial_.record.was_struck && restarts_++ < max_failed_starts;
+        trial_.is_start_up() && (trial_.record.was_struck || trial_.topology.services.size() > 2) &&
+        restarts_++ < max_failed_starts;
     trial_.seen.was_restarted |= is_supervised && !was_leaving;
     if (was_leaving || is_supervised || may_start_again)
         restart(worker);
@@ -114,6 +124,8 @@ bool Supervisor::has_started(Worker& worker) {
     if (!worker.connected && has_connected(&trial_.broker_of(worker)))
         worker.connected = trial_.now();
     Start start = start_of_consumer(worker, trial_.now());
+    if (trial_.setup.is_application())
+        start = start_of_service(worker, trial_.now(), trial_.pool.share_ports(worker));
     if (trial_.setup.is_producer)
         start = std::max(
             start, start_of_producer(worker, trial_.now(),
@@ -132,6 +144,10 @@ bool Supervisor::has_started(Worker& worker) {
 }
 
 std::string Supervisor::why_not_started(const Worker& worker, std::chrono::seconds timeout) const {
+    if (trial_.setup.is_application())
+        return fmt::format(
+            "{} was still busy {} s after its start: if it needs longer, raise --start-timeout",
+            worker.name, timeout.count());
     if (const auto trouble = trouble_with_other_broker()) return *trouble;
     model::Server& broker = trial_.broker_of(worker);
     const model::Inbox& inbox = *broker.inbox();

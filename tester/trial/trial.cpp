@@ -63,6 +63,7 @@ void Trial::begin() {
     progress.began = progress.moved = progress.last_step = state_.memory.without_orphans =
         state_.now();
     state_.memory.shortcuts = state_.shortcuts;
+    if (state_.setup.is_application()) state_.record.application.emplace();
     timekeeper_.rewind();
     state_.gate.next_trial();
     state_.effects.next_trial();
@@ -179,13 +180,13 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
             injector_.inject(*fault, id, worker);
             return true;
         }
-        requests_.attribute(id, request);
+        requests_.attribute(id, worker, request);
     } else if (exchange.step) {
         // It was held by a fault.
         state_.gate.execute(id);
         return true;
-    } else if (exchange.item_ids != request.item_ids) {
-        requests_.attribute(id, request);
+    } else if (exchange.item_ids != request.item_ids || state_.setup.is_application()) {
+        requests_.attribute(id, worker, request);
     }
 
     if (request.role == Role::waiting && requests_.keeps_waiting(id, worker, request)) return false;
@@ -353,7 +354,10 @@ void Trial::carry_out(const End& end, const std::string& reason) {
     if (end.kind == End::Kind::spoilt) return state_.repeat(reason);
     if (end.kind == End::Kind::started) {
         for (const Worker& worker : state_.pool.workers())
-            if (worker.child) worker.child->mark_sleepers_as_background();
+            if (worker.child) {
+                worker.child->mark_sleepers_as_background();
+                if (state_.setup.is_application()) state_.pool.share_ports(worker);
+            }
         state_.is_over = true;
         return;
     }

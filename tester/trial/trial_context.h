@@ -55,6 +55,9 @@ struct WrongGuess : std::exception {
     std::string server;
 };
 
+/// The --publish command has not used the broker, and a worker has a port that it may have called.
+struct PublishesThroughService : std::exception {};
+
 /// Everything that outlives a trial.
 struct TrialContext {
     const Setup& setup;

@@ -45,45 +45,70 @@ WorkerPool::WorkerPool(SharedTime& time, Gate& gate, const Topology& topology,
     for (const Service& service : topology_.services) {
         const std::size_t broker = servers_.index_of(service.broker);
         const model::DeliveryStyle& style = servers_.style_of(servers_.at(broker));
-        for (std::uint32_t i = 0; i < service.replicas + (style.has_groups ? 1 : 0); ++i) {
+        const bool needs_spare =
+            !service.is_request && (style.has_groups || options_.is_application);
+        for (std::uint32_t i = 0; i < service.replicas + (needs_spare ? 1 : 0); ++i) {
             Worker& worker = workers_.emplace_back();
             worker.service = service.name;
             worker.index = workers_.size() - 1;
             worker.broker = broker;
             worker.style = style;
             worker.replica = i;
-            worker.is_spare = i == service.replicas;
+            worker.is_request = service.is_request;
+            worker.is_spare = i == service.replicas || service.is_request;
         }
     }
     restore_names();
 }
 
-void WorkerPool::start(Worker& worker) {
+Child::Command WorkerPool::command_for(std::vector<std::string> words, ClientId client,
+                                       NetworkFence* fence, const model::Server& broker,
+                                       Texts placeholders) {
+    // A process that is killed would take its buffered output with it.
+    Child::Command command = {.words = std::move(words),
+                              .environment = {{"PYTHONUNBUFFERED", "1"}},
+                              .fence = fence,
+                              .without_variables = topology_.hidden_variables};
+    // Its own broker comes first, and so gets the names that several servers offer, such as {port}.
+    std::vector<model::Server*> servers = servers_.all();
+    std::ranges::stable_partition(servers,
+                                  [&](const model::Server* each) { return each == &broker; });
+    for (model::Server* const server : servers) {
+        const std::uint16_t port = gate_.listen(client, *server, fence);
+        command.environment.merge(server->environment(port));
+        placeholders.merge(server->placeholders(port));
+    }
+    // A relay has no other address than its server's, and comes before the built-in servers.
+    for (const bool has_variables : {false, true})
+        for (model::Server* const server : servers)
+            if (fence && server->environment(0).empty() != has_variables &&
+                (options_.is_application || !has_variables))
+                for (const std::uint16_t port : server->usual_ports())
+                    gate_.listen_at(client, *server, *fence, port);
+    for (const Store* const store : fence ? servers_.stores() : std::vector<Store*>())
+        std::ranges::copy(store->mounts(), std::back_inserter(command.mounts));
+    for (std::string& word : command.words)
+        for (const auto& [placeholder, value] : placeholders)
+            word = replaced(std::move(word), placeholder, value);
+    return command;
+}
+
+void WorkerPool::start(Worker& worker, Texts placeholders) {
     static_cast<ProcessState&>(worker) = {};
     static_cast<WorkerProcess&>(worker) = {};
     worker.log = std::make_shared<WorkerLog>(worker.name);
     worker.fence = make_fence();
     worker.client = gate_.add_client(worker.log);
-    // A process that is killed would take its buffered output with it.
-    Child::Command command = {
-        .words = std::ranges::find(topology_.services, worker.service, &Service::name)->command,
-        .environment = {{"PYTHONUNBUFFERED", "1"}},
-        .output = options_.on_line ? Child::Output::terminal : Child::Output::one_pipe};
-    command.fence = worker.fence.get();
-    command.without_variables = topology_.hidden_variables;
-    std::map<std::string, std::string> placeholders = {{"{name}", worker.name}};
-    // Its own broker comes first, and so gets the names that several servers offer, such as {port}.
-    std::vector<model::Server*> servers = servers_.all();
-    std::ranges::stable_partition(
-        servers, [&](const model::Server* each) { return each == &servers_.at(worker.broker); });
-    for (model::Server* const server : servers) {
-        const std::uint16_t port = gate_.listen(worker.client, *server, worker.fence.get());
-        command.environment.merge(server->environment(port));
-        placeholders.merge(server->placeholders(port));
-    }
-    for (std::string& word : command.words)
-        for (const auto& [placeholder, value] : placeholders)
-            word = replaced(std::move(word), placeholder, value);
+    const Service& service = *std::ranges::find(topology_.services, worker.service, &Service::name);
+    placeholders["{name}"] = worker.name;
+    Child::Command command =
+        command_for(service.command, worker.client, worker.fence.get(),
+                    servers_.at(servers_.index_of(service.broker)), std::move(placeholders));
+    command.environment.insert(service.environment.begin(), service.environment.end());
+    if (options_.on_line) command.output = Child::Output::terminal;
+    for (const auto& [port, owner] : service_ports_)
+        if (worker.fence && owner != worker.service)
+            gate_.listen_at(worker.client, *servers_.all().back(), *worker.fence, port);
     const Elapsed lead = time_.stands() ? worker.replica * timing::start_interval : Elapsed();
     worker.clock = make_clock(lead);
     if (worker.clock) command.environment.merge(worker.clock->environment());
@@ -110,7 +135,50 @@ void WorkerPool::stop(Worker& worker) {
     if (!is_gone) throw beyond_reach(worker);
 }
 
+bool WorkerPool::share_ports(const Worker& worker) {
+    const std::set<std::uint16_t> ports = socket_use_of(worker.child->processes()).listening_ports;
+    for (const std::uint16_t port : ports) {
+        if (!service_ports_.emplace(port, worker.service).second) continue;
+        // A service may have tried the port before anything listened there.
+        for (const char* const host : {"127.0.0.1", "[::1]"})
+            other_servers_.erase(Peer{host, port}.text());
+        for (const Worker& other : workers_)
+            if (other.child && other.fence && other.service != worker.service)
+                gate_.listen_at(other.client, *servers_.all().back(), *other.fence, port);
+    }
+    return !ports.empty();
+}
+
+std::optional<ServerSocket> WorkerPool::connect_to_service(std::uint16_t port) const {
+    for (const Worker& worker : workers_)
+        if (worker.child && service_ports_.contains(port) &&
+            worker.service == service_ports_.at(port))
+            if (Descriptor socket = worker.fence->connect(port); socket.is_open())
+                return ServerSocket(std::move(socket));
+    return {};
+}
+
+std::string WorkerPool::port_hint() const {
+    std::string text;
+    for (const auto& [port, service] : service_ports_)
+        text +=
+            fmt::format("; {} listens on port {}", service.empty() ? "the worker" : service, port);
+    return text;
+}
+
+void WorkerPool::set_broker(const std::string& service, const model::Server& broker) {
+    for (Worker& worker : workers_) {
+        if (worker.service != service) continue;
+        worker.broker = servers_.index_of(broker);
+        worker.style = servers_.style_of(broker);
+    }
+}
+
 void WorkerPool::rename(Worker& worker) {
+    if (worker.is_request) {
+        worker.name = worker.service;
+        return;
+    }
     worker.name = fmt::format("{}-{}", worker.service.empty() ? "worker" : worker.service,
                               ++last_names_[worker.service]);
 }
@@ -134,7 +202,7 @@ std::vector<pid_t> WorkerPool::clients_of(const Worker& worker) const {
 
 void WorkerPool::check_clock() {
     for (const Worker& worker : workers_) {
-        if (!worker.clock) continue;
+        if (!worker.clock || worker.is_request) continue;
         const std::vector<pid_t> family = worker.child->processes();
         // Launchers and helpers, such as a compiler, have no timers that matter.
         std::vector<pid_t> clients = clients_of(worker);
@@ -149,7 +217,7 @@ void WorkerPool::check_clock() {
 
 void WorkerPool::check_waits() {
     for (const Worker& worker : workers_) {
-        if (!worker.clock) continue;
+        if (!worker.clock || worker.is_request) continue;
         std::vector<pid_t> clients = clients_of(worker);
         // A worker that backs off has no connection, and a launcher has children.
         if (clients.empty())
@@ -245,7 +313,7 @@ std::vector<int> WorkerPool::descriptors() const {
 }
 
 void WorkerPool::check_reach(Worker& worker, const Gate::Connection& connection) {
-    if (std::exchange(has_checked_reach_, true)) return;
+    if (worker.is_request || std::exchange(has_checked_reach_, true)) return;
     // The second look rules out a worker that handed the socket to a new child during the first.
     for (int look = 0; look < 2; ++look)
         if (has_connection(worker.child->processes(), connection.client_port,

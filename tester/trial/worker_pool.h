@@ -86,6 +86,7 @@ public:
         std::string why_real_time = {};
         /// If set, each process gets a network of its own, with only these ports of the machine.
         std::optional<std::vector<std::uint16_t>> allowed_ports = {};
+        bool is_application = false;
     };
 
     WorkerPool(SharedTime& time, Gate& gate, const Topology& topology, const ServerSet& servers,
@@ -93,7 +94,11 @@ public:
 
     std::vector<Worker>& workers() { return workers_; }
 
-    void start(Worker& worker);
+    using Texts = std::map<std::string, std::string>;
+    void start(Worker& worker, Texts placeholders = {});
+    /// Opens the client's ports, and returns a command whose variables and placeholders name them.
+    Child::Command command_for(std::vector<std::string> words, ClientId client, NetworkFence* fence,
+                               const model::Server& broker, Texts placeholders);
     /// Kills the process and closes its connections. Throws NotTestable if the worker survives.
     void stop(Worker& worker);
     void rename(Worker& worker);
@@ -114,6 +119,16 @@ public:
     std::unique_ptr<NetworkFence> make_fence() const;
     /// A clock at the workers' time, for another program. Null in real time.
     std::unique_ptr<WorkerClock> make_clock(Elapsed lead = {}) const;
+
+    /// Returns whether the worker listens on a TCP port. From then on, all other services reach it
+    /// at that port.
+    bool share_ports(const Worker& worker);
+    /// Connects to the first replica that accepts.
+    std::optional<ServerSocket> connect_to_service(std::uint16_t port) const;
+    /// `; api listens on port 5000`, for the end of an error.
+    std::string port_hint() const;
+    /// Makes this the broker of all workers of the service.
+    void set_broker(const std::string& service, const model::Server& broker);
 
     /// Looks for servers that the workers use besides redeliver's. Only the preloaded library sees
     /// every connection. Without it, a connection must be open at a call with `looks_at_sockets`.
@@ -142,6 +157,8 @@ private:
     /// For each service.
     std::map<std::string, std::uint32_t> last_names_;
     std::set<std::string> other_servers_;
+    /// The service that listens at each port.
+    std::map<std::uint16_t, std::string> service_ports_;
     bool has_checked_reach_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -145,6 +146,11 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
         changed.erase(at + 2, 3);
         // Some members work only together with another one.
         const std::string_view member = std::string_view(text).substr(at + mark.size());
+        // These name the user's own programs and servers, as in tests/workers/test_applications.py.
+        const std::set<std::string_view> others = {"relays",   "procfile", "services",
+                                                   "replicas", "set_up",   "mysql",
+                                                   "mongodb",  "sqlite",   "ignore"};
+        if (others.contains(member.substr(0, member.find('"')))) continue;
         if (member.starts_with("producer")) changed.insert(at, R"("publish": "true {keys}",)");
         if (member.starts_with("inputs")) changed.insert(at, R"("stream": "orders",)");
         if (member.starts_with("allow_ports")) changed.insert(at, R"("isolate": true,)");

@@ -9,7 +9,6 @@ add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.p
 
 # A server and a topology that `redeliver test` does not know.
 add_subdirectory(toy_server)
-add_subdirectory(services)
 
 foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns)
     string(TOLOWER ${system} name)

@@ -4,6 +4,7 @@ add_layer_tests(tester
         child_test.cpp
         checks_test.cpp
         conclude_test.cpp
+        data_comparison_test.cpp
         database_address_test.cpp
         decide_test.cpp
         decoding_test.cpp
@@ -11,6 +12,7 @@ add_layer_tests(tester
         fault_choice_test.cpp
         http_stub_test.cpp
         message_tracker_test.cpp
+        namers_test.cpp
         network_fence_test.cpp
         page_recorder_test.cpp
         postgres_reader_test.cpp

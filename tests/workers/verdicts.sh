@@ -2,13 +2,14 @@
 # Runs tests of this folder with the packages of requirements.txt and a private PostgreSQL. The names select
 # tests, as tests/judges/unittests.py describes.
 #
-#   tests/workers/verdicts.sh REDELIVER [--arq] [--newer-servers] NAME... [--without NAME...]
+#   tests/workers/verdicts.sh REDELIVER [--arq] [--newer-servers] [--mongodb] NAME... [--without NAME...]
 #
-# --arq also installs arq. --newer-servers installs Redis 8 and Valkey from conda-forge, and needs micromamba.
+# --arq also installs arq. --newer-servers installs Redis 8 and Valkey from conda-forge, and --mongodb MongoDB. Both
+# need micromamba.
 
 # shellcheck disable=SC1091,SC2154  # The sourced files set installed and postgres.
 set -euo pipefail
-[[ $# -ge 2 ]] || { echo "usage: $0 REDELIVER [--arq] [--newer-servers] NAME... [--without NAME...]" >&2; exit 64; }
+[[ $# -ge 2 ]] || { echo "usage: $0 REDELIVER [--arq] [--newer-servers] [--mongodb] NAME... [--without NAME...]" >&2; exit 64; }
 
 REDELIVER=$(realpath "$1")
 shift
@@ -17,9 +18,10 @@ source "$here/../conformance/servers.sh"
 source "$here/start_postgres.sh"
 source "$here/install_once.sh"
 
-readonly arq=arq==0.28.0 redis8='redis-server>=8.4' valkey='valkey-server>=9.1'
+readonly arq=arq==0.28.0 redis8='redis-server>=8.4' valkey='valkey-server>=9.1' mongodb='mongodb>=8'
 install_requirements() { python3 -m venv . && bin/pip install --requirement "$here/requirements.txt"; }
 install_arq() { python3 -m venv . && bin/pip install "$arq"; }
+install_mongodb() { micromamba create --quiet --yes --prefix "$PWD/server" --channel conda-forge "$mongodb"; }
 install_servers() {
     micromamba create --quiet --yes --prefix "$PWD/redis8" --channel conda-forge "$redis8" &&
         micromamba create --quiet --yes --prefix "$PWD/valkey" --channel conda-forge "$valkey"
@@ -35,6 +37,12 @@ while true; do
         need micromamba
         install_once servers "$redis8 $valkey" install_servers
         export NEWER_SERVERS=$installed
+        ;;
+    --mongodb)
+        need micromamba
+        install_once mongodb "$mongodb" install_mongodb
+        ln --symbolic --force "$installed/server/bin/mongod" "$scratch/mongod"
+        PATH=$PATH:$scratch
         ;;
     *) break ;;
     esac

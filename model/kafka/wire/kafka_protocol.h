@@ -69,6 +69,7 @@ public:
     }
     // Between trials nothing is removed: see TrialRecords.
     void reset() override;
+    std::vector<std::uint16_t> usual_ports() const override { return {9092}; }
 
 private:
     struct Client {

@@ -115,6 +115,11 @@ void RabbitmqProtocol::clear(const std::vector<Place>& places) {
     finish_change();
 }
 
+bool RabbitmqProtocol::restore_start_state() {
+    clear(std::vector(places()));
+    return true;
+}
+
 void RabbitmqProtocol::reset() {
     next_trial();
     server_.reset();

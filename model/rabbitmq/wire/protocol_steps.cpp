@@ -146,7 +146,7 @@ std::optional<Request> RabbitmqProtocol::describe_push(Client& client) const {
                 return request;
             }
             request.role = Role::waiting;
-            if (request.reads_published) wait = std::move(request);
+            if (request.reads_published || !wait) wait = std::move(request);
         }
     }
     return wait;

@@ -41,6 +41,8 @@ public:
     const std::vector<Place>& places() override;
     void clear(const std::vector<Place>& places) override;
     void reset() override;
+    bool restore_start_state() override;
+    std::vector<std::uint16_t> usual_ports() const override { return {5672}; }
 
     void set_time(sim::WallTime now) override;
     void rewind(sim::WallTime now) override { server_.clock_ahead = server_.node().now() - now; }

@@ -41,6 +41,9 @@ public:
 
     virtual void checkpoint(const std::set<std::uint32_t>& databases) = 0;
     virtual void roll_back() = 0;
+    /// The same for a state that lasts over many trials. Only a real server can restore that.
+    virtual void keep_start_state(const std::set<std::uint32_t>& /*databases*/) {}
+    virtual bool restore_start_state(const std::set<std::uint32_t>& /*databases*/) { return false; }
 };
 
 }  // namespace redeliver::model::redis::wire

@@ -313,6 +313,11 @@ void RedisProtocol::roll_back() {
     data_changed();
 }
 
+bool RedisProtocol::restore_start_state() {
+    data_changed();
+    return backend_->restore_start_state(databases_);
+}
+
 void RedisProtocol::clear(const std::vector<Place>& places) {
     for (const Place& place : places) {
         const auto& streams = data(place.database).streams;

@@ -66,6 +66,9 @@ public:
     void rewind(sim::WallTime now) override;
     void checkpoint() override { backend_->checkpoint(databases_); }
     void roll_back() override;
+    void keep_start_state() override { backend_->keep_start_state(databases_); }
+    bool restore_start_state() override;
+    std::vector<std::uint16_t> usual_ports() const override { return {6379}; }
     bool can_undo() const override { return backend_->is_real(); }
     void clear(const std::vector<Place>& places) override;
     void reset() override;

@@ -1,0 +1,190 @@
+#include "tester/campaign/application_data.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/messages/request_history.h"
+
+namespace redeliver::tester {
+namespace {
+
+using model::Place;
+
+const StoredTable& table_in(const Contents& contents, const std::string& name) {
+    static const StoredTable nothing;
+    return contents.contains(name) ? contents.at(name) : nothing;
+}
+
+template <class Tables>
+std::set<std::string> names_in(const Tables& some, const Tables& others) {
+    std::set<std::string> names;
+    for (const Tables* const tables : {&some, &others})
+        for (const auto& [name, table] : *tables) names.insert(name);
+    return names;
+}
+
+/// Which key of a pattern holds the data is a cell, so that its number is compared if it is stable.
+std::vector<Row> rows_of(const Place& place) {
+    std::vector<Row> rows;
+    if (place.kind == Place::Kind::map) rows.push_back({{"key", place.name}});
+    for (const model::Item& item : place.items) {
+        if (place.kind == Place::Kind::map)
+            add_cell(rows.front(), masked(item.text), item.value);
+        else if (place.kind == Place::Kind::calls)
+            add_cell(rows.emplace_back(), "", item.value);
+        else
+            add_cell(rows.emplace_back(Row{{"key", place.name}}), "value", item.text);
+    }
+    return rows;
+}
+
+}  // namespace
+
+void ApplicationData::copy_originals() {
+    for (Store* const store : servers_.stores()) store->load(store->dump_original());
+}
+
+std::shared_ptr<const ApplicationData::Seed> ApplicationData::make_seed(
+    std::vector<Gate::Input> requests) {
+    Seed seed = {.requests = std::move(requests)};
+    for (Store* const store : servers_.stores()) seed.dumps.push_back(store->dump());
+    return seed_ = std::make_shared<const Seed>(std::move(seed));
+}
+
+void ApplicationData::use_seed(std::shared_ptr<const Seed> seed) {
+    seed_ = std::move(seed);
+    for (std::size_t i = 0; i < seed_->dumps.size(); ++i)
+        servers_.stores()[i]->load(seed_->dumps[i]);
+}
+
+bool ApplicationData::restore_store(std::size_t index, const Contents& wanted) {
+    Store& store = *servers_.stores()[index];
+    const Contents found = current_.empty() ? store.read() : std::move(current_[index]);
+    Contents tables;
+    for (const std::string& name : names_in(wanted, found))
+        if (table_in(wanted, name).rows != table_in(found, name).rows)
+            tables[name] = table_in(wanted, name);
+    return tables.empty() || store.restore(tables);
+}
+
+void ApplicationData::reset() {
+    current_.clear();
+    for (std::size_t i = 0; i < first_.size(); ++i)
+        if (!restore_store(i, first_[i])) servers_.stores()[i]->load(seed_->dumps[i]);
+    replay(seed_->requests);
+}
+
+void ApplicationData::replay(const std::vector<Gate::Input>& requests) const {
+    // The gate numbers its connections from 1.
+    constexpr std::uint64_t first_id = std::uint64_t{1} << 62U;
+    std::map<ConnectionId, model::Server*> connections;
+    for (const Gate::Input& input : requests) {
+        model::Server& server = servers_.at(servers_.index_of(input.server));
+        const ConnectionId id{first_id + static_cast<std::uint64_t>(input.connection)};
+        if (connections.emplace(id, &server).second) server.open(id, 0);
+        server.feed(id, input.bytes);
+        for (const model::Request* request = nullptr;
+             (request = server.request(id)) && request->role != model::Request::Role::waiting;) {
+            server.execute(id);
+            if (!server.reply(id)) break;
+        }
+    }
+    for (const auto& [id, server] : connections) server->close(id);
+}
+
+void ApplicationData::begin() {
+    begun_.clear();
+    for (Store* const store : servers_.stores()) begun_.push_back(store->read());
+    if (first_.empty()) first_ = begun_;
+    for (model::Server* const server : servers_.all()) {
+        server->next_trial();
+        server->keep_start_state();
+    }
+    begun_in_servers_ = tables_of_servers();
+}
+
+bool ApplicationData::restore(const std::set<std::string>& used_servers) {
+    bool is_restored = true;
+    for (std::size_t i = 0; i < begun_.size() && is_restored; ++i)
+        is_restored = restore_store(i, begun_[i]);
+    current_.clear();
+    for (model::Server* const server : servers_.all())
+        if (is_restored && used_servers.contains(std::string(server->name())))
+            is_restored = server->restore_start_state();
+    return is_restored;
+}
+
+ApplicationData::Tables ApplicationData::tables_of_servers() const {
+    Tables tables;
+    for (model::Server* const server : servers_.all()) {
+        const std::vector<std::string> inputs =
+            server->inbox() ? server->inbox()->inputs() : std::vector<std::string>();
+        for (const Place& place : server->places()) {
+            // What expires is a cache or a lock, and what services consume is on its way.
+            if (place.expires_in || place.is_internal || place.items.empty() ||
+                std::ranges::count(inputs, place.name) > 0)
+                continue;
+            const std::string name = place.kind == Place::Kind::calls
+                                         ? without_path_ids(place.name)
+                                         : fmt::format("{} {}", server->name(), masked(place.name));
+            // No producer can avoid sending a message again.
+            if (place.kind == Place::Kind::queue || place.kind == Place::Kind::topic)
+                tables[name] = {{{"messages", "at least one"}}};
+            else
+                std::ranges::move(rows_of(place), std::back_inserter(tables[name]));
+        }
+    }
+    for (auto& [name, rows] : tables) std::ranges::sort(rows);
+    return tables;
+}
+
+Changes ApplicationData::changes() {
+    Changes all;
+    current_.clear();
+    for (std::size_t i = 0; i < begun_.size(); ++i) {
+        Store& store = *servers_.stores()[i];
+        const Contents& now = current_.emplace_back(store.read());
+        const auto rows_only_in = [&](const StoredTable& table, const StoredTable& other) {
+            std::vector<std::string> stored;
+            std::ranges::set_difference(table.rows, other.rows, std::back_inserter(stored));
+            std::vector<Row> rows;
+            rows.reserve(stored.size());
+            for (const std::string& row : stored) rows.push_back(store.row_of(table, row));
+            return rows;
+        };
+        for (const std::string& name : names_in(begun_[i], now)) {
+            const StoredTable& before = table_in(begun_[i], name);
+            const StoredTable& after = table_in(now, name);
+            if (before.rows == after.rows) continue;
+            // Two stores may have a table of the same name.
+            std::ranges::move(rows_only_in(after, before), std::back_inserter(all[name].added));
+            std::ranges::move(rows_only_in(before, after), std::back_inserter(all[name].removed));
+        }
+    }
+    Tables now = tables_of_servers();
+    for (const std::string& name : names_in(begun_in_servers_, now)) {
+        const std::vector<Row>& before = begun_in_servers_[name];
+        if (before == now[name]) continue;
+        std::ranges::set_difference(now[name], before, std::back_inserter(all[name].added));
+        std::ranges::set_difference(before, now[name], std::back_inserter(all[name].removed));
+    }
+    return all;
+}
+
+std::vector<ApplicationData::Leftover> ApplicationData::leftovers() const {
+    using State = model::Item::State;
+    const auto is_unfinished = [](const model::Item& item) {
+        return item.state == State::unread || item.state == State::delivered;
+    };
+    std::vector<Leftover> all;
+    for (model::Server* const broker : servers_.brokers())
+        for (const Place& place : broker->places())
+            if (std::ranges::any_of(place.items, is_unfinished))
+                all.push_back({place.name, servers_.style_of(*broker).has_groups});
+    return all;
+}
+
+}  // namespace redeliver::tester

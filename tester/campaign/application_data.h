@@ -1,0 +1,69 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/stores/store.h"
+#include "tester/trial/gate.h"
+#include "tester/trial/server_set.h"
+
+namespace redeliver::tester {
+
+/// The data of an application in one job: in its private stores, and in redeliver's own servers.
+/// Every member may throw NotTestable.
+class ApplicationData {
+public:
+    /// The data that every job starts from.
+    struct Seed {
+        /// One for each store.
+        std::vector<std::string> dumps = {};
+        /// What the set-up command has sent to the brokers.
+        std::vector<Gate::Input> requests = {};
+    };
+
+    explicit ApplicationData(const ServerSet& servers) : servers_(servers) {}
+
+    void copy_originals();
+    /// Takes the stores as they are now for the seed.
+    std::shared_ptr<const Seed> make_seed(std::vector<Gate::Input> requests);
+    void use_seed(std::shared_ptr<const Seed> seed);
+
+    /// Call it while no service runs, after the servers were reset. The stores get the data that
+    /// they had after the first start, because a service may have created its tables then.
+    void reset();
+    /// Call it when the services have started.
+    void begin();
+    /// Goes back to the data of `begin` while the services run. False if they must start again.
+    bool restore(const std::set<std::string>& used_servers);
+    /// Since `begin`.
+    Changes changes();
+
+    /// A place from which services consume, and that holds a message which they have not finished.
+    struct Leftover {
+        std::string place;
+        /// Consumers of a log need not commit what they have done.
+        bool is_in_log = false;
+    };
+    std::vector<Leftover> leftovers() const;
+
+private:
+    using Tables = std::map<std::string, std::vector<Row>>;
+
+    bool restore_store(std::size_t index, const Contents& wanted);
+    void replay(const std::vector<Gate::Input>& requests) const;
+    Tables tables_of_servers() const;
+
+    const ServerSet& servers_;
+    std::shared_ptr<const Seed> seed_;
+    /// For each store: after the first start, and after the last one.
+    std::vector<Contents> first_;
+    std::vector<Contents> begun_;
+    /// What `changes` has read last, unless the stores may have changed since.
+    std::vector<Contents> current_;
+    Tables begun_in_servers_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,71 @@
+// An application. No message can be followed through its services, and work may wait in any of its
+// stores. So every trial lets the whole horizon pass after the last change, and the data decides.
+
+#include <algorithm>
+
+#include "tester/decide/decider.h"
+
+namespace redeliver::tester {
+
+bool Decider::chooses_for_application() {
+    const Snapshot::Plan& plan = trial_.plan;
+    if (plan.is_start_up && trial_.has_exits) return act(End{End::Kind::started});
+    if (waits(timing::together, {}) || awaits_servers()) return true;
+    if (!known_.has_baseline && trial_.progress.jumps == 0 && !trial_.has_checked_clock)
+        return look({Look::Fact::clock});
+    if (!are_all_asleep()) return act(Wait());
+    if (awaits_outage() || awaits_held_request()) return true;
+
+    if (plan.is_start_up) {
+        const Milliseconds length = std::max(plan.idle_for, timing::application_start);
+        return skips_quiet_time(length, "the services to settle") || act(End{End::Kind::started});
+    }
+    if (trial_.has_postponed)
+        return skips_quiet_time(timing::application_recovery, "the services to reconnect") ||
+               act(Proceed::publish_postponed);
+    if (trial_.faults.pause) {
+        // Without a replica, a long pause would only use up the retries of the other services.
+        const WorkerView& paused = trial_.workers.at(trial_.faults.pause->worker);
+        const bool has_replica = std::ranges::any_of(trial_.workers, [&](const WorkerView& other) {
+            return other.is_served() && other.service == paused.service;
+        });
+        return skips_quiet_time(has_replica ? horizon() : timing::assumed_threshold,
+                                "the pause to end") ||
+               act(Proceed::resume);
+    }
+    if (skips_quiet_time(horizon(), "the services to finish")) return true;
+    return trial_.has_late_duplicate ? act(Proceed::publish_duplicate)
+                                     : act(End{End::Kind::settled});
+}
+
+/// Returns false once this much time has passed without a change of data.
+bool Decider::skips_quiet_time(Milliseconds length, const std::string& what) {
+    if (!trial_.has_clock) {
+        memory_.waited = trial_.plan.is_start_up && trial_.plan.idle_for.count() == 0
+                             ? timing::start_silence
+                             : trial_.plan.patience;
+        return waits(memory_.waited, what);
+    }
+    // Nothing shows when a server that redeliver does not see will answer.
+    if (!is_skipping() &&
+        waits(trial_.has_unseen_servers ? timing::least_work : timing::late_work, what))
+        return true;
+    if (!memory_.stretch || memory_.stretch->situation != what)
+        memory_.stretch = {
+            .awaited = Awaited::effect, .situation = what, .began = trial_.progress.skipped};
+    const Milliseconds elapsed = trial_.progress.skipped - memory_.stretch->began;
+    if (elapsed >= length) {
+        memory_.waited = elapsed;
+        return false;
+    }
+    // Some job libraries recover their work at every thousandth poll, and not after a certain time.
+    constexpr int thorough_jumps = 3600;
+    constexpr int growth = 5;
+    const bool is_thorough =
+        trial_.plan.confirms && length >= model::TimeLimits().horizon && elapsed > length / 2;
+    const Milliseconds least =
+        std::max(is_thorough ? length / 2 / thorough_jumps : elapsed / growth, timing::least_jump);
+    return jump(least, std::min(length - elapsed, std::max(least, elapsed + timing::margin)), what);
+}
+
+}  // namespace redeliver::tester

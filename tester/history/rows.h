@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+/// The data of an application. Mail, HTTP calls and the keys of a cache are tables too.
+namespace redeliver::tester {
+
+/// The cells by the names of their columns.
+using Row = std::map<std::string, std::string>;
+
+/// A value that is a JSON object becomes one cell for each member: `payload.order.id`.
+void add_cell(Row& row, const std::string& column, std::string value);
+
+/// An update removes one row and adds another.
+struct TableChange {
+    std::vector<Row> added = {};
+    std::vector<Row> removed = {};
+};
+/// By the name of the table. Tables without a change are left out.
+using Changes = std::map<std::string, TableChange>;
+
+/// How a table differs from the baseline at the end of a trial.
+struct TableDifference {
+    enum class Kind : std::uint8_t {
+        /// Some of the baseline's changes were not made.
+        lost,
+        /// A row of the baseline was added again.
+        repeated,
+        different
+    };
+
+    std::string table = {};
+    Kind kind = Kind::different;
+    /// How many rows the table has gained in the trial, and in the baseline.
+    std::int64_t rows = 0;
+    std::int64_t baseline_rows = 0;
+    std::vector<Row> missing = {};
+    std::vector<Row> extra = {};
+    /// The baseline's row, and the trial's that is most like it.
+    std::vector<std::pair<Row, Row>> changed = {};
+};
+
+/// `payments has 2 new rows where the baseline has 1`
+std::string difference_text(const TableDifference& difference);
+
+/// What a trial shows about an application.
+struct ApplicationResult {
+    /// `exit code 22`. Empty if the request has succeeded, or if there is none.
+    std::string request_failure = {};
+    /// Without what is ignored. Empty if the user names the effects.
+    Changes changes = {};
+    std::vector<TableDifference> differences = {};
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,151 @@
+#include "tester/servers/bson.h"
+
+#include <algorithm>
+#include <bit>
+#include <chrono>
+#include <ctime>
+
+#include <fmt/format.h>
+
+#include "tester/servers/namers.h"
+
+namespace redeliver::tester::bson {
+namespace {
+
+constexpr std::uint32_t operation_message = 2013;
+
+std::size_t length_at(std::string_view bytes) { return little_endian(bytes.substr(0, 4)); }
+
+std::string four_bytes(std::size_t number) {
+    std::string bytes;
+    for (unsigned i = 0; i < 4; ++i) bytes += static_cast<char>(number >> 8U * i);
+    return bytes;
+}
+
+/// More than the bytes have for a type that is unknown or obsolete.
+std::size_t value_size(Type type, std::string_view bytes) {
+    constexpr Type code{0x0D};
+    constexpr Type timestamp{0x11};
+    constexpr Type decimal{0x13};
+    constexpr Type greatest{0x7F};
+    constexpr Type least{0xFF};
+    switch (type) {
+    case Type::null: return 0;
+    case Type::boolean: return 1;
+    case Type::int32: return 4;
+    case Type::number:
+    case Type::date:
+    case Type::int64: return 8;
+    case Type::object_id: return 12;
+    case Type::text: return 4 + length_at(bytes);
+    case Type::binary: return 5 + length_at(bytes);
+    case Type::document:
+    case Type::list: return length_at(bytes);
+    case Type::pattern: return std::min(bytes.find('\0', bytes.find('\0') + 1), bytes.size()) + 1;
+    }
+    if (type == greatest || type == least) return 0;
+    if (type == code) return 4 + length_at(bytes);
+    return type == timestamp ? 8 : type == decimal ? 16 : bytes.size() + 1;
+}
+
+std::string date_text(std::int64_t milliseconds) {
+    const auto time = std::chrono::milliseconds{milliseconds};
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
+    const std::time_t whole = seconds.count();
+    std::tm parts{};
+    if (::gmtime_r(&whole, &parts) == nullptr) return std::to_string(milliseconds);
+    return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:03}", parts.tm_year + 1900,
+                       parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
+                       (time - seconds).count());
+}
+
+}  // namespace
+
+std::vector<Field> fields_of(std::string_view document) {
+    std::vector<Field> fields;
+    document.remove_prefix(std::min<std::size_t>(4, document.size()));
+    while (document.size() > 1 && document.front() != '\0') {
+        const std::size_t name_end = document.find('\0', 1);
+        if (name_end == std::string_view::npos) break;
+        const auto type = static_cast<Type>(document.front());
+        const std::string_view rest = document.substr(name_end + 1);
+        const std::size_t size = value_size(type, rest);
+        if (size > rest.size()) break;
+        fields.push_back({type, document.substr(1, name_end - 1), rest.substr(0, size)});
+        document = rest.substr(size);
+    }
+    return fields;
+}
+
+Field field_of(std::string_view document, std::string_view name) {
+    const std::vector<Field> fields = fields_of(document);
+    const auto found = std::ranges::find(fields, name, &Field::name);
+    return found == fields.end() ? Field() : *found;
+}
+
+std::string text_of(const Field& field) {
+    const std::uint64_t bits = little_endian(field.value.substr(0, 8));
+    switch (field.type) {
+    case Type::null: return "NULL";
+    case Type::boolean: return bits == 0 ? "false" : "true";
+    case Type::int32: return std::to_string(static_cast<std::int32_t>(bits));
+    case Type::int64: return std::to_string(static_cast<std::int64_t>(bits));
+    case Type::number: return fmt::format("{}", std::bit_cast<double>(bits));
+    case Type::date: return date_text(static_cast<std::int64_t>(bits));
+    case Type::text: return std::string(field.value.substr(4, field.value.size() - 5));
+    default: break;
+    }
+    std::string digits;
+    for (const char c : field.value) digits += fmt::format("{:02x}", static_cast<unsigned char>(c));
+    return digits;
+}
+
+std::string encoded(const Field& field) {
+    return static_cast<char>(field.type) + std::string(field.name) + '\0' +
+           std::string(field.value);
+}
+
+std::string text_field(std::string_view name, std::string_view text) {
+    return encoded({Type::text, name, four_bytes(text.size() + 1) + std::string(text) + '\0'});
+}
+
+std::string number_field(std::string_view name, std::uint32_t number) {
+    return encoded({Type::int32, name, four_bytes(number)});
+}
+
+std::string list_field(std::string_view name, const std::vector<std::string>& documents) {
+    std::string fields;
+    for (std::size_t i = 0; i < documents.size(); ++i)
+        fields += encoded({Type::document, std::to_string(i), documents[i]});
+    return encoded({Type::list, name, document(fields)});
+}
+
+std::string document(std::string_view fields) {
+    return four_bytes(fields.size() + 5) + std::string(fields) + '\0';
+}
+
+std::size_t message_size(std::string_view bytes) {
+    if (bytes.size() < message_head_size) return 0;
+    const std::size_t size = std::max(length_at(bytes), message_head_size);
+    return bytes.size() < size ? 0 : size;
+}
+
+std::string message(std::string_view command) {
+    return four_bytes(message_head_size + 5 + command.size()) + four_bytes(1) + four_bytes(0) +
+           four_bytes(operation_message) + four_bytes(0) + '\0' + std::string(command);
+}
+
+std::string_view body_of(std::string_view message) {
+    if (message.size() < message_head_size + 4 ||
+        length_at(message.substr(12)) != operation_message)
+        return {};
+    // Sequences of documents may come first.
+    for (std::string_view rest = message.substr(message_head_size + 4); rest.size() > 4;) {
+        const std::string_view section = rest.substr(1, length_at(rest.substr(1)));
+        if (rest.front() == '\0') return section;
+        rest.remove_prefix(1 + section.size());
+    }
+    return {};
+}
+
+}  // namespace redeliver::tester::bson

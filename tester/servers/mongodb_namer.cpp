@@ -1,0 +1,83 @@
+#include <algorithm>
+#include <array>
+
+#include "tester/servers/bson.h"
+#include "tester/servers/namers.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// Drivers ignore a field that they do not know.
+void hide_field(std::string& bytes, bson::Type type, std::string_view name) {
+    const std::string field = bson::encoded({type, name});
+    if (const auto at = bytes.find(field); at != std::string::npos) bytes[at + 1] = '_';
+}
+
+class MongodbNamer final : public Namer {
+public:
+    std::optional<Request> next(std::string_view bytes) override {
+        Request request = {.size = bson::message_size(bytes)};
+        if (request.size == 0) return {};
+        const std::string_view body = bson::body_of(bytes.substr(0, request.size));
+        const std::vector<bson::Field> fields = bson::fields_of(body);
+        command_ = fields.empty() ? "hello" : fields.front().name;
+        constexpr unsigned more_to_come = 2;
+        request.has_reply =
+            fields.empty() ||
+            (static_cast<unsigned char>(bytes[bson::message_head_size]) & more_to_come) == 0;
+        constexpr std::array no_steps = {"hello",     "ismaster",     "isMaster",
+                                         "ping",      "buildInfo",    "endSessions",
+                                         "saslStart", "saslContinue", "killCursors"};
+        if (std::ranges::count(no_steps, command_) > 0) return request;
+        request.name = command_;
+        if (fields.front().type == bson::Type::text) request.name += " " + text_of(fields.front());
+        request.line = request.name;
+        request.continues_transaction =
+            bson::field_of(body, "autocommit").type != bson::Type::null &&
+            bson::field_of(body, "startTransaction").type == bson::Type::null;
+        return request;
+    }
+
+    std::optional<Reply> hear(std::string& bytes) override {
+        // With the first, a driver would leave the server to answer its next check in real time.
+        // With the second, it could compress its requests.
+        if (command_ == "hello" || command_ == "ismaster" || command_ == "isMaster") {
+            hide_field(bytes, bson::Type::document, "topologyVersion");
+            hide_field(bytes, bson::Type::list, "compression");
+        }
+        input_ += bytes;
+        std::optional<Reply> reply;
+        while (const std::size_t size = bson::message_size(input_)) {
+            reply = reply_of(bson::body_of(std::string_view(input_).substr(0, size)));
+            input_.erase(0, size);
+        }
+        return reply;
+    }
+
+private:
+    Reply reply_of(std::string_view body) const {
+        if (text_of(bson::field_of(body, "ok")) == "0") return {"error"};
+        if (const bson::Field cursor = bson::field_of(body, "cursor"); !cursor.value.empty()) {
+            const auto has_documents = [](const bson::Field& field) {
+                return field.type == bson::Type::list && !bson::fields_of(field.value).empty();
+            };
+            return {std::ranges::any_of(bson::fields_of(cursor.value), has_documents)
+                        ? "documents"
+                        : "no documents"};
+        }
+        const bson::Field outcome = bson::field_of(body, "lastErrorObject");
+        const std::string count =
+            text_of(bson::field_of(outcome.value.empty() ? body : outcome.value, "n"));
+        const bool has_written = command_ != "count" && count != "0" && count != "NULL";
+        return {"OK", has_written || command_ == "commitTransaction"};
+    }
+
+    std::string input_;
+    std::string command_;
+};
+
+}  // namespace
+
+std::unique_ptr<Namer> mongodb_namer() { return std::make_unique<MongodbNamer>(); }
+
+}  // namespace redeliver::tester

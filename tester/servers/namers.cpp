@@ -1,0 +1,200 @@
+// The namers of HTTP, Redis and unknown protocols, and the choice among all namers.
+
+#include "tester/servers/namers.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <utility>
+
+#include "model/http/request_reader.h"
+#include "model/redis/wire/frames.h"
+#include "tester/messages/decoding.h"
+#include "tester/messages/request_history.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::string_view http2_preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+
+class HttpNamer final : public Namer {
+public:
+    std::optional<Request> next(std::string_view bytes) override {
+        if (is_upgraded_) return Request{.size = bytes.size(), .has_reply = false};
+        reader_.feed(bytes.substr(fed_));
+        fed_ = bytes.size();
+        const std::optional<model::http::Request> http = reader_.next();
+        // The client sends its body only after `100 Continue`, so the server must get the head.
+        if (!http && reader_.take_expectation())
+            return Request{.size = std::exchange(fed_, 0), .has_reply = false};
+        if (!http) return {};
+        if (!http->error.empty()) {
+            is_upgraded_ = true;
+            return next(bytes);
+        }
+        const std::size_t size = fed_ - reader_.buffered();
+        fed_ -= size;
+        writes_ = http->method != "GET" && http->method != "HEAD" && http->method != "OPTIONS";
+        is_upgraded_ = http->fields.contains("upgrade") && http->fields.at("upgrade") != "h2c";
+        // A query may hold a signature or a token.
+        const std::string name =
+            http->method + " " + percent_decoded(http->target.substr(0, http->target.find('?')));
+        return Request{.size = size, .name = without_path_ids(name), .line = name};
+    }
+
+    /// The status line shows that the server has done its work. The rest follows unheld.
+    std::optional<Reply> hear(std::string& bytes) override {
+        constexpr std::string_view version = "HTTP/1.";
+        for (auto at = bytes.find(version); at != std::string::npos;
+             at = bytes.find(version, at + 1)) {
+            const std::string status = bytes.substr(std::min(at + 9, bytes.size()), 3);
+            if (status != "100") return Reply{status, writes_ && status.starts_with('2')};
+        }
+        return {};
+    }
+
+private:
+    model::http::RequestReader reader_{{.server = "a relayed server", .address_variable = "http"}};
+    std::size_t fed_ = 0;
+    bool writes_ = false;
+    /// What follows is no HTTP, and passes without steps.
+    bool is_upgraded_ = false;
+};
+
+/// The path of a call is compressed with state, so all calls have the same name.
+class Http2Namer final : public Namer {
+public:
+    std::optional<Request> next(std::string_view bytes) override {
+        if (!has_preface_) {
+            has_preface_ = bytes.size() >= http2_preface.size();
+            if (!has_preface_) return {};
+            return Request{.size = http2_preface.size(), .has_reply = false};
+        }
+        const std::size_t size = frame_size(bytes);
+        if (size == 0) return {};
+        if (!ends_stream(bytes)) return Request{.size = size, .has_reply = false};
+        return Request{.size = size, .name = "HTTP/2 call", .line = "HTTP/2 call"};
+    }
+
+    std::optional<Reply> hear(std::string& bytes) override {
+        input_ += bytes;
+        bool has_ended = false;
+        while (const std::size_t size = frame_size(input_)) {
+            has_ended |= ends_stream(input_) || input_[3] == reset_stream;
+            input_.erase(0, size);
+        }
+        return has_ended ? std::optional(Reply{"answered"}) : std::nullopt;
+    }
+
+    /// A call may stream its replies for ever.
+    bool knows_replies() const override { return false; }
+
+private:
+    static constexpr std::size_t head_size = 9;
+    static constexpr char last_data_type = 1;
+    static constexpr char reset_stream = 3;
+
+    static std::size_t frame_size(std::string_view bytes) {
+        if (bytes.size() < head_size) return 0;
+        const std::size_t size =
+            head_size + little_endian(std::string(bytes.rend() - 3, bytes.rend()));
+        return bytes.size() < size ? 0 : size;
+    }
+    /// DATA or HEADERS with END_STREAM.
+    static bool ends_stream(std::string_view frame) {
+        return frame[3] >= 0 && frame[3] <= last_data_type &&
+               (static_cast<unsigned char>(frame[4]) & 1U) != 0;
+    }
+
+    std::string input_;
+    bool has_preface_ = false;
+};
+
+class RedisNamer final : public Namer {
+public:
+    std::optional<Request> next(std::string_view bytes) override {
+        namespace wire = model::redis::wire;
+        const std::size_t size = wire::frame_size(bytes);
+        if (size == 0) return {};
+        const std::vector<std::string> words = wire::strings_in(bytes.substr(0, size));
+        const std::string command = words.empty() ? "" : wire::upper_case(words.front());
+        constexpr std::array no_steps = {"",     "AUTH",   "CLIENT", "HELLO", "INFO",
+                                         "PING", "SELECT", "QUIT",   "MULTI"};
+        const bool is_queued = std::exchange(
+            is_in_multi_,
+            command == "MULTI" || (is_in_multi_ && command != "EXEC" && command != "DISCARD"));
+        if (std::ranges::count(no_steps, command) > 0 || (is_queued && is_in_multi_))
+            return Request{.size = size};
+        constexpr std::size_t longest_key = 40;
+        const bool has_key = words.size() > 1 && !command.starts_with("EVAL");
+        const std::string key = has_key ? " " + masked(words[1]).substr(0, longest_key) : "";
+        return Request{.size = size, .name = command + key, .line = model::line_of_words(words)};
+    }
+
+    std::optional<Reply> hear(std::string& bytes) override {
+        input_ += bytes;
+        std::optional<Reply> reply;
+        while (const std::size_t size = model::redis::wire::frame_size(input_)) {
+            reply = {input_.substr(0, input_.find('\r'))};
+            input_.erase(0, size);
+        }
+        return reply;
+    }
+
+    /// A read may block.
+    bool knows_replies() const override { return false; }
+
+private:
+    std::string input_;
+    bool is_in_multi_ = false;
+};
+
+class TurnNamer final : public Namer {
+public:
+    /// Protocols of lines start each request with a short word in capitals, or in lower case.
+    std::optional<Request> next(std::string_view bytes) override {
+        constexpr std::size_t longest_word = 8;
+        const std::string_view word = bytes.substr(0, bytes.find_first_of(" \r\n"));
+        const auto has_only = [&](char first, char last) {
+            return std::ranges::all_of(word, [&](char c) { return c >= first && c <= last; });
+        };
+        const bool is_word = word.size() > 1 && word.size() <= longest_word &&
+                             word.size() < bytes.size() &&
+                             (has_only('A', 'Z') || has_only('a', 'z'));
+        const std::string name =
+            is_word ? model::redis::wire::upper_case(std::string(word)) : "request";
+        return Request{.size = bytes.size(), .name = name, .line = name};
+    }
+
+    std::optional<Reply> hear(std::string& bytes) override {
+        return bytes.empty() ? std::nullopt : std::optional(Reply{"answered"});
+    }
+
+    bool knows_replies() const override { return false; }
+};
+
+}  // namespace
+
+std::size_t little_endian(std::string_view bytes) {
+    std::size_t number = 0;
+    for (std::size_t i = bytes.size(); i-- > 0;)
+        number = number << 8U | static_cast<unsigned char>(bytes[i]);
+    return number;
+}
+
+std::unique_ptr<Namer> namer_for(std::string_view bytes) {
+    if (bytes.starts_with(http2_preface.substr(0, 6))) return std::make_unique<Http2Namer>();
+    const std::string_view line = bytes.substr(0, bytes.find('\r'));
+    if (line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0"))
+        return std::make_unique<HttpNamer>();
+    if (line.starts_with('*') && bytes.substr(line.size()).starts_with("\r\n$"))
+        return std::make_unique<RedisNamer>();
+    constexpr std::size_t mongodb_head = 16;
+    constexpr std::array<std::size_t, 2> mongodb_operations = {2004, 2013};
+    if (bytes.size() >= mongodb_head &&
+        std::ranges::count(mongodb_operations, little_endian(bytes.substr(12, 4))) > 0)
+        return mongodb_namer();
+    return std::make_unique<TurnNamer>();
+}
+
+}  // namespace redeliver::tester

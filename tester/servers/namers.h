@@ -1,0 +1,54 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace redeliver::tester {
+
+/// Cuts the bytes of one relayed connection into requests and replies, and names the requests.
+class Namer {
+public:
+    struct Request {
+        std::size_t size = 0;
+        /// `INSERT orders`. Empty for a login, a ping, or anything else that is no step.
+        std::string name = {};
+        /// The request for people, without credentials.
+        std::string line = {};
+        bool has_reply = true;
+        bool continues_transaction = false;
+    };
+    struct Reply {
+        /// Equal for two replies of the same kind: `no rows`, `200`.
+        std::string summary = {};
+        bool changed_data = false;
+    };
+
+    virtual ~Namer() = default;
+
+    /// The request at the start of the bytes, or nothing while it is incomplete. The bytes start
+    /// with the same request until it is returned. Throws model::ProtocolViolation.
+    virtual std::optional<Request> next(std::string_view bytes) = 0;
+    /// Sees all that the server sends, in order, and may change it without changing its size.
+    /// Returns the reply to the last request when it is complete.
+    virtual std::optional<Reply> hear(std::string& bytes) = 0;
+    /// False if only a pause shows that a request gets no reply.
+    virtual bool knows_replies() const { return true; }
+};
+
+/// Also for MariaDB. It must hear the server's greeting.
+std::unique_ptr<Namer> mysql_namer();
+std::unique_ptr<Namer> mongodb_namer();
+
+/// Whether a server's first bytes are MySQL's greeting.
+bool is_mysql_greeting(std::string_view bytes);
+/// Chooses by a client's first bytes: HTTP/1, HTTP/2, Redis or MongoDB. In any other protocol,
+/// whatever the client sends in one turn is a request.
+std::unique_ptr<Namer> namer_for(std::string_view bytes);
+
+/// The unsigned number in the bytes, whose lowest byte comes first.
+std::size_t little_endian(std::string_view bytes);
+
+}  // namespace redeliver::tester

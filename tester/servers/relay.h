@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/process/server_socket.h"
+
+namespace redeliver::tester {
+
+struct RelayOptions {
+    using Texts = std::function<std::map<std::string, std::string>(std::uint16_t port)>;
+
+    /// `MySQL`, `port 9000`
+    std::string name;
+    /// Gets the port that a client has connected to. Without a socket, the client is cut off.
+    std::function<std::optional<ServerSocket>(std::uint16_t port)> connect;
+    /// The server is a service of the test, so its work follows the workers' clock.
+    bool is_service = false;
+    /// The server speaks first.
+    bool greets = false;
+    /// As the members of `model::Server` with these names return them.
+    std::vector<std::uint16_t> usual_ports = {};
+    Texts environment = {};
+    Texts placeholders = {};
+};
+
+/// Stands in front of any TCP server, and makes a step of each request. namers.h has the protocols
+/// that it recognises.
+std::unique_ptr<model::Server> relay(RelayOptions options);
+
+/// A relay for the server at this port of 127.0.0.1. Throws NotTestable if nothing listens there.
+std::unique_ptr<model::Server> relay_to_port(std::uint16_t port);
+
+}  // namespace redeliver::tester

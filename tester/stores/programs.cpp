@@ -1,0 +1,94 @@
+#include "tester/stores/programs.h"
+
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+#include <thread>
+
+#include <fmt/format.h>
+
+#include "tester/process/not_testable.h"
+#include "tester/process/shell_command.h"
+#include "tester/stores/store.h"
+
+namespace redeliver::tester {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto timeout = 120s;
+
+/// Programs often print warnings first.
+std::string telling_line(const std::string& errors) {
+    std::istringstream lines(errors);
+    std::string last;
+    for (std::string line; std::getline(lines, line);) {
+        for (const char* const word : {"ERROR", "FATAL", "error", "Error"})
+            if (line.find(word) != std::string::npos) return line;
+        if (!line.empty()) last = line;
+    }
+    return last;
+}
+
+}  // namespace
+
+std::string StorePrograms::find(const std::vector<std::string>& names,
+                                std::vector<std::string> folders) const {
+    const char* const path = std::getenv("PATH");
+    std::istringstream list(fmt::format("{}:/usr/sbin", path == nullptr ? "" : path));
+    for (std::string folder; std::getline(list, folder, ':');) folders.push_back(folder);
+    for (const std::string& name : names)
+        for (const std::string& folder : folders)
+            if (std::string file = fmt::format("{}/{}", folder, name);
+                !folder.empty() && ::access(file.c_str(), X_OK) == 0)
+                return file;
+    fail(fmt::format("a private copy needs the program {}: install {}", names.front(), packages_));
+}
+
+std::string StorePrograms::run(Child::Command command, std::string_view task) const {
+    const std::string name = std::filesystem::path(command.words.front()).filename();
+    Printed printed = run_program(std::move(command), name, timeout, attend_);
+    if (printed.exit_code != 0)
+        fail(fmt::format("cannot {}: {}", task,
+                         telling_line(printed.errors + printed.text.substr(0, 4096))));
+    return std::move(printed.text);
+}
+
+std::unique_ptr<Child> StorePrograms::start(const Child::Command& command,
+                                            const std::function<bool()>& is_ready) const {
+    auto server = std::make_unique<Child>(command);
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    std::string output;
+    while (!is_ready()) {
+        const bool has_ended = server->end().has_value();
+        output += server->read_output();
+        if (has_ended || std::chrono::steady_clock::now() > deadline)
+            fail("the private server did not start: " + telling_line(output));
+        attend_();
+        std::this_thread::sleep_for(5ms);
+    }
+    return server;
+}
+
+void StorePrograms::check_size(std::size_t bytes) const {
+    if (bytes > most_store_bytes)
+        fail(fmt::format(
+            "found {} MiB of data, expected at most {} MiB: name a smaller database, or fill an "
+            "empty one with --set-up",
+            (bytes >> 20U) + 1, most_store_bytes >> 20U));
+}
+
+void StorePrograms::fail(const std::string& why) const {
+    throw NotTestable(fmt::format("{}: {}", option_, why));
+}
+
+std::vector<Mount> hiding_sockets(const std::vector<std::string>& paths) {
+    std::vector<Mount> mounts;
+    for (const std::string& path : paths)
+        if (std::error_code error; std::filesystem::is_socket(path, error))
+            mounts.push_back({"/dev/null", path});
+    return mounts;
+}
+
+}  // namespace redeliver::tester

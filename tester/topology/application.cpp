@@ -1,0 +1,238 @@
+#include "tester/topology/application.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <sstream>
+#include <stdexcept>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/as_saved.h"
+#include "scenarios/json/nearest.h"
+#include "scenarios/json/printable.h"
+#include "scenarios/json/units.h"
+#include "tester/servers/database_address.h"
+#include "tester/servers/relay.h"
+#include "tester/servers/smtp_stub.h"
+#include "tester/stores/store.h"
+#include "tester/stores/store_address.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::size_t most_services = 20;
+constexpr std::uint64_t highest_port = 65'535;
+
+std::string trimmed(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
+    return std::string(text.substr(0, text.find_last_not_of(" \t\r") + 1));
+}
+
+/// `api: python3 api.py`
+Service service_of(std::string_view line) {
+    constexpr std::size_t longest_name = 40;
+    const std::size_t colon = std::min(line.find(':'), line.size());
+    const std::string name = trimmed(line.substr(0, colon));
+    const std::string command = trimmed(line.substr(std::min(colon + 1, line.size())));
+    const auto is_plain = [](char c) {
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
+    };
+    if (name.empty() || name.size() > longest_name || !std::ranges::all_of(name, is_plain) ||
+        command.empty())
+        throw std::invalid_argument(fmt::format(
+            "found '{}', expected a name of letters, digits, _ and -, a colon and a command, such "
+            "as 'api: python3 api.py'",
+            scenarios::printable(line, 60)));
+    return {.name = name, .command = {"/bin/sh", "-c", command}};
+}
+
+void set_replicas(const std::string& entry, std::vector<Service>& services) {
+    const std::size_t equals = entry.find('=');
+    if (equals == std::string::npos)
+        throw std::invalid_argument(
+            fmt::format("--replicas: found '{}', expected NAME=N, such as billing=2", entry));
+    const std::string name = entry.substr(0, equals);
+    const auto service = std::ranges::find(services, name, &Service::name);
+    std::vector<std::string_view> names;
+    names.reserve(services.size());
+    for (const Service& each : services) names.push_back(each.name);
+    if (service == services.end())
+        throw std::invalid_argument(
+            fmt::format("--replicas: found '{}'{}", name, scenarios::json::advice(name, names)));
+    service->replicas = static_cast<std::uint32_t>(
+        scenarios::json::option_number("--replicas", entry.substr(equals + 1), 0, most_workers));
+}
+
+bool is_in_path(std::string_view program) {
+    const char* const path = std::getenv("PATH");
+    std::istringstream folders(path == nullptr ? "" : path);
+    for (std::string folder; std::getline(folders, folder, ':');)
+        if (::access(fmt::format("{}/{}", folder, program).c_str(), X_OK) == 0) return true;
+    return false;
+}
+
+/// The ports of the databases that are copied.
+std::vector<std::uint16_t> original_ports(const Setup& setup) {
+    std::vector<std::uint16_t> ports;
+    const auto add = [&](const char* option, const std::optional<std::string>& url,
+                         const auto& port_of) {
+        try {
+            if (url && url != empty_store) ports.push_back(port_of(*url));
+        } catch (const std::invalid_argument& error) {
+            throw std::invalid_argument(fmt::format("{}: {}", option, error.what()));
+        }
+    };
+    add("--postgres", setup.postgres, [](const auto& url) { return DatabaseAddress(url).port(); });
+    add("--mysql", setup.mysql, [](const auto& url) { return StoreAddress::of_mysql(url).port; });
+    add("--mongodb", setup.mongodb,
+        [](const auto& url) { return StoreAddress::of_mongodb(url).port; });
+    return ports;
+}
+
+void refuse_combinations(const Options& options) {
+    const Setup& setup = options.setup;
+    const auto refuse = [](bool is_given, std::string_view option, std::string_view why) {
+        if (is_given)
+            throw std::invalid_argument(fmt::format(
+                "{}: this option does not work in the test of an application: {}", option, why));
+    };
+    refuse(setup.publish.has_value(), "--publish", "give it its work with --request");
+    refuse(setup.poison || !setup.inputs.empty(), setup.poison ? "--poison" : "--input",
+           "each trial has a single request or message");
+    refuse(setup.messages != 1 && setup.messages != Setup().messages, "--messages",
+           "each trial has a single request or message");
+    refuse(setup.within.has_value(), "--within", "its data is read only at the end of a trial");
+    refuse(options.has_starts, "--at-start",
+           "redeliver cannot tell where a service's start-up ends");
+    refuse(setup.effects && (setup.mysql || setup.mongodb || setup.sqlite), "--effects",
+           "it would read the original database, and not the private copy");
+    refuse(setup.sqlite && setup.is_isolated == false, "--no-isolation",
+           "the services would write to the original SQLite file");
+    for (const auto* const faults : {&options.only, &options.with})
+        for (const Fault fault : *faults)
+            refuse(!fits_application(fault, setup), fault.name, "it needs several messages");
+}
+
+}  // namespace
+
+void read_procfile(Setup& setup, const ReadFile& read_file) {
+    if (!setup.procfile) return;
+    const std::string file = *std::exchange(setup.procfile, std::nullopt);
+    std::string text = read_file(file);
+    if (scenarios::json::is_utf16(text))
+        throw scenarios::BadInput({file, 1, 0},
+                                  scenarios::json::unreadable_as_a_whole(text).value());
+    if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+    std::vector<std::string> services;
+    std::istringstream lines(text);
+    std::uint32_t number = 0;
+    for (std::string line; std::getline(lines, line);) try {
+            ++number;
+            line = trimmed(line);
+            if (line.empty() || line.starts_with('#')) continue;
+            const Service service = service_of(line);
+            if (service.name != "release")
+                services.push_back(line);
+            else
+                setup.set_up =
+                    setup.set_up ? fmt::format("({}) && {}", service.command.back(), *setup.set_up)
+                                 : service.command.back();
+        } catch (const std::invalid_argument& error) {
+            throw scenarios::BadInput({file, number, 0}, error.what());
+        }
+    if (services.empty())
+        throw scenarios::BadInput(
+            {file, 1, 0}, "found no service, expected a line such as 'api: python3 api.py'");
+    setup.services.insert(setup.services.begin(), services.begin(), services.end());
+}
+
+void check_application(Options& options) {
+    Setup& setup = options.setup;
+    if (!setup.is_isolated && (setup.is_application() || !setup.relays.empty()))
+        setup.is_isolated = true;
+    if (!setup.relays.empty() && setup.is_isolated == false)
+        throw std::invalid_argument(
+            "--relay: this option cannot be combined with --no-isolation, because the relay takes "
+            "the server's own port in the workers' network");
+    if (!setup.is_application()) {
+        if (!setup.ignored.empty() || !setup.replicas.empty())
+            throw std::invalid_argument(
+                fmt::format("{}: this option needs --service or --procfile",
+                            setup.ignored.empty() ? "--replicas" : "--ignore"));
+        return;
+    }
+    refuse_combinations(options);
+    const std::vector<std::uint16_t> originals = original_ports(setup);
+    for (const auto& [option, ports] :
+         {std::pair("--relay", &setup.relays), std::pair("--allow-port", &setup.allowed_ports)})
+        for (const std::string& port : *ports)
+            if (std::ranges::count(
+                    originals, scenarios::json::option_number(option, port, 1, highest_port)) > 0)
+                throw std::invalid_argument(fmt::format(
+                    "{}: found {}, expected another port than that of the original database",
+                    option, port));
+    setup.messages = 1;
+    setup.has_smtp = true;
+    // Job libraries need commands that the built-in Redis does not have.
+    if (is_in_path("redis-server") || is_in_path("valkey-server")) setup.redis = "real";
+}
+
+std::vector<Service> services_of(const Options& options) {
+    const Setup& setup = options.setup;
+    std::vector<Service> services;
+    for (const std::string& line : setup.services) try {
+            Service service = service_of(line);
+            if (service.name == request_name ||
+                std::ranges::count(services, service.name, &Service::name) > 0)
+                throw std::invalid_argument(fmt::format(
+                    "found the name '{}', which is taken, expected another", service.name));
+            // As foreman and honcho number them.
+            constexpr std::size_t first_port = 5000;
+            constexpr std::size_t port_step = 100;
+            service.environment["PORT"] = std::to_string(first_port + port_step * services.size());
+            services.push_back(std::move(service));
+        } catch (const std::invalid_argument& error) {
+            throw std::invalid_argument(fmt::format("--service: {}", error.what()));
+        }
+    if (services.size() > most_services)
+        throw std::invalid_argument(fmt::format("--service: found {} services, expected at most {}",
+                                                services.size(), most_services));
+    for (const std::string& entry : setup.replicas) set_replicas(entry, services);
+    std::erase_if(services, [](const Service& service) { return service.replicas == 0; });
+    if (!options.command.empty() || setup.services.empty())
+        services.push_back({.command = options.command, .replicas = setup.workers});
+    if (services.empty())
+        throw std::invalid_argument(
+            "--replicas: found 0 for every service, expected one that runs");
+    if (setup.request)
+        services.push_back({.name = std::string(request_name),
+                            .command = {"/bin/sh", "-c", *setup.request},
+                            .is_request = true});
+    return services;
+}
+
+std::vector<ServerSpec> further_servers(const Setup& setup) {
+    std::vector<ServerSpec> servers;
+    const auto add_store = [&](const char* name, const std::optional<std::string>& where,
+                               auto make) {
+        if (where && setup.is_application())
+            servers.push_back(
+                {.name = name, .copy = [=](const Attend& attend) { return make(*where, attend); }});
+    };
+    add_store("PostgreSQL", setup.postgres, postgres_store);
+    add_store("MySQL", setup.mysql, mysql_store);
+    add_store("MongoDB", setup.mongodb, mongodb_store);
+    add_store("SQLite", setup.sqlite, sqlite_store);
+    std::set<std::uint16_t> ports;
+    for (const std::string& port : setup.relays)
+        ports.insert(static_cast<std::uint16_t>(
+            scenarios::json::option_number("--relay", port, 1, highest_port)));
+    for (const std::uint16_t port : ports)
+        servers.push_back(
+            {fmt::format("port {}", port), [=](const Attend&) { return relay_to_port(port); }});
+    if (setup.has_smtp)
+        servers.push_back({"SMTP", [](const Attend&) { return smtp_stub(); }, smtp_stub_faults()});
+    return servers;
+}
+
+}  // namespace redeliver::tester
