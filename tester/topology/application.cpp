@@ -186,6 +186,8 @@ std::vector<Service> services_of(const Options& options) {
                 std::ranges::count(services, service.name, &Service::name) > 0)
                 throw std::invalid_argument(fmt::format(
                     "found the name '{}', which is taken, expected another", service.name));
+            // Otherwise SIGTERM would end the shell at once, and with it the program's shutdown.
+            service.command.back().insert(0, "trap exit TERM; ");
             // As foreman and honcho number them.
             constexpr std::size_t first_port = 5000;
             constexpr std::size_t port_step = 100;

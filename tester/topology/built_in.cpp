@@ -73,7 +73,8 @@ ServerSpec built_in_broker(std::string_view name, const Options& options) {
     if (name == "rabbitmq") {
         const rabbitmq::Options own = {.queues = setup.queues,
                                        .definitions = options.definitions_text,
-                                       .is_chosen = setup.broker == name};
+                                       .is_chosen = setup.broker == name,
+                                       .has_tested_clients = setup.is_application()};
         return {"RabbitMQ", [=](const Attend&) { return rabbitmq::rabbitmq_protocol(own); },
                 rabbitmq::faults::table};
     }

@@ -30,6 +30,10 @@ constexpr std::size_t max_bytes_per_trial = 8 * max_input_bytes;
 
 bool would_block() { return errno == EAGAIN || errno == EINTR; }
 
+void stop_signals(const Descriptor& socket) {
+    ::fcntl(socket.get(), F_SETFL, ::fcntl(socket.get(), F_GETFL) & ~O_ASYNC);
+}
+
 }  // namespace
 
 ClientId Gate::add_client(std::shared_ptr<const WorkerLog> log) {
@@ -335,13 +339,15 @@ void Gate::cut(ConnectionId id) {
 
 Descriptor Gate::abandon(ConnectionId id) {
     Socket socket = std::move(sockets_.extract(id).mapped());
-    const int descriptor = socket.descriptor.get();
-    ::fcntl(descriptor, F_SETFL, ::fcntl(descriptor, F_GETFL) & ~O_ASYNC);
+    stop_signals(socket.descriptor);
     socket.server->abandon(id);
     return std::move(socket.descriptor);
 }
 
 void Gate::close(ConnectionId id) {
+    // Another job may have just forked. Its child then keeps the socket open for a moment, and a
+    // write would stop the client with nobody left to resume it.
+    if (sockets_.at(id).signal != 0) stop_signals(sockets_.at(id).descriptor);
     sockets_.at(id).server->close(id);
     sockets_.erase(id);
 }

@@ -8,6 +8,8 @@ namespace redeliver::tester {
 bool TimeFlow::is_at_rest() {
     if (!trial_.shared_time.stands()) return true;
     look();
+    // A jump may follow, and the workers are then busy anew.
+    if (state_ == State::at_rest && !most_) busy_since_.reset();
     return state_ == State::at_rest;
 }
 

@@ -353,7 +353,7 @@ void Trial::carry_out(const End& end, const std::string& reason) {
     if (end.kind == End::Kind::undecided) return state_.give_up(reason);
     if (end.kind == End::Kind::spoilt) return state_.repeat(reason);
     if (end.kind == End::Kind::started) {
-        for (const Worker& worker : state_.pool.workers())
+        for (Worker& worker : state_.pool.workers())
             if (worker.child) {
                 worker.child->mark_sleepers_as_background();
                 if (state_.setup.is_application()) state_.pool.share_ports(worker);

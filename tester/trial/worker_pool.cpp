@@ -135,8 +135,13 @@ void WorkerPool::stop(Worker& worker) {
     if (!is_gone) throw beyond_reach(worker);
 }
 
-bool WorkerPool::share_ports(const Worker& worker) {
-    const std::set<std::uint16_t> ports = socket_use_of(worker.child->processes()).listening_ports;
+bool WorkerPool::share_ports(Worker& worker) {
+    const std::vector<pid_t> family = worker.child->processes();
+    // The kernel's tables take milliseconds to read.
+    std::set<std::string> sockets = sockets_of(family);
+    if (std::ranges::includes(worker.checked_sockets, sockets)) return false;
+    worker.checked_sockets = std::move(sockets);
+    const std::set<std::uint16_t> ports = socket_use_of(family).listening_ports;
     for (const std::uint16_t port : ports) {
         if (!service_ports_.emplace(port, worker.service).second) continue;
         // A service may have tried the port before anything listened there.

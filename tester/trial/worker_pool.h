@@ -50,6 +50,8 @@ struct WorkerProcess : Program {
     std::set<Peer> peers = {};
     std::size_t peer_count = 0;
     std::set<std::string> sockets = {};
+    /// The same for `share_ports`.
+    std::set<std::string> checked_sockets = {};
     /// How often it has sent each shape of request since its last step or the last jump.
     std::map<std::string, std::uint32_t> polls = {};
     /// The process group behind each connection to a broker that pushes.
@@ -120,9 +122,9 @@ public:
     /// A clock at the workers' time, for another program. Null in real time.
     std::unique_ptr<WorkerClock> make_clock(Elapsed lead = {}) const;
 
-    /// Returns whether the worker listens on a TCP port. From then on, all other services reach it
-    /// at that port.
-    bool share_ports(const Worker& worker);
+    /// Returns whether the worker has begun to listen on a TCP port. From then on, all other
+    /// services reach it at that port.
+    bool share_ports(Worker& worker);
     /// Connects to the first replica that accepts.
     std::optional<ServerSocket> connect_to_service(std::uint16_t port) const;
     /// `; api listens on port 5000`, for the end of an error.

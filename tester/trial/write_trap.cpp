@@ -12,7 +12,11 @@ namespace {
 
 /// A launcher such as `setsid` or `timeout` gives the worker a process group of its own.
 pid_t group_behind(const Gate::Connection& connection, const Child& child) {
-    for (const pid_t process : child.processes())
+    const std::vector<pid_t> family = child.processes();
+    // Finding the owner of a connection takes milliseconds.
+    if (std::ranges::all_of(family, [&](pid_t each) { return ::getpgid(each) == child.group(); }))
+        return child.group();
+    for (const pid_t process : family)
         if (has_connection({process}, connection.client_port, connection.server_port) == true)
             if (const pid_t group = ::getpgid(process); group > 1) return group;
     return child.group();

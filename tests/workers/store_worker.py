@@ -1,4 +1,4 @@
-"""A consumer of RabbitMQ that records each order: store_worker.py mysql|prepared|mongodb|sqlite|smtp right|wrong
+"""A consumer of RabbitMQ: store_worker.py mysql|prepared|mongodb|sqlite|smtp right|wrong
 
 A wrong worker records a redelivered order again. With `smtp`, it drops a mail that the server has refused.
 """

@@ -1,4 +1,4 @@
-"""Two brokers in one application: Kafka -> relay -> RabbitMQ -> billing -> PostgreSQL. verdicts.sh runs this."""
+"""Two brokers in one application: Kafka, relay, RabbitMQ, billing, PostgreSQL. verdicts.sh runs this."""
 
 import os
 

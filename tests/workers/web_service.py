@@ -18,7 +18,8 @@ store = redis.Redis("localhost", 6379)
 def front(path):
     for attempts_left in (2, 1, 0):
         try:
-            return urllib.request.urlopen("http://localhost:5100" + path, b"").close()
+            urllib.request.urlopen("http://localhost:5100" + path, b"").close()
+            break
         except OSError:
             if not attempts_left:
                 raise

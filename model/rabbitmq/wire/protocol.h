@@ -15,6 +15,8 @@ struct Options {
     std::string definitions = {};
     /// The user has chosen RabbitMQ, so CELERY_BROKER_URL is set too.
     bool is_chosen = false;
+    /// It is not, and its clients are still tested, as those of an application are.
+    bool has_tested_clients = false;
     /// In a test, deliveries are requests that the trial loop executes, and an unknown queue is
     /// created on first use. Otherwise, consumers take turns and an unknown queue is an error.
     bool is_test = true;

@@ -115,7 +115,9 @@ public:
     const std::vector<std::string>& refusals() const { return refusals_; }
 
 private:
-    bool has_client_time() const { return options_.is_test && options_.is_chosen; }
+    bool has_client_time() const {
+        return options_.is_test && (options_.is_chosen || options_.has_tested_clients);
+    }
     std::vector<std::uint16_t> exchange_heartbeats();
     void on_connection(Connection& connection, const Command& command);
     void on_channel(Connection& connection, const Command& command);
