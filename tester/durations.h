@@ -200,6 +200,8 @@ inline constexpr Milliseconds probe = 60s;
 inline constexpr Milliseconds early_group_jump = 3s;
 inline constexpr Milliseconds late_group_jump = 10s;
 inline constexpr Milliseconds early_group_time = 30s;
+/// Two request timeouts of a Kafka client, and time to reconnect.
+inline constexpr Milliseconds silent_reconnect = 70s;
 /// Near the end of a hold, so that a commit by timer shows soon after it is due.
 inline constexpr Milliseconds hold_jump = 2s;
 /// While a retry's delay is measured, so that 30 s do not show as 40 s, and for at most how long.

@@ -62,6 +62,7 @@ std::string change_text(const Row& wanted, const Row& found) {
 /// What is wrong with each row, and the row.
 std::vector<std::pair<std::string, std::string>> wrong_rows(const TableDifference& difference) {
     std::vector<std::pair<std::string, std::string>> rows;
+    rows.reserve(difference.missing.size() + difference.extra.size() + difference.changed.size());
     for (const Row& row : difference.missing) rows.emplace_back("missing", row_text(row));
     for (const Row& row : difference.extra) rows.emplace_back("extra", row_text(row));
     for (const auto& [wanted, found] : difference.changed)

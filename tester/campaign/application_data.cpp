@@ -86,8 +86,8 @@ void ApplicationData::replay(const std::vector<Gate::Input>& requests) const {
         const ConnectionId id{first_id + static_cast<std::uint64_t>(input.connection)};
         if (connections.emplace(id, &server).second) server.open(id, 0);
         server.feed(id, input.bytes);
-        for (const model::Request* request = nullptr;
-             (request = server.request(id)) && request->role != model::Request::Role::waiting;) {
+        while (const model::Request* const request = server.request(id)) {
+            if (request->role == model::Request::Role::waiting) break;
             server.execute(id);
             if (!server.reply(id)) break;
         }

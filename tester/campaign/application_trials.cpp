@@ -101,7 +101,7 @@ Record ProcessRunner::learn_application() {
         record = run_baseline();
     }
     if (must_repeat_) return record;
-    auto comparison = std::make_shared<const DataComparison>(evidence);
+    const auto comparison = std::make_shared<const DataComparison>(evidence);
     if (comparison->baseline().empty()) {
         std::set<std::string> left_out = comparison->background();
         left_out.insert(comparison->unstable().begin(), comparison->unstable().end());
@@ -153,10 +153,7 @@ void ProcessRunner::conclude_application(Record& record) {
             "would do it later",
             options_.setup.patience.count());
     }
-    if (!calibration_.has_baseline)
-        for (const Step& step : record.steps)
-            if (std::ranges::count(application_.working_services, step.service) == 0)
-                application_.working_services.push_back(step.service);
+    if (!calibration_.has_baseline) application_.steps = record.steps;
 }
 
 /// The data of one request shows nothing about the next. So a service that has seen an error must
@@ -196,16 +193,14 @@ void ProcessRunner::probe_application(Record& record) {
         }
         can_keep_ = false;
     }
-    // The first service that had no step is deaf. If all had one, the last of them has failed.
-    const std::vector<std::string>& services = application_.working_services;
-    auto deaf = std::ranges::find_if(services, [&](const std::string& service) {
-        return std::ranges::count(probe.steps, service, &Step::service) == 0;
-    });
-    if (deaf != services.begin() &&
-        (deaf == services.end() || !probe.application.value().request_failure.empty()))
-        --deaf;
+    // The first step that is missing shows who is deaf. Later services may have got no work.
+    const std::vector<Step>& steps = application_.steps;
+    if (steps.empty()) return;
+    const Step& missing = *std::ranges::find_if(
+        steps.begin(), steps.end() - 1,
+        [&](const Step& step) { return std::ranges::count(probe.steps, step) == 0; });
     for (const Worker& worker : pool_.workers()) {
-        if (!worker.child || deaf == services.end() || worker.service != *deaf) continue;
+        if (!worker.child || worker.service != missing.service) continue;
         const Event last = record.events.back();
         record.deaf.push_back({worker.name, worker.log});
         record.events.push_back(

@@ -85,7 +85,7 @@ void check_application(const Record& points, const Setup& setup, const Usage& us
     const auto add = [&](Gap::Kind kind, const Names& names, std::string_view which) {
         if (!names.empty()) gaps.push_back({kind, fmt::format("{}: {}", which, listed(names))});
     };
-    add(Gap::Kind::inputs, usage.idle_services, "services that take no step");
+    add(Gap::Kind::inputs, usage.idle_services, "services that take no step and get no call");
     add(Gap::Kind::effects, usage.background_data, "data that changes without any request");
     add(Gap::Kind::effects, usage.unstable_data,
         "values that differ between trials without faults");

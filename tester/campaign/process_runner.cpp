@@ -460,8 +460,8 @@ Usage ProcessRunner::usage() const {
                    .has_worker_clock = pool_.has_clock()};
     if (!options_.setup.is_application()) return usage;
     for (const Service& service : options_.topology.services)
-        if (!service.is_request &&
-            std::ranges::count(application_.working_services, service.name) == 0)
+        if (!service.is_request && !pool_.called_services().contains(service.name) &&
+            std::ranges::count(application_.steps, service.name, &Step::service) == 0)
             usage.idle_services.insert(service.name.empty() ? "the worker" : service.name);
     usage.is_probed = !application_.needs_fresh_processes;
     usage.polls_database = seen_.polls_database;

@@ -116,8 +116,7 @@ private:
     struct Application {
         std::shared_ptr<const ApplicationData::Seed> seed;
         std::shared_ptr<const DataComparison> comparison;
-        /// Those with a step, in the order of their first ones.
-        std::vector<std::string> working_services;
+        std::vector<Step> steps;
         bool needs_fresh_processes = false;
     } application_;
     bool has_loaded_seed_ = false;

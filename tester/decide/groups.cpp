@@ -152,7 +152,12 @@ bool Decider::passes_time(Milliseconds limit, const std::string& what) {
         return false;
     }
     if (!trial_.has_clock) return act(Wait(), what);
-    const Milliseconds usual = trial_.measures_retry_delay          ? timing::measuring_jump
+    // A client leaves a silent connection through a chain of timeouts. Each long jump would add to
+    // it, until an outer timeout fires that would not in real time.
+    const bool is_reconnecting =
+        trial_.faults.least_horizon.count() > 0 && time < timing::silent_reconnect;
+    const Milliseconds usual = is_reconnecting || trial_.measures_retry_delay
+                                   ? timing::measuring_jump
                                : elapsed < timing::early_group_time ? timing::early_group_jump
                                                                     : timing::late_group_jump;
     const Milliseconds length = std::min(usual, limit - elapsed);

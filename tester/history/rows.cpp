@@ -16,7 +16,7 @@ void add_members(Row& row, const std::string& column, const Value& value) {
     for (std::size_t i = 0; i < value.children.size(); ++i) {
         const Value& member = value.children[i];
         const std::string name = value.kind == Value::Kind::list ? std::to_string(i) : member.key;
-        add_members(row, column.empty() ? name : column + "." + name, member);
+        add_members(row, column.empty() ? name : fmt::format("{}.{}", column, name), member);
     }
 }
 

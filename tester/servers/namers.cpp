@@ -161,8 +161,7 @@ public:
         const bool is_word = word.size() > 1 && word.size() <= longest_word &&
                              word.size() < bytes.size() &&
                              (has_only('A', 'Z') || has_only('a', 'z'));
-        const std::string name =
-            is_word ? model::redis::wire::upper_case(std::string(word)) : "request";
+        const std::string name = is_word ? model::redis::wire::upper_case(word) : "request";
         return Request{.size = bytes.size(), .name = name, .line = name};
     }
 

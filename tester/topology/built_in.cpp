@@ -74,7 +74,8 @@ ServerSpec built_in_broker(std::string_view name, const Options& options) {
         const rabbitmq::Options own = {.queues = setup.queues,
                                        .definitions = options.definitions_text,
                                        .is_chosen = setup.broker == name,
-                                       .has_tested_clients = setup.is_application()};
+                                       .has_tested_clients = setup.is_application(),
+                                       .has_own_publishers = setup.request.has_value()};
         return {"RabbitMQ", [=](const Attend&) { return rabbitmq::rabbitmq_protocol(own); },
                 rabbitmq::faults::table};
     }

@@ -52,7 +52,7 @@ void Requests::observe_service(const model::Server& server, const Worker& worker
 }
 
 /// A fault at a statement that only prepares the next one shows nothing new.
-bool Requests::may_be_work(const Worker& worker, const model::Request& request) const {
+bool Requests::may_be_work(const Worker& worker, const model::Request& request) {
     static const std::set<std::string, std::less<>> preparations = {
         "BEGIN", "DEALLOCATE", "DISCARD", "LISTEN", "RELEASE",
         "RESET", "SAVEPOINT",  "SET",     "SHOW",   "USE"};

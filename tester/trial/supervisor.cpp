@@ -133,6 +133,7 @@ bool Supervisor::has_started(Worker& worker) {
     worker.is_ready = start == Start::done ||
                       (start == Start::unless_it_runs && !worker.child->threads().look().runs);
     if (worker.is_ready) {
+        if (trial_.setup.is_application()) WorkerPool::add_all_to_clock(worker);
         trial_.progress.moved = trial_.now();
         if (!worker.account.is_paying()) worker.account = {};
     }

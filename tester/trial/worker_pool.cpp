@@ -154,7 +154,8 @@ bool WorkerPool::share_ports(Worker& worker) {
     return !ports.empty();
 }
 
-std::optional<ServerSocket> WorkerPool::connect_to_service(std::uint16_t port) const {
+std::optional<ServerSocket> WorkerPool::connect_to_service(std::uint16_t port) {
+    if (service_ports_.contains(port)) called_services_.insert(service_ports_.at(port));
     for (const Worker& worker : workers_)
         if (worker.child && service_ports_.contains(port) &&
             worker.service == service_ports_.at(port))
@@ -270,6 +271,12 @@ void WorkerPool::add_to_clock(Worker& worker, const Gate::Connection& connection
     for (const pid_t process : worker.child->processes())
         if (!worker.clock->has_tried(process) && is_go_program(process) &&
             has_connection({process}, connection.client_port, connection.server_port) == true)
+            worker.clock->add_go_process(process);
+}
+
+void WorkerPool::add_all_to_clock(Worker& worker) {
+    for (const pid_t process : worker.clock ? worker.child->processes() : std::vector<pid_t>())
+        if (!worker.clock->has_tried(process) && is_go_program(process))
             worker.clock->add_go_process(process);
 }
 

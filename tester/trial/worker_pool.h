@@ -117,6 +117,8 @@ public:
     void check_waits();
     /// Lets the process behind this connection follow the clock, if it is a Go program.
     void add_to_clock(Worker& worker, const Gate::Connection& connection) const;
+    /// The same for all of its processes. A service may sleep before its first request.
+    static void add_all_to_clock(Worker& worker);
     /// Null unless workers are isolated. Throws NotTestable if the system does not allow that.
     std::unique_ptr<NetworkFence> make_fence() const;
     /// A clock at the workers' time, for another program. Null in real time.
@@ -126,7 +128,8 @@ public:
     /// services reach it at that port.
     bool share_ports(Worker& worker);
     /// Connects to the first replica that accepts.
-    std::optional<ServerSocket> connect_to_service(std::uint16_t port) const;
+    std::optional<ServerSocket> connect_to_service(std::uint16_t port);
+    const std::set<std::string>& called_services() const { return called_services_; }
     /// `; api listens on port 5000`, for the end of an error.
     std::string port_hint() const;
     /// Makes this the broker of all workers of the service.
@@ -161,6 +164,7 @@ private:
     std::set<std::string> other_servers_;
     /// The service that listens at each port.
     std::map<std::uint16_t, std::string> service_ports_;
+    std::set<std::string> called_services_;
     bool has_checked_reach_ = false;
 };
 

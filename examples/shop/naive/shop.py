@@ -10,8 +10,8 @@ from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import Any
 
-import pika
-import psycopg
+import pika  # type: ignore[import-not-found,unused-ignore]
+import psycopg  # type: ignore[import-not-found,unused-ignore]
 
 
 def connect_to_database() -> psycopg.Connection[Any]:

@@ -11,8 +11,8 @@ from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import Any
 
-import pika
-import psycopg
+import pika  # type: ignore[import-not-found,unused-ignore]
+import psycopg  # type: ignore[import-not-found,unused-ignore]
 
 stopping = threading.Event()
 

@@ -17,6 +17,8 @@ struct Options {
     bool is_chosen = false;
     /// It is not, and its clients are still tested, as those of an application are.
     bool has_tested_clients = false;
+    /// Only the clients publish.
+    bool has_own_publishers = false;
     /// In a test, deliveries are requests that the trial loop executes, and an unknown queue is
     /// created on first use. Otherwise, consumers take turns and an unknown queue is an error.
     bool is_test = true;

@@ -160,7 +160,7 @@ private:
     /// Nobody has declared these, so the first declaration decides their settings.
     std::set<std::string> guessed_queues_;
     std::set<std::string> guessed_exchanges_;
-    WorkQueues work_queues_;
+    WorkQueues work_queues_{options_.has_own_publishers};
     std::set<std::string> notes_;
     std::vector<std::string> refusals_;
 };

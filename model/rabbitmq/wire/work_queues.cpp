@@ -14,7 +14,7 @@ bool is_temporary(const Queue& queue) {
 
 void WorkQueues::note_binding(const Queue& queue, const std::string& exchange,
                               const std::string& key) {
-    if (!is_temporary(queue)) return;
+    if (!is_temporary(queue) && !is_generated(queue.name)) return;
     // Any word matches a wildcard of a topic exchange.
     std::string routing_key = key;
     std::ranges::replace_if(
@@ -49,13 +49,15 @@ void WorkQueues::reset() {
 }
 
 bool WorkQueues::carries_work(const Queue& queue) const {
-    if (!is_temporary(queue)) return true;
+    if (!is_temporary(queue) || (is_generated(queue.name) && bindings_.contains(queue.name)))
+        return true;
     return route_ && name_of(queue.name) ==
                          (route_->exchange.empty() ? route_->routing_key : route_->exchange);
 }
 
 std::string WorkQueues::name_of(const std::string& queue) const {
     const auto binding = bindings_.find(queue);
+    if (binding != bindings_.end() && is_generated(queue)) return binding->second.exchange;
     const bool is_routed =
         route_ && binding != bindings_.end() && binding->second.exchange == route_->exchange;
     return is_routed ? route_->exchange : queue;

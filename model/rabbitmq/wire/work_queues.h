@@ -21,6 +21,10 @@ public:
         std::string routing_key;
     };
 
+    /// With `counts_generated`, a queue that the broker has named always carries work once it is
+    /// bound. No message can be published to such a queue by its name.
+    explicit WorkQueues(bool counts_generated) : counts_generated_(counts_generated) {}
+
     void note_binding(const Queue& queue, const std::string& exchange, const std::string& key);
     void note_read(const Queue& queue);
     /// Workers that have read only temporary queues for a while are taken to work on those.
@@ -37,6 +41,11 @@ public:
     const std::optional<Route>& route() const { return route_; }
 
 private:
+    bool is_generated(const std::string& queue) const {
+        return counts_generated_ && queue.starts_with("amq.gen-");
+    }
+
+    bool counts_generated_;
     std::vector<std::string> read_;
     /// The first binding of each temporary queue.
     std::map<std::string, Route> bindings_;

@@ -2,7 +2,7 @@
 import "reflect-metadata";
 import {Controller, Module} from "@nestjs/common";
 import {NestFactory} from "@nestjs/core";
-import {EventPattern, Transport} from "@nestjs/microservices";
+import {Ctx, EventPattern, Payload, Transport} from "@nestjs/microservices";
 import {charge} from "./service.mjs";
 
 const isKafka = process.argv[2] === "kafka";
@@ -17,6 +17,9 @@ class App {}
 
 // Node has no decorators, so they are applied by hand.
 EventPattern("orders")(Payments.prototype, "pay", Object.getOwnPropertyDescriptor(Payments.prototype, "pay"));
+Reflect.defineMetadata("design:paramtypes", [Object, Object], Payments.prototype, "pay");
+Payload()(Payments.prototype, "pay", 0);
+Ctx()(Payments.prototype, "pay", 1);
 Controller()(Payments);
 Module({controllers: [Payments]})(App);
 
