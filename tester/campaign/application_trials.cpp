@@ -2,9 +2,8 @@
 // probe for deaf services.
 
 #include <algorithm>
-#include <ctime>
+#include <chrono>
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include "tester/campaign/process_runner.h"
@@ -18,10 +17,12 @@ namespace {
 /// Today in any time zone.
 std::vector<std::string> recent_days() {
     std::vector<std::string> days;
-    for (const int offset : {-1, 0, 1})
-        days.push_back(fmt::format(
-            "{:%F}", fmt::gmtime(std::chrono::system_clock::to_time_t(
-                         std::chrono::system_clock::now() + std::chrono::days{offset}))));
+    const auto today = std::chrono::floor<std::chrono::days>(std::chrono::system_clock::now());
+    for (const int offset : {-1, 0, 1}) {
+        const std::chrono::year_month_day day = today + std::chrono::days{offset};
+        days.push_back(fmt::format("{}-{:02}-{:02}", int{day.year()}, unsigned{day.month()},
+                                   unsigned{day.day()}));
+    }
     return days;
 }
 
