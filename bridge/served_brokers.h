@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "bridge/cryptography.h"
 #include "bridge/socket_server.h"
 #include "model/kafka/wire/settings.h"
 #include "model/redis/resp/settings.h"
@@ -21,6 +22,10 @@ std::unique_ptr<ServedBroker> served_kafka(const model::kafka::wire::Settings& s
                                            Report report);
 /// Any server that has each reply ready at once, as RabbitMQ and SQS do.
 std::unique_ptr<ServedBroker> served(std::unique_ptr<model::Server> server, Report report);
+
+/// The broker then also accepts clients that begin with TLS. `authority` outlives it.
+std::unique_ptr<ServedBroker> with_tls(std::unique_ptr<ServedBroker> broker,
+                                       const CertificateAuthority& authority, Report report);
 
 inline sim::WallTime machine_time() {
     return sim::WallTime{std::chrono::duration_cast<sim::Duration>(

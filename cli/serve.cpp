@@ -1,7 +1,12 @@
 #include "cli/serve.h"
 
+#include <unistd.h>
+
+#include <array>
+
 #include <fmt/format.h>
 
+#include "bridge/scram.h"
 #include "bridge/served_brokers.h"
 #include "cli/errors.h"
 #include "cli/files.h"
@@ -45,14 +50,26 @@ std::unique_ptr<model::Server> queue_broker(const ServeOptions& options) try {
     throw UsageError(error.what());
 }
 
-std::unique_ptr<bridge::ServedBroker> broker_to_serve(const ServeOptions& options, Output& err) {
-    const auto report = [&err](const std::string& line) {
-        err.print(fmt::format("redeliver serve: {}\n", line));
-        err.flush();
-    };
+std::unique_ptr<bridge::CertificateAuthority> authority_for(const ServeOptions& options) {
+    if (!options.ca_file) return {};
+    if (bridge::cryptography == nullptr)
+        throw UsageError("--tls: this program was built without OpenSSL");
+    std::vector<std::string> hosts = {options.address};
+    std::array<char, 256> own_name{};
+    if (::gethostname(own_name.data(), own_name.size() - 1) == 0 && own_name.front() != '\0')
+        hosts.emplace_back(own_name.data());
+    return bridge::cryptography->make_authority(hosts);
+}
+
+std::unique_ptr<bridge::ServedBroker> broker_to_serve(const ServeOptions& options,
+                                                      const bridge::Report& report) {
     switch (options.broker) {
     case ServeOptions::Broker::redis: return bridge::served_redis(options.settings);
-    case ServeOptions::Broker::kafka: return bridge::served_kafka(options.kafka, report);
+    case ServeOptions::Broker::kafka: {
+        model::kafka::wire::Settings settings = options.kafka;
+        settings.start_login = bridge::scram_from_environment();
+        return bridge::served_kafka(settings, report);
+    }
     case ServeOptions::Broker::rabbitmq:
     case ServeOptions::Broker::sqs: break;
     }
@@ -73,7 +90,15 @@ std::string served_name(const ServeOptions& options) {
 
 ExitCode serve(const ServeOptions& options, Output& out, Output& err) try {
     refuse_what_is_not_meant(options, err);
-    bridge::SocketServer server(broker_to_serve(options, err), {options.address, options.port});
+    const auto report = [&err](const std::string& line) {
+        err.print(fmt::format("redeliver serve: {}\n", line));
+        err.flush();
+    };
+    const auto authority = authority_for(options);
+    auto broker = broker_to_serve(options, report);
+    if (authority) broker = with_tls(std::move(broker), *authority, report);
+    bridge::SocketServer server(std::move(broker), {options.address, options.port});
+    if (authority) write_file(options.ca_file.value(), authority->pem());
     server.stop_on_signals();
     out.print(fmt::format("redeliver serve: {} on {}\n", served_name(options),
                           bridge::SocketAddress{options.address, server.port()}.text()));

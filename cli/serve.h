@@ -30,6 +30,8 @@ struct ServeOptions {
     std::vector<std::string> queues = {};
     /// RabbitMQ: the path of a definitions file.
     std::optional<std::string> definitions = {};
+    /// If set, TLS is accepted, and the certificate of its CA is written to this file.
+    std::optional<std::string> ca_file = {};
 };
 
 /// `redeliver serve`: the broker model on a socket, until a signal or SHUTDOWN ends it. Says on

@@ -49,6 +49,9 @@ ServeArguments::ServeArguments(Syntax command) {
     command.option("--port", "N", port_, "TCP port; 0 picks a free one (default: see below)");
     command.option("--address", "IP", address_, "IP address to listen on (default 127.0.0.1)");
     command.flag("--allow-remote", remote_, "allow an address that other machines can reach");
+    command.option(
+        "--tls", "FILE", ca_file_,
+        "also accept TLS, and write the certificate that clients must trust to this file");
     command.option("--max-memory", "BYTES", memory_,
                    "refuse more data than this (default 536870912)");
     command.option("--redis-version", "VERSION", version_, "6.2, 7.0, 7.2 or 7.4 (default 7.0)");
@@ -129,6 +132,7 @@ ServeOptions ServeArguments::options() const {
     options.kafka = kafka_settings();
     options.queues = queues_;
     options.definitions = definitions_;
+    options.ca_file = ca_file_;
     if (port_)
         options.port = static_cast<std::uint16_t>(parse_number("--port", *port_, port_bounds));
     if (address_) options.address = *address_;

@@ -36,6 +36,7 @@ private:
     std::optional<std::string> partitions_;
     std::vector<std::string> queues_;
     std::optional<std::string> definitions_;
+    std::optional<std::string> ca_file_;
     bool remote_ = false;
     bool debug_ = false;
 };

@@ -16,6 +16,13 @@ if(NOT TARGET pcre2::pcre2)
     message(FATAL_ERROR "PCRE2 is missing; Debian calls it libpcre2-dev")
 endif()
 
+# For TLS and SCRAM in the program. A project that has this one as a part can do without.
+if(PROJECT_IS_TOP_LEVEL)
+    find_package(OpenSSL 3 REQUIRED)
+else()
+    find_package(OpenSSL 3 QUIET)
+endif()
+
 # For the program alone, which does without where there is none.
 find_library(REDELIVER_JEMALLOC libjemalloc_pic.a)
 

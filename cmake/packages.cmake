@@ -10,13 +10,14 @@ target_link_options(redeliver_static PRIVATE -static -s
 # The layers by their files: as targets they would bring the shared libraries that they are used with.
 set(archives)
 get_property(libraries GLOBAL PROPERTY REDELIVER_LIBRARIES)
-foreach(library IN LISTS libraries)
+foreach(library IN LISTS libraries ITEMS openssl)
     add_dependencies(redeliver_static redeliver_${library})
     list(APPEND archives $<TARGET_FILE:redeliver_${library}>)
 endforeach()
 target_link_libraries(redeliver_static PRIVATE
     -Wl,--start-group ${archives} -Wl,--end-group -l:libboost_context.a -l:libz.a
-    -l:libsnappy.a -l:liblz4.a -l:libzstd.a -l:libpcre2-8.a redeliver_allocator)
+    -l:libsnappy.a -l:liblz4.a -l:libzstd.a -l:libpcre2-8.a -l:libssl.a -l:libcrypto.a redeliver_allocator)
+target_compile_definitions(redeliver_static PRIVATE REDELIVER_HAS_OPENSSL)
 
 # The layers in which trials spend their time are compiled twice: to count which way their branches go, and
 # then as one whole, laid out by those counts. What no trial of the catalogue runs is optimised as ever.

@@ -85,6 +85,19 @@ inline constexpr std::chrono::seconds horizon_with_heartbeats = std::chrono::min
 /// Linux gives up a connection whose bytes are not acknowledged for this long (`tcp_retries2`).
 inline constexpr std::chrono::seconds tcp_retransmission_timeout{925};
 
+/// How a connection begins to use TLS. Servers see only the plain bytes.
+enum class TlsStart : std::uint8_t {
+    never,
+    /// The client's first bytes may be a handshake.
+    by_client,
+    /// The server greets only after the handshake.
+    always,
+    // The client asks for it in the server's own protocol.
+    postgres,
+    mysql,
+    smtp
+};
+
 /// The side of a server where workers can wait for messages.
 class Inbox {
 public:
@@ -134,8 +147,10 @@ public:
     /// Where clients look for such a server if their settings are those of a developer's machine.
     /// The services of an application also reach it at these ports.
     virtual std::vector<std::uint16_t> usual_ports() const { return {}; }
-    /// It passes requests on to the service that listens at the port which the client has chosen.
+    /// It passes requests on to services. `open` gets the number of the route in place of a port.
     virtual bool leads_to_service() const { return false; }
+
+    virtual TlsStart tls_start(std::uint16_t /*port*/) const { return TlsStart::by_client; }
 
     /// Whether it needs a second port for each worker, so that clients can be sent to another node.
     virtual bool has_second_node() const { return false; }
@@ -218,6 +233,8 @@ public:
     virtual TimeLimits time_limits() { return {}; }
     /// False if the server ignores `set_time` and follows the machine's clock.
     virtual bool has_own_clock() { return true; }
+    /// For a server without that: its work takes real time, but its date is that of the workers.
+    virtual bool has_skipped_time_of_day() const { return false; }
     /// The server's clock moves only by this call.
     virtual void set_time(sim::WallTime /*now*/) {}
     /// Moves the clock back. Data that expires keeps the time that it has left.

@@ -45,6 +45,7 @@ add_folder_library(tester
         process/keeper.cpp
         process/memory_file.cpp
         process/network_fence.cpp
+        process/outside_network.cpp
         process/peers.cpp
         process/process_tree.cpp
         process/server_socket.cpp
@@ -56,6 +57,7 @@ add_folder_library(tester
         process/worker_log.cpp
         servers/bson.cpp
         servers/database_address.cpp
+        servers/dns.cpp
         servers/http_stub.cpp
         servers/mongodb_namer.cpp
         servers/mysql_namer.cpp
@@ -69,6 +71,7 @@ add_folder_library(tester
         servers/schema_registry.cpp
         servers/server_clock.cpp
         servers/smtp_stub.cpp
+        servers/stub_answers.cpp
         stores/mongodb_store.cpp
         stores/mysql_store.cpp
         stores/postgres_store.cpp
@@ -77,10 +80,13 @@ add_folder_library(tester
         stores/sql_store.cpp
         stores/sqlite_store.cpp
         stores/store_address.cpp
+        stores/store_clock.cpp
+        stores/trust_files.cpp
         topology/application.cpp
         topology/built_in.cpp
         topology/case.cpp
         topology/fault_choice.cpp
+        topology/hosts.cpp
         topology/option_table.cpp
         topology/option_values.cpp
         topology/options.cpp
@@ -95,6 +101,7 @@ add_folder_library(tester
         trial/ledger.cpp
         trial/observer.cpp
         trial/page_recorder.cpp
+        trial/private_network.cpp
         trial/publish_command.cpp
         trial/publisher.cpp
         trial/recovery_breaks.cpp
@@ -111,7 +118,7 @@ add_folder_library(tester
         trial/trial_state.cpp
         trial/worker_pool.cpp
         trial/write_trap.cpp
-    USES json redis http kafka_wire sqs_wire rabbitmq_wire
+    USES bridge json redis http kafka_wire sqs_wire rabbitmq_wire
         Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB)
 
 # The clocks that are preloaded into redis-server and into workers. The program holds them within

@@ -21,7 +21,7 @@ const std::map<std::string, Folders, std::less<>> below = {
     {"scenarios", {"sim", "model", "properties"}},
     {"explore", {"sim", "model", "properties", "scenarios"}},
     {"bridge", {"sim", "model"}},
-    {"tester", {"sim", "model", "scenarios"}},
+    {"tester", {"sim", "model", "scenarios", "bridge"}},
     {"reports", {"sim", "model", "properties", "scenarios", "explore", "tester"}},
     {"cli", {"sim", "model", "properties", "scenarios", "explore", "bridge", "tester", "reports"}},
 };

@@ -67,8 +67,7 @@ std::optional<Request> RequestReader::next() {
     if (!parser.got_some()) {
         if (buffer_.starts_with("\x16\x03"))
             throw ProtocolViolation(
-                fmt::format("calls {} with TLS, which redeliver does not support: use the http:// "
-                            "address in {}",
+                fmt::format("calls {} with TLS: add --tls, or use the http:// address in {}",
                             options_.server, options_.address_variable));
         // Some clients send an empty line after a body.
         buffer_.erase(0, buffer_.find_first_not_of("\r\n"));

@@ -26,7 +26,7 @@ std::string with_and(const std::vector<std::string>& parts) {
 
 std::string rows_text(std::size_t count, std::string_view preposition, const std::string& table) {
     if (table == "mail") return counted(count, "mail");
-    if (table.find(" /") != std::string::npos) return counted(count, "call") + " of " + table;
+    if (tester::holds_calls(table)) return counted(count, "call") + " of " + table;
     return fmt::format("{} {} {}", counted(count, "row"), preposition, table);
 }
 

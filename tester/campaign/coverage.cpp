@@ -125,7 +125,8 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
     if (!result.calm.application)
         add(skipped[Skipped::no_message], "requests that belong to no message");
     for (const std::string& name : skipped[Skipped::background])
-        if (!skipped[Skipped::poll].contains(name.substr(0, name.find(' '))))
+        if (result.calm.application ||
+            !skipped[Skipped::poll].contains(name.substr(0, name.find(' '))))
             skipped[Skipped::poll].insert(name);
     add(skipped[Skipped::poll], "polls and background requests");
     if (!plan.has_starts && !result.calm.application)
@@ -270,8 +271,8 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (!usage.other_servers.empty())
         gaps.push_back(
             {Gap::Kind::servers,
-             fmt::format("{}: {} (use --relay PORT)",
-                         setup.is_application() && setup.is_isolated == true
+             fmt::format("{}: {} (use --host NAME:PORT or --relay PORT)",
+                         setup.wants_private_network() && setup.is_isolated == true
                              ? "servers that the services try to reach outside the test"
                              : "failures of servers that the workers reach without redeliver",
                          listed(usage.other_servers))});

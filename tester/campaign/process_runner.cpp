@@ -55,9 +55,9 @@ ProcessRunner::ProcessRunner(Options options)
       poison_(options_.setup.poison),
       servers_(
           options_.topology, options_.setup, [this] { options_.attend("the servers"); },
-          [this](std::uint16_t port) { return pool_.connect_to_service(port); }),
+          [this](std::uint16_t route) { return pool_.connect_to_service(route); }),
       effects_(options_.setup, effects_command(options_.setup, servers_), servers_.all()),
-      pool_(time_, gate_, options_.topology, servers_,
+      pool_(time_, gate_, options_.topology, servers_, network_,
             {.on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
                             : std::function<void(std::string_view)>(),
@@ -305,6 +305,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
 
 void ProcessRunner::describe_servers(Record& record) {
     seen_.other_servers.insert(pool_.other_servers().begin(), pool_.other_servers().end());
+    seen_.other_servers.merge(network_.unserved());
     record.broker = servers_.entry().name();
     record.uses_broker = !record.application || seen_.servers.contains(record.broker);
     record.broker_redelivers = servers_.style_of(servers_.entry()).redelivers;
@@ -380,6 +381,13 @@ void ProcessRunner::prepare(Processes which) {
     const Record record = run_trial({}, 0);
     if (!record.ended.empty()) {
         const EndedWorker& ended = record.ended.front();
+        // Another service may have the same port, which redeliver had opened on its localhost.
+        const std::string output = ended.log ? ended.log->text() : "";
+        if (is_application &&
+            (output.find("already in use") != std::string::npos ||
+             output.find("EADDRINUSE") != std::string::npos) &&
+            network_.let_bind_first(ended.name.substr(0, ended.name.rfind('-'))))
+            return prepare(Processes::fresh);
         throw NotTestable(
             fmt::format("{} exited with {} before it got a message", ended.name, ended.how),
             ended.log);
@@ -511,6 +519,12 @@ std::vector<std::string> ProcessRunner::refusals() const {
     std::set<std::string> refusals = other_refusals_;
     for (const model::Server* const server : servers_.all())
         for (std::string& refusal : server->refusals()) refusals.insert(std::move(refusal));
+    constexpr std::size_t most_hosts = 5;
+    std::size_t count = 0;
+    for (const std::string& host : network_.unserved())
+        if (++count <= most_hosts)
+            refusals.insert(
+                fmt::format("a connection to {0} was refused: serve it with --host {0}", host));
     return {refusals.begin(), refusals.end()};
 }
 

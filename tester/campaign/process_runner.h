@@ -96,6 +96,7 @@ private:
     ServerSet servers_;
     SharedTime time_;
     Gate gate_{time_};
+    PrivateNetwork network_{gate_, options_.topology, servers_, options_.setup};
     EffectCounter effects_;
     WorkerPool pool_;
     MessageNumbers numbers_;

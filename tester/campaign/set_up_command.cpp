@@ -34,8 +34,10 @@ std::vector<Gate::Input> run_set_up(const Setup& setup, const ServerSet& servers
     const auto fence = pool.make_fence();
     const ClientId client = gate.add_client(log);
     gate.record_input(client);
-    Child command(pool.command_for({"/bin/sh", "-c", setup.set_up.value()}, client, fence.get(),
-                                   servers.entry(), {}));
+    Child::Command shell = pool.command_for({"/bin/sh", "-c", setup.set_up.value()}, client,
+                                            fence.get(), servers.entry(), {});
+    pool.network().admit(client, shell);
+    Child command(shell);
     const auto timeout =
         std::max(timing::set_up_timeout, setup.start_timeout.value_or(timing::set_up_timeout));
     const Moment began = real_now();

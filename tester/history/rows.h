@@ -56,4 +56,7 @@ struct ApplicationResult {
     std::vector<TableDifference> differences = {};
 };
 
+/// Whether the rows are the calls of the HTTP stub, as in `POST api.payments.test/charges`.
+bool holds_calls(std::string_view table);
+
 }  // namespace redeliver::tester

@@ -19,8 +19,11 @@ bool has_digit(std::string_view text) {
 }
 
 std::string kind_of_reply(const std::string& shape, const model::Response& reply) {
+    // A function that finds no job may return one row of NULLs.
+    const bool is_empty =
+        std::ranges::all_of(reply.texts, [](const std::string& text) { return text.empty(); });
     return shape + (reply.changed_data ? "\nchanged " : "\n") +
-           (reply.texts.empty() ? masked(reply.content) : "data");
+           (is_empty ? masked(reply.content) : "data");
 }
 
 }  // namespace

@@ -112,6 +112,11 @@ Named name_of_one(const Tokens& tokens, Naming naming) {
         }
         return {Weight::reads, "SELECT"};
     }
+    // Job libraries do their work in functions, as in `select finish_job($1)`.
+    if (verb == "SELECT" && naming == Naming::current && tokens.size() > 2 && tokens[1] != "(" &&
+        tokens[1] != "'" && tokens[2] == "(" &&
+        std::ranges::count(tokens, "FROM", in_capitals) == 0)
+        return {Weight::reads, "SELECT " + tokens[1]};
     if (verb == "SELECT" || verb == "INSERT" || verb == "UPDATE" || verb == "DELETE" ||
         verb == "MERGE")
         return read_or_write(tokens, 0, verb);

@@ -78,16 +78,19 @@ bool write_file(const char* path, std::string_view text) {
     return file.is_open() && ::write(file.get(), text.data(), text.size()) >= 0;
 }
 
-Descriptor create_namespace() {
+Descriptor create_namespace(const NetworkFence* neighbour) {
     const std::string users = fmt::format("{0} {0} 1", ::geteuid());
     const std::string groups = fmt::format("{0} {0} 1", ::getegid());
     return open_in_child([&] {
+        if (neighbour != nullptr && !neighbour->enter()) return -1;
         const bool is_inside =
             ::unshare(CLONE_NEWNET) == 0 ||
             (::unshare(CLONE_NEWUSER | CLONE_NEWNET) == 0 &&
              write_file("/proc/self/setgroups", "deny") &&
              write_file("/proc/self/uid_map", users) && write_file("/proc/self/gid_map", groups));
         if (!is_inside) return -1;
+        // As in a container, a service may listen on port 80.
+        write_file("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
         ::ifreq loopback{};
         std::memcpy(loopback.ifr_name, "lo", sizeof "lo");
         loopback.ifr_flags = IFF_UP;
@@ -96,13 +99,13 @@ Descriptor create_namespace() {
     });
 }
 
-/// Calls bind or connect with the family's loopback address.
+/// Calls bind or connect with the family's loopback address, or with another one of IPv4.
 bool on_loopback(decltype(::connect)* call, const Descriptor& socket, int family,
-                 std::uint16_t port) {
+                 std::uint16_t port, std::uint32_t address = INADDR_LOOPBACK) {
     ::sockaddr_in v4{};
     v4.sin_family = AF_INET;
     v4.sin_port = htons(port);
-    v4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    v4.sin_addr.s_addr = htonl(address);
     ::sockaddr_in6 v6{};
     v6.sin6_family = AF_INET6;
     v6.sin6_port = htons(port);
@@ -117,10 +120,12 @@ void turn_on(const Descriptor& socket, int level, int option) {
     ::setsockopt(socket.get(), level, option, &on, sizeof on);
 }
 
-bool listen_on(const Descriptor& socket, int family, std::uint16_t port) {
+bool listen_on(const Descriptor& socket, int family, std::uint16_t port,
+               std::uint32_t address = INADDR_LOOPBACK) {
     if (!socket.is_open()) return false;
     turn_on(socket, SOL_SOCKET, SO_REUSEADDR);
-    return on_loopback(::bind, socket, family, port) && ::listen(socket.get(), SOMAXCONN) == 0;
+    return on_loopback(::bind, socket, family, port, address) &&
+           ::listen(socket.get(), SOMAXCONN) == 0;
 }
 
 ::ino_t inode_of(int descriptor) {
@@ -165,8 +170,9 @@ bool pump(End& from, End& to) {
 
 }  // namespace
 
-NetworkFence::NetworkFence(const std::vector<std::uint16_t>& forwarded)
-    : namespace_(create_namespace()) {
+NetworkFence::NetworkFence(const std::vector<std::uint16_t>& forwarded,
+                           const NetworkFence* neighbour)
+    : namespace_(create_namespace(neighbour)) {
     if (!namespace_.is_open() || !open_socket(AF_INET).is_open())
         throw NotTestable("this system allows no network namespace: " + system_error_text());
     for (const std::uint16_t port : std::set(forwarded.begin(), forwarded.end()))
@@ -198,15 +204,16 @@ bool NetworkFence::enter() const {
            ::setns(namespace_.get(), CLONE_NEWNET) == 0;
 }
 
-Descriptor NetworkFence::open_socket(int family) const {
+Descriptor NetworkFence::open_socket(int family, int type, int protocol) const {
+    type |= SOCK_NONBLOCK | SOCK_CLOEXEC;
     // A socket stays in the namespace in which it was created. Root can visit one without a fork.
     const Descriptor home(::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
     if (::setns(home.get(), CLONE_NEWNET) == 0 && ::setns(namespace_.get(), CLONE_NEWNET) == 0) {
-        Descriptor socket(::socket(family, stream_type, 0));
+        Descriptor socket(::socket(family, type, protocol));
         sim::ensure(::setns(home.get(), CLONE_NEWNET) == 0, "a thread returns to its own network");
         return socket;
     }
-    return open_in_child([&] { return enter() ? ::socket(family, stream_type, 0) : -1; });
+    return open_in_child([&] { return enter() ? ::socket(family, type, protocol) : -1; });
 }
 
 Descriptor NetworkFence::listen(std::uint16_t& port) const {
@@ -235,9 +242,17 @@ Descriptor NetworkFence::listen(std::uint16_t& port) const {
     throw NotTestable("cannot listen in the workers' network namespace: " + system_error_text());
 }
 
-Descriptor NetworkFence::listen_at(std::uint16_t port) const {
+Descriptor NetworkFence::listen_at(std::uint16_t port, std::uint32_t address) const {
     Descriptor socket = open_socket(AF_INET);
-    return listen_on(socket, AF_INET, port) ? std::move(socket) : Descriptor();
+    return listen_on(socket, AF_INET, port, address) ? std::move(socket) : Descriptor();
+}
+
+Descriptor NetworkFence::listen_for_datagrams(std::uint16_t port) const {
+    Descriptor socket = open_socket(AF_INET, SOCK_DGRAM);
+    if (!on_loopback(::bind, socket, AF_INET, port))
+        throw NotTestable("cannot listen in the workers' network namespace: " +
+                          system_error_text());
+    return socket;
 }
 
 Descriptor NetworkFence::connect(std::uint16_t port) const {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <netinet/in.h>
+
 #include <cstdint>
 #include <thread>
 #include <vector>
@@ -16,8 +18,9 @@ namespace redeliver::tester {
 class NetworkFence {
 public:
     /// Connections to a forwarded port go on to the same port of the machine's 127.0.0.1. Throws
-    /// NotTestable if the system allows no namespace.
-    explicit NetworkFence(const std::vector<std::uint16_t>& forwarded);
+    /// NotTestable if the system allows no namespace. It can be linked only to its `neighbour`.
+    explicit NetworkFence(const std::vector<std::uint16_t>& forwarded,
+                          const NetworkFence* neighbour = nullptr);
     ~NetworkFence();
     NetworkFence(const NetworkFence&) = delete;
     NetworkFence& operator=(const NetworkFence&) = delete;
@@ -26,9 +29,15 @@ public:
     /// Throws NotTestable.
     Descriptor listen(std::uint16_t& port) const;
     /// The same at this port. The socket is closed if the port is taken.
-    Descriptor listen_at(std::uint16_t port) const;
+    Descriptor listen_at(std::uint16_t port, std::uint32_t address = INADDR_LOOPBACK) const;
+    /// For UDP. Throws NotTestable.
+    Descriptor listen_for_datagrams(std::uint16_t port) const;
     /// Connects to a program inside. The socket is closed if none listens there.
     Descriptor connect(std::uint16_t port) const;
+
+    /// A socket inside, which does not block.
+    Descriptor open_socket(int family, int type = SOCK_STREAM, int protocol = 0) const;
+    int descriptor() const { return namespace_.get(); }
 
     /// Moves the calling process inside, between fork and exec. Sets errno if it returns false.
     bool enter() const;
@@ -39,7 +48,6 @@ private:
         std::uint16_t port = 0;
     };
 
-    Descriptor open_socket(int family) const;
     void forward() const;
 
     Descriptor namespace_;

@@ -134,13 +134,8 @@ void DatabaseAddress::read_option(std::string_view option) {
         refuse_database(option, "one host, before the name of the database");
     if (name == "password")
         refuse_database("password=…", "a password in PGPASSWORD, or after the user name");
-    const bool wants_tls =
-        (name == "sslmode" && (value == "require" || value.starts_with("verify"))) ||
-        (name == "ssl" && value != "false" && value != "0");
-    if (wants_tls)
-        refuse_database(option,
-                        "sslmode=prefer or disable: redeliver sits between the worker and its "
-                        "database, and does not support TLS");
+    asks_for_tls_ |= (name == "sslmode" && (value == "require" || value.starts_with("verify"))) ||
+                     (name == "ssl" && value != "false" && value != "0");
     options_ += (options_.empty() ? "?" : "&") + std::string(option);
     constexpr std::array<std::string_view, 8> for_libpq = {
         "application_name", "client_encoding", "connect_timeout",      "dbname",

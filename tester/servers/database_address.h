@@ -19,6 +19,7 @@ public:
     /// usual folders.
     const std::string& host() const { return host_; }
     std::uint16_t port() const { return port_; }
+    bool asks_for_tls() const { return asks_for_tls_; }
 
     /// By libpq's rules, that is the user's name if the URL has none.
     std::string database() const;
@@ -51,6 +52,7 @@ private:
     std::string options_;
     std::string libpq_options_;
     std::string schema_;
+    bool asks_for_tls_ = false;
 };
 
 /// `postgres://chat@localhost/shop` of `postgres://chat:secret@localhost/shop`.

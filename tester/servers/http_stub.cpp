@@ -39,6 +39,16 @@ std::string field_of(const model::http::Request& request, const std::string& nam
     return found == request.fields.end() ? "" : found->second;
 }
 
+std::string path_of(const model::http::Request& request) {
+    return request.target.substr(0, request.target.find('?'));
+}
+
+/// Without the port.
+std::string host_of_request(const model::http::Request& request) {
+    const std::string host = field_of(request, "host");
+    return host.substr(0, host.find(':'));
+}
+
 /// The parts in which a worker may name a message. A number in Content-Length is not a key.
 std::vector<std::string> texts_of(const model::http::Request& request) {
     static const std::set<std::string> framing = {"accept",
@@ -95,7 +105,8 @@ std::string fingerprint_of(const model::http::Request& request) {
 
 class HttpStub final : public model::Server {
 public:
-    explicit HttpStub(std::string answer) : answer_(std::move(answer)) {}
+    HttpStub(std::string answer, std::vector<StubAnswer> answers, std::set<std::string> hosts)
+        : answer_(std::move(answer)), answers_(std::move(answers)), hosts_(std::move(hosts)) {}
 
     std::string_view name() const override { return "HTTP"; }
     std::map<std::string, std::string> environment(std::uint16_t port) const override {
@@ -122,8 +133,11 @@ public:
         client.http = client.reader.next();
         if (!client.http) return nullptr;
         const model::http::Request& http = *client.http;
-        const std::string path = http.target.substr(0, http.target.find('?'));
-        const std::string name = http.method + " " + percent_decoded(path);
+        const std::string path = path_of(http);
+        // Two vendors may have the same path.
+        const std::string host =
+            hosts_.contains(host_of_request(http)) ? host_of_request(http) : "";
+        const std::string name = http.method + " " + host + percent_decoded(path);
         using Role = model::Request::Role;
         client.request = {.role = http.error.empty() ? Role::ordinary : Role::setup,
                           .name = name,
@@ -190,15 +204,23 @@ private:
             return model::http::response(http, "503 Service Unavailable",
                                          R"({"status": "unavailable"})");
         const std::string text = fmt::format("{}", fmt::join(client.request.texts, "\n"));
+        const auto given = std::ranges::find_if(answers_, [&](const StubAnswer& each) {
+            return each.fits(host_of_request(http), http.method, percent_decoded(path_of(http)));
+        });
+        const StubAnswer chosen = given == answers_.end() ? StubAnswer{.body = answer_} : *given;
+        constexpr std::uint32_t first_failure = 300;
+        const bool fails = chosen.status >= first_failure;
+        Response reply = model::http::response(
+            http, fmt::format("{} {}", chosen.status, fails ? "Error" : "OK"), chosen.body);
+        if (fails) return reply;
         if (http.method == "GET" || http.method == "HEAD" || http.method == "OPTIONS")
             return is_unknown(text)
                        ? model::http::response(http, "404 Not Found", R"({"status": "unknown"})")
-                       : model::http::response(http, "200 OK", answer_);
+                       : reply;
 
         std::string key = field_of(http, "idempotency-key");
         if (key.empty()) key = field_of(http, "x-idempotency-key");
         std::erase(key, '"');
-        Response reply = model::http::response(http, "200 OK", answer_);
         if (!key.empty()) {
             const auto [first, is_new] = fingerprints_.emplace(key, fingerprint_of(http));
             if (first->second != fingerprint_of(http)) {
@@ -242,6 +264,8 @@ private:
     }
 
     std::string answer_;
+    std::vector<StubAnswer> answers_;
+    std::set<std::string> hosts_;
     std::map<ConnectionId, Client> clients_;
     std::vector<std::string> keys_;
     std::vector<model::Place> calls_;
@@ -258,8 +282,9 @@ private:
 
 std::span<const model::WorkerFault> http_stub_faults() { return stub_faults; }
 
-std::unique_ptr<model::Server> http_stub(std::string answer) {
-    return std::make_unique<HttpStub>(std::move(answer));
+std::unique_ptr<model::Server> http_stub(std::string answer, std::vector<StubAnswer> answers,
+                                         std::set<std::string> hosts) {
+    return std::make_unique<HttpStub>(std::move(answer), std::move(answers), std::move(hosts));
 }
 
 }  // namespace redeliver::tester

@@ -32,7 +32,8 @@ std::optional<ServerSocket> connect_to(const std::string& host, std::uint16_t po
 
 class PostgresProxy final : public model::Server {
 public:
-    explicit PostgresProxy(DatabaseAddress database) : database_(std::move(database)) {}
+    PostgresProxy(DatabaseAddress database, DatabaseClock clock)
+        : database_(std::move(database)), clock_(clock) {}
 
     std::string_view name() const override { return "PostgreSQL"; }
     std::map<std::string, std::string> environment(std::uint16_t port) const override {
@@ -43,6 +44,9 @@ public:
     }
 
     std::vector<std::uint16_t> usual_ports() const override { return {database_.port()}; }
+    model::TlsStart tls_start(std::uint16_t /*port*/) const override {
+        return model::TlsStart::postgres;
+    }
 
     void open(ConnectionId connection, std::uint16_t /*port*/) override {
         auto server = connect_to(database_.host(), database_.port());
@@ -124,6 +128,7 @@ public:
     }
 
     bool has_own_clock() override { return false; }
+    bool has_skipped_time_of_day() const override { return clock_ == DatabaseClock::skipped; }
 
     bool owes_reply() const override {
         // A server that never answers must not stop the workers' time for ever.
@@ -149,11 +154,16 @@ public:
 
     const std::vector<model::Place>& places() override { return no_places_; }
 
+    std::vector<std::string> notes() const override {
+        if (clock_ != DatabaseClock::ignores_ours) return {};
+        return {
+            "the private PostgreSQL ignores the preloaded clock, so work that waits for its time "
+            "looks lost: TMPDIR must allow programs to run, and have no blank in its path"};
+    }
+
     std::vector<std::string> refusals() const override {
         if (!insists_on_tls_ || has_plain_client_) return {};
-        return {
-            "a worker connects to PostgreSQL only with TLS, which redeliver does not support: "
-            "use sslmode=prefer or sslmode=disable"};
+        return {"a worker connects to PostgreSQL only with TLS: add --tls"};
     }
 
 private:
@@ -179,6 +189,7 @@ private:
     }
 
     DatabaseAddress database_;
+    DatabaseClock clock_;
     std::map<ConnectionId, Client> clients_;
     /// Connections of clients that are gone. Their last statement may still commit.
     std::vector<ServerSocket> orphans_;
@@ -190,8 +201,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database) {
-    return std::make_unique<PostgresProxy>(std::move(database));
+std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database, DatabaseClock clock) {
+    return std::make_unique<PostgresProxy>(std::move(database), clock);
 }
 
 ShellCommand command_of_query(const std::string& query, const DatabaseAddress& database) {

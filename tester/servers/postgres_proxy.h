@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -9,8 +10,16 @@
 
 namespace redeliver::tester {
 
+enum class DatabaseClock : std::uint8_t {
+    /// The server is the user's own.
+    real,
+    skipped,
+    ignores_ours
+};
+
 /// Passes the workers' statements on to their own PostgreSQL, on one connection for each of theirs.
-std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database);
+std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database,
+                                              DatabaseClock clock = DatabaseClock::real);
 
 /// Prints the rows of a query with psql.
 ShellCommand command_of_query(const std::string& query, const DatabaseAddress& database);

@@ -76,8 +76,7 @@ void PostgresReader::feed(std::string_view bytes) {
         if (!is_known || size < 8 || size > max_startup_bytes)
             throw model::ProtocolViolation(
                 buffer_.starts_with("\x16\x03")
-                    ? "connects to PostgreSQL with TLS, which redeliver does not support: use "
-                      "sslmode=prefer or sslmode=disable"
+                    ? "connects to PostgreSQL with TLS: add --tls"
                     : "sent the database's port something that is not the PostgreSQL protocol");
         if (buffer_.size() < size) return;
         begin(code, std::string_view(buffer_).substr(0, size));

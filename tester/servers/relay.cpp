@@ -38,6 +38,7 @@ public:
         return options_.placeholders ? options_.placeholders(port) : Texts();
     }
     std::vector<std::uint16_t> usual_ports() const override { return options_.usual_ports; }
+    model::TlsStart tls_start(std::uint16_t /*port*/) const override { return options_.tls_start; }
     bool has_own_clock() override { return options_.is_service; }
     bool leads_to_service() const override { return options_.is_service; }
 

@@ -18,12 +18,14 @@ struct RelayOptions {
 
     /// `MySQL`, `port 9000`
     std::string name;
-    /// Gets the port that a client has connected to. Without a socket, the client is cut off.
+    /// Gets the number that `Server::open` gets. Without a socket, the client is cut off.
     std::function<std::optional<ServerSocket>(std::uint16_t port)> connect;
     /// The server is a service of the test, so its work follows the workers' clock.
     bool is_service = false;
     /// The server speaks first.
     bool greets = false;
+    /// A server that is not our own may use TLS with a certificate of its own.
+    model::TlsStart tls_start = model::TlsStart::never;
     /// As the members of `model::Server` with these names return them.
     std::vector<std::uint16_t> usual_ports = {};
     Texts environment = {};

@@ -1,11 +1,6 @@
 #include "tester/servers/server_clock.h"
 
-#include <string_view>
-
 namespace redeliver::tester {
-
-/// The shared object that is built from server_clock_preloaded.cpp.
-std::string_view server_clock_library();
 
 ServerClock::ServerClock()
     : library_("clock.so", server_clock_library()), page_("clock", std::string(sizeof(long), 0)) {}

@@ -2,11 +2,15 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "sim/time.h"
 #include "tester/process/memory_file.h"
 
 namespace redeliver::tester {
+
+/// The shared object that is built from server_clock_preloaded.cpp.
+std::string_view server_clock_library();
 
 /// The time of day of a real server. The server must be linked dynamically, and started with
 /// `environment()`. Only its own replies show whether it follows this clock.

@@ -17,20 +17,26 @@ namespace {
 constexpr long in_a_second = 1'000'000;
 
 /// Microseconds since the epoch, or 0 for the time of the machine.
-const volatile long* page = nullptr;
+long* page = nullptr;
+/// Each reading moves the clock by a microsecond.
+bool ticks = false;
 
 __attribute__((constructor)) void map_page() {
     const char* const path = std::getenv("REDELIVER_SERVER_CLOCK");
-    const int file = path == nullptr ? -1 : ::open(path, O_RDONLY | O_CLOEXEC);
+    const int file = path == nullptr ? -1 : ::open(path, O_RDWR | O_CLOEXEC);
     if (file < 0) return;
-    const void* const mapped = ::mmap(nullptr, sizeof(long), PROT_READ, MAP_SHARED, file, 0);
+    ticks = std::getenv("REDELIVER_SERVER_CLOCK_TICKS") != nullptr;
+    void* const mapped = ::mmap(nullptr, sizeof(long), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     ::close(file);
-    if (mapped != MAP_FAILED) page = static_cast<const volatile long*>(mapped);
+    if (mapped != MAP_FAILED) page = static_cast<long*>(mapped);
 }
 
 /// An allocator may ask before the page is there.
 ::timespec as_told(::timespec now) {
-    const long time = page == nullptr ? 0 : *page;
+    long time = page == nullptr ? 0 : __atomic_load_n(page, __ATOMIC_RELAXED);
+    while (ticks && time != 0 &&
+           !__atomic_compare_exchange_n(page, &time, time + 1, true, __ATOMIC_RELAXED,
+                                        __ATOMIC_RELAXED)) {}
     if (time == 0) return now;
     return {.tv_sec = time / in_a_second, .tv_nsec = time % in_a_second * 1000};
 }

@@ -58,7 +58,11 @@ public:
     std::map<std::string, std::string> placeholders(std::uint16_t port) const override {
         return {{"{smtp_port}", std::to_string(port)}};
     }
-    std::vector<std::uint16_t> usual_ports() const override { return {25, 587, 1025}; }
+    std::vector<std::uint16_t> usual_ports() const override { return {25, 465, 587, 1025}; }
+    model::TlsStart tls_start(std::uint16_t port) const override {
+        constexpr std::uint16_t implicit_tls_port = 465;
+        return port == implicit_tls_port ? model::TlsStart::always : model::TlsStart::smtp;
+    }
 
     void open(ConnectionId connection, std::uint16_t /*port*/) override {
         clients_[connection].output = "220 redeliver.test ESMTP\r\n";
@@ -68,8 +72,8 @@ public:
         Client& client = clients_.at(connection);
         if (!client.is_in_data && client.input.empty() && bytes.starts_with("\x16\x03"))
             throw model::ProtocolViolation(
-                "connects to the mail server with TLS, which redeliver does not support: turn TLS "
-                "off for the test");
+                "connects to the mail server with TLS before its greeting: add --tls, and use port "
+                "465 or STARTTLS");
         client.input += bytes;
     }
     std::size_t buffered(ConnectionId connection) const override {
@@ -124,7 +128,7 @@ public:
     void next_trial() override { places_.clear(); }
     std::vector<std::string> refusals() const override {
         if (!has_refused_tls_) return {};
-        return {"the mail server refused STARTTLS, which redeliver does not support"};
+        return {"the mail server refused STARTTLS: add --tls"};
     }
 
 private:

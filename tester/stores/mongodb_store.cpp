@@ -235,6 +235,7 @@ public:
         return relay(
             {.name = "MongoDB",
              .connect = [path = socket_](auto) { return ServerSocket::to_path(path); },
+             .tls_start = model::TlsStart::by_client,
              .usual_ports = {address.port},
              .environment =
                  [=](std::uint16_t port) {

@@ -95,6 +95,7 @@ public:
         return relay({.name = "MySQL",
                       .connect = [path = socket_](auto) { return ServerSocket::to_path(path); },
                       .greets = true,
+                      .tls_start = model::TlsStart::mysql,
                       .usual_ports = {address.port},
                       .environment =
                           [=](std::uint16_t port) {

@@ -13,6 +13,7 @@
 #include "tester/stores/private_folder.h"
 #include "tester/stores/programs.h"
 #include "tester/stores/sql_store.h"
+#include "tester/stores/store_clock.h"
 
 namespace redeliver::tester {
 namespace {
@@ -108,12 +109,14 @@ public:
         const std::string port = std::to_string(original_.port());
         server_ = programs_.start(
             {.words = {bin_ / "postgres", "-D", data, "-k", folder_.path(), "-p", port},
+             .environment = clock_.environment(),
              .user = server_user()},
             [&] {
                 std::ifstream file(data + "/postmaster.pid");
                 return std::string(std::istreambuf_iterator<char>(file), {}).find("\nready") !=
                        std::string::npos;
             });
+        follows_clock_ = does_server_follow_clock();
     }
 
     /// After SIGKILL, the server would leave its shared memory behind.
@@ -142,7 +145,21 @@ select format('drop role %I;', rolname) from pg_roles where rolname !~ '^pg_' an
     }
 
     std::unique_ptr<model::Server> server() override {
-        return postgres_proxy(original_.copy_in(folder_.path()));
+        return postgres_proxy(original_.copy_in(folder_.path()), follows_clock_
+                                                                     ? DatabaseClock::skipped
+                                                                     : DatabaseClock::ignores_ours);
+    }
+
+    void set_time(std::optional<std::chrono::system_clock::time_point> now) override {
+        clock_.set(time_ = now);
+    }
+
+    /// The limit on waiting for a worker's lock needs a clock that runs.
+    bool restore(const Contents& tables) override {
+        clock_.set({});
+        const bool is_restored = SqlStore::restore(tables);
+        clock_.set(time_);
+        return is_restored;
     }
 
     std::vector<Mount> mounts() const override {
@@ -164,6 +181,18 @@ private:
 
     std::string query(const std::string& statements) override {
         return psql(own_environment(), statements, "read the private copy");
+    }
+
+    /// A library in a folder that is mounted with `noexec` cannot be preloaded.
+    bool does_server_follow_clock() {
+        Environment environment = own_environment();
+        environment["REDELIVER_DATABASE"] = "template1";
+        clock_.set(std::chrono::system_clock::now() + std::chrono::hours{1});
+        const std::string ahead =
+            psql(environment, "select now() > pg_postmaster_start_time() + '59 minutes';",
+                 "read the clock");
+        clock_.set({});
+        return ahead.starts_with('t');
     }
 
     Environment own_environment() const {
@@ -201,6 +230,9 @@ private:
     DatabaseAddress original_;
     std::filesystem::path bin_;
     PrivateFolder folder_{server_user()};
+    StoreClock clock_{folder_, server_user()};
+    std::optional<std::chrono::system_clock::time_point> time_;
+    bool follows_clock_ = false;
     std::unique_ptr<Child> server_;
 };
 

@@ -40,5 +40,8 @@ private:
 
 /// Covers those of the paths that are sockets, so that nothing can connect to them.
 std::vector<Mount> hiding_sockets(const std::vector<std::string>& paths);
+/// The same for the usual sockets of name services, of Docker and, if asked, of all kinds of store.
+/// `empty` is a folder that this creates, to cover theirs.
+std::vector<Mount> hiding_server_sockets(const std::string& empty, bool hides_stores);
 
 }  // namespace redeliver::tester

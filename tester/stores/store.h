@@ -1,9 +1,11 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -43,6 +45,9 @@ public:
     /// Replaces the rows of these tables while clients stay connected. Sequences go on counting, so
     /// that generated ids differ between baselines. Returns false if only `load` can do it.
     virtual bool restore(const Contents& tables) = 0;
+
+    /// Its clock shows this time from now on, or the machine's if there is none.
+    virtual void set_time(std::optional<std::chrono::system_clock::time_point> /*now*/) {}
 
     /// What workers connect to. Null if they open the store as a file.
     virtual std::unique_ptr<model::Server> server() = 0;

@@ -148,8 +148,6 @@ void read_procfile(Setup& setup, const ReadFile& read_file) {
 
 void check_application(Options& options) {
     Setup& setup = options.setup;
-    if (!setup.is_isolated && (setup.is_application() || !setup.relays.empty()))
-        setup.is_isolated = true;
     if (!setup.relays.empty() && setup.is_isolated == false)
         throw std::invalid_argument(
             "--relay: this option cannot be combined with --no-isolation, because the relay takes "

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bridge/scram.h"
 #include "model/kafka/wire/faults.h"
 #include "model/kafka/wire/protocol.h"
 #include "model/kafka/wire/settings.h"
@@ -24,6 +25,7 @@
 #include "tester/servers/schema_registry.h"
 #include "tester/stores/store.h"
 #include "tester/topology/application.h"
+#include "tester/topology/hosts.h"
 
 namespace redeliver::tester {
 namespace {
@@ -61,12 +63,32 @@ bool is_in_environment(const ServerSpec& server) {
     });
 }
 
+void add_servers_of_worker(const Options& options, std::vector<ServerSpec>& servers) {
+    const Setup& setup = options.setup;
+    if (setup.postgres)
+        servers.push_back({"PostgreSQL", [=](const Attend&) {
+                               return postgres_proxy(DatabaseAddress(*setup.postgres));
+                           }});
+    // A Redis worker keeps the registry and the brokers that the user has given it.
+    const bool keeps_own = !setup.wants_private_network() || setup.is_isolated == false;
+    if (setup.is_kafka() || !keeps_own || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
+        servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
+    if (!setup.is_redis()) return servers.push_back(built_in_broker("redis", options));
+    if (ServerSpec other = built_in_broker("kafka", options);
+        !setup.topics.empty() || !keeps_own || !is_in_environment(other))
+        servers.push_back(std::move(other));
+    if (ServerSpec other = built_in_broker("rabbitmq", options);
+        !keeps_own || !is_in_environment(other))
+        servers.push_back(std::move(other));
+}
+
 }  // namespace
 
 ServerSpec built_in_broker(std::string_view name, const Options& options) {
     const Setup& setup = options.setup;
     if (name == "kafka") {
-        const kafka::Options own = {topics_of(setup), setup.has_groups()};
+        const kafka::Options own = {topics_of(setup), setup.has_groups(),
+                                    bridge::scram_from_environment()};
         return {"Kafka", [=](const Attend&) { return kafka::kafka_protocol(own); },
                 kafka::faults::table};
     }
@@ -126,43 +148,31 @@ Topology topology_of(const Options& options) {
     Topology topology = {.services = {{.command = options.command,
                                        .replicas = setup.workers,
                                        .broker = broker.name}},
-                         .servers = {broker},
+                         .servers = {broker, {.name = "HTTP", .faults = http_stub_faults()}},
                          .entry = broker.name,
-                         .is_entry_guessed = !setup.broker,
+                         .is_entry_guessed = !setup.broker && !setup.is_application(),
                          // These could lead a worker to the real service.
                          .hidden_variables = setup.broker == "sqs" ? "AWS_" : ""};
-    std::vector<ServerSpec>& servers = topology.servers;
-    servers.push_back(
-        {"HTTP",
-         [=](const Attend&) { return http_stub(setup.answer.value_or(default_stub_answer)); },
-         http_stub_faults()});
-    std::ranges::move(further_servers(setup), std::back_inserter(servers));
+    std::ranges::move(further_servers(setup), std::back_inserter(topology.servers));
     if (setup.is_application()) {
         topology.services = services_of(options);
         for (Service& service : topology.services) service.broker = broker.name;
-        topology.is_entry_guessed = false;
-        servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
+        topology.servers.push_back(
+            {"schema registry", [](const Attend&) { return schema_registry(); }});
         for (const char* const name : {"redis", "kafka", "rabbitmq"})
             if (ServerSpec other = built_in_broker(name, options); other.name != broker.name)
-                servers.emplace_back(std::move(other)).is_broker = true;
-        return topology;
+                topology.servers.emplace_back(std::move(other)).is_broker = true;
+    } else {
+        add_servers_of_worker(options, topology.servers);
     }
-    if (setup.postgres)
-        servers.push_back({"PostgreSQL", [=](const Attend&) {
-                               return postgres_proxy(DatabaseAddress(*setup.postgres));
-                           }});
-    // A Redis worker keeps the registry and the brokers that the user has given it.
-    if (setup.is_kafka() || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
-        servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
-    if (!setup.is_redis()) {
-        servers.push_back(built_in_broker("redis", options));
-        return topology;
-    }
-    if (ServerSpec other = built_in_broker("kafka", options);
-        !setup.topics.empty() || !is_in_environment(other))
-        servers.push_back(std::move(other));
-    if (ServerSpec other = built_in_broker("rabbitmq", options); !is_in_environment(other))
-        servers.push_back(std::move(other));
+    topology.hosts = hosts_of(options, topology);
+    std::set<std::string> vendors;
+    for (const Host& host : topology.hosts)
+        if (host.server == "HTTP") vendors.insert(host.name);
+    topology.servers[1].start = [answer = setup.answer.value_or(default_stub_answer),
+                                 answers = options.answers, vendors](const Attend&) {
+        return http_stub(answer, answers, vendors);
+    };
     return topology;
 }
 

@@ -117,6 +117,17 @@ const std::vector<OptionInfo>& option_table() {
          "inject faults into the requests to the server at this port of 127.0.0.1, which gets real "
          "writes",
          R"(["9000"])", field(&Setup::relays, Type::texts)},
+        {"--host", "NAME:PORT[=SERVER]", "hosts",
+         "answer for this host in the workers' network; name the server or service unless the "
+         "port tells it",
+         R"(["kafka:9092", "api.payments.test:443"])", field(&Setup::hosts, Type::texts)},
+        {"--tls", "", "tls",
+         "accept TLS, with a new CA that the workers trust; applications and --host imply it",
+         "true", field(&Setup::has_tls, Type::flag)},
+        {"--ca-file", "FILE", "ca_files",
+         "a CA file that the workers' settings name; they find the run's CA in it, and the file "
+         "stays as it is",
+         R"(["certs/ca.pem"])", field(&Setup::ca_files, Type::texts)},
         {"--procfile", "FILE", "procfile",
          "test an application with the services in this file, and compare its data after each "
          "trial with the baseline's",
@@ -169,6 +180,9 @@ const std::vector<OptionInfo>& option_table() {
         {"--answer", "TEXT", "answer",
          "the body of the HTTP stub's responses (default: JSON with id and status)",
          R"("{\"id\": \"ch_1\", \"paid\": true}")", field(&Setup::answer, Type::text)},
+        {"--answers", "FILE", "answers",
+         "a file with the HTTP stub's status and body for each host, method and path",
+         R"("answers.json")", field(&Setup::answers, Type::text)},
         {"--restart", "", "restarts", "restart a worker that exits, as a supervisor would", "true",
          field(&Setup::is_supervised, Type::flag)},
         {"--patience", "SECONDS", "patience_s",

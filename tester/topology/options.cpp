@@ -15,6 +15,7 @@
 #include "tester/topology/application.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/fault_choice.h"
+#include "tester/topology/hosts.h"
 
 namespace redeliver::tester {
 namespace {
@@ -129,6 +130,7 @@ void check_servers_and_faults(Options& options, const ReadFile& read_file) {
     if (setup.definitions && setup.broker.value_or("rabbitmq") == "rabbitmq")
         options.definitions_text = read_file(*setup.definitions);
     read_procfile(options.setup, read_file);
+    check_network(options, read_file);
     check_application(options);
     check_servers(options);
     if (choose_faults(options, topology_of(options)).faults.empty())

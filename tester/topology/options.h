@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tester/checks/known.h"
+#include "tester/servers/stub_answers.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::tester {
@@ -47,6 +48,8 @@ struct Options {
 
     KnownBreaches known = {};
     std::string definitions_text = {};
+    /// From the file of --answers.
+    std::vector<StubAnswer> answers = {};
     std::optional<Case> replayed = {};
     /// A file that is older than some kinds of fault leaves them out, and `old_file` says why.
     int fault_generation = model::newest_fault_generation;

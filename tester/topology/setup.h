@@ -78,6 +78,14 @@ struct Setup {
     bool has_smtp = false;
     /// Ports of this machine whose servers are relayed.
     std::vector<std::string> relays = {};
+    /// `kafka:9092`, `broker:19092=kafka`
+    std::vector<std::string> hosts = {};
+    /// Servers accept TLS. They also do in any private network.
+    bool has_tls = false;
+    /// Files in which the workers must find the run's CA.
+    std::vector<std::string> ca_files = {};
+    /// A file with answers of the HTTP stub.
+    std::optional<std::string> answers = {};
 
     // Each of the next seven makes it the test of an application.
 
@@ -100,6 +108,11 @@ struct Setup {
     bool is_application() const {
         return procfile || !services.empty() || request || set_up || mysql || mongodb || sqlite ||
                postgres == "empty";
+    }
+    /// Command lines from before these options keep the machine's names, CAs and sockets.
+    bool wants_private_network() const {
+        return is_application() || has_smtp || !relays.empty() || !hosts.empty() || has_tls ||
+               !ca_files.empty() || answers;
     }
     bool compares_data() const {
         return is_application() && !effects && !effects_in && !effects_output;

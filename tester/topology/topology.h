@@ -43,6 +43,15 @@ struct ServerSpec {
     bool is_broker = false;
 };
 
+/// A name and port in the services' network, and the server or else the service that answers there.
+struct Host {
+    std::string name = {};
+    std::uint16_t port = 0;
+    std::string server = {};
+    std::string service = {};
+    friend bool operator==(const Host&, const Host&) = default;
+};
+
 /// What is tested. Every worker can reach every server.
 struct Topology {
     std::vector<Service> services = {};
@@ -53,6 +62,7 @@ struct Topology {
     bool is_entry_guessed = false;
     /// Workers inherit no variable whose name starts with this, unless it is empty.
     std::string hidden_variables = {};
+    std::vector<Host> hosts = {};
 
     /// Whether it carries messages to a service.
     bool is_broker(const ServerSpec& server) const;

@@ -41,25 +41,40 @@ ClientId Gate::add_client(std::shared_ptr<const WorkerLog> log) {
 }
 
 std::uint16_t Gate::listen(ClientId client, model::Server& server, NetworkFence* fence) {
-    const auto add_listener = [&] {
+    const auto open_port = [&] {
         std::uint16_t port = 0;
         Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
         ports_.insert(port);
         clients_.at(client).listeners.push_back({std::move(socket), &server, port});
         return port;
     };
-    const std::uint16_t port = add_listener();
-    if (server.has_second_node()) server.set_second_port(port, add_listener());
+    const std::uint16_t port = open_port();
+    if (server.has_second_node()) server.set_second_port(port, open_port());
     return port;
 }
 
-void Gate::listen_at(ClientId client, model::Server& server, const NetworkFence& fence,
-                     std::uint16_t port) {
-    Descriptor socket = fence.listen_at(port);
+void Gate::add_listener(ClientId client, model::Server& server, Descriptor socket,
+                        std::uint16_t port, std::optional<std::uint16_t> route) {
     if (!socket.is_open()) return;
     ports_.insert(port);
-    const std::uint16_t known_port = server.leads_to_service() ? port : port_of(client, server);
-    clients_.at(client).listeners.push_back({std::move(socket), &server, port, known_port});
+    std::vector<Listener>& listeners = clients_.at(client).listeners;
+    const auto found = std::ranges::find(listeners, &server, &Listener::server);
+    if (found == listeners.end()) return;
+    const Listener& first = *found;
+    if (first.is_down) stop_listening(socket, port);
+    listeners.push_back({.descriptor = std::move(socket),
+                         .server = &server,
+                         .port = port,
+                         .known_port = route.value_or(first.port),
+                         .is_down = first.is_down});
+}
+
+void Gate::watch(ClientId client, int descriptor, std::function<void()> read) {
+    clients_.at(client).watched[descriptor] = std::move(read);
+}
+
+bool Gate::serves(ClientId client, const model::Server& server) const {
+    return std::ranges::count(clients_.at(client).listeners, &server, &Listener::server) > 0;
 }
 
 std::uint16_t Gate::port_of(ClientId client, const model::Server& server) const {
@@ -118,6 +133,8 @@ bool Gate::has_input(ClientId client, const std::vector<int>& others) const {
                               0});
     for (const Listener& listener : clients_.at(client).listeners)
         if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    for (const auto& [descriptor, read] : clients_.at(client).watched)
+        events.push_back({descriptor, POLLIN, 0});
     for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
     return ::poll(events.data(), events.size(), 0) > 0;
 }
@@ -155,6 +172,12 @@ void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& other
     for (const auto& [id, client] : clients_)
         for (const Listener& listener : client.listeners)
             events.push_back({listener.is_down ? -1 : listener.descriptor.get(), POLLIN, 0});
+    std::vector<const std::function<void()>*> readers;
+    for (const auto& [id, client] : clients_)
+        for (const auto& [descriptor, read] : client.watched) {
+            events.push_back({descriptor, POLLIN, 0});
+            readers.push_back(&read);
+        }
     for (const model::Server* const server : servers)
         for (const auto& [descriptor, has_output] : server->sockets())
             events.push_back(
@@ -172,6 +195,8 @@ void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& other
     for (auto& [id, client] : clients_)
         for (Listener& listener : client.listeners)
             if ((event++)->revents != 0) accept(id, listener);
+    for (const auto* const read : readers)
+        if ((event++)->revents != 0) (*read)();
 }
 
 void Gate::accept(ClientId client, Listener& listener) {
@@ -197,7 +222,8 @@ void Gate::accept(ClientId client, Listener& listener) {
                                      .server = listener.server,
                                      .client_port = ntohs(peer.sin_port),
                                      .server_port = listener.port},
-                                    std::move(descriptor)});
+                                    std::move(descriptor),
+                                    {authority_.get(), listener.server->tls_start(listener.port)}});
     }
 }
 
@@ -211,10 +237,12 @@ void Gate::read(ConnectionId id) try {
         if (size < 0 && would_block()) break;
         socket.has_left = size <= 0;
         if (socket.has_left) break;
-        socket.server->feed(id, {block.data(), static_cast<std::size_t>(size)});
+        const std::string bytes =
+            socket.tls.receive({block.data(), static_cast<std::size_t>(size)});
+        socket.has_left = socket.tls.has_ended();
+        if (!bytes.empty()) socket.server->feed(id, bytes);
         if (auto& input = clients_.at(socket.client).input; input && socket.server->inbox())
-            input->push_back({std::string(socket.server->name()), id,
-                              std::string(block.data(), static_cast<std::size_t>(size))});
+            input->push_back({std::string(socket.server->name()), id, bytes});
         received += static_cast<std::size_t>(size);
     }
     // Nagle's algorithm holds a client's next write until this one is acknowledged. If that were
@@ -305,8 +333,10 @@ void Gate::answer(ConnectionId id) {
 
 void Gate::send(ConnectionId id, const model::Response& reply) {
     Socket& socket = sockets_.at(id);
-    socket.output += reply.bytes;
+    socket.tls.send(reply.bytes);
     socket.is_closing |= reply.closes;
+    if (socket.is_closing) socket.tls.close();
+    socket.output += socket.tls.take_output();
     if (!socket.output.empty()) {
         const ::ssize_t size = ::send(socket.descriptor.get(), socket.output.data(),
                                       socket.output.size(), MSG_NOSIGNAL);

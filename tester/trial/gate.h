@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -11,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "bridge/tls_filter.h"
 #include "model/server.h"
 #include "tester/decide/worker_state.h"
 #include "tester/process/descriptor.h"
@@ -60,10 +62,19 @@ public:
     ClientId add_client(std::shared_ptr<const WorkerLog> log);
     /// Returns the port, which is inside the fence if there is one.
     std::uint16_t listen(ClientId client, model::Server& server, NetworkFence* fence = nullptr);
-    /// One more way to the server, after `listen`. It does nothing if the port is taken.
-    void listen_at(ClientId client, model::Server& server, const NetworkFence& fence,
-                   std::uint16_t port);
+    /// One more way to the server, after `listen`. It does nothing if the socket is closed, or the
+    /// client has no port for that server. The server is told `route` in place of the client's own
+    /// port.
+    void add_listener(ClientId client, model::Server& server, Descriptor socket, std::uint16_t port,
+                      std::optional<std::uint16_t> route = {});
+    /// `poll` calls `read` when the descriptor has input, which counts as sent by the client.
+    void watch(ClientId client, int descriptor, std::function<void()> read);
+    /// Call it before any client connects.
+    void accept_tls(std::unique_ptr<bridge::CertificateAuthority> authority) {
+        authority_ = std::move(authority);
+    }
     std::uint16_t port_of(ClientId client, const model::Server& server) const;
+    bool serves(ClientId client, const model::Server& server) const;
     bool has_listened_on(std::uint16_t port) const { return ports_.contains(port); }
     /// Waits for the connections of a killed process to close. False if one stays open.
     bool await_disconnect(ClientId client, std::chrono::milliseconds timeout);
@@ -114,7 +125,8 @@ public:
 
 private:
     struct Socket : Connection {
-        Descriptor descriptor = Descriptor();
+        Descriptor descriptor;
+        bridge::TlsFilter tls;
         std::string output = {};
         bool is_closing = false;
         std::uint64_t identity = 0;
@@ -132,6 +144,7 @@ private:
     struct Client {
         std::shared_ptr<const WorkerLog> log;
         std::vector<Listener> listeners = {};
+        std::map<int, std::function<void()>> watched = {};
         std::size_t received = 0;
         std::optional<std::vector<Input>> input = {};
     };
@@ -145,6 +158,7 @@ private:
     [[noreturn]] void refuse(ClientId client, const std::string& what) const;
 
     SharedTime& time_;
+    std::unique_ptr<bridge::CertificateAuthority> authority_;
     std::map<ClientId, Client> clients_;
     std::map<ConnectionId, Socket> sockets_;
     std::set<std::uint16_t> ports_;

@@ -51,6 +51,7 @@ PublishCommand::PublishCommand(TrialState& trial, Timeline& timeline, Ledger& le
         command.environment.merge(DatabaseAddress(*setup.postgres).environment());
     if (program_.clock) command.environment.merge(program_.clock->environment());
     command.words = {"/bin/sh", "-c", text};
+    trial_.pool.network().admit(client_, command);
     program_.child = std::make_unique<Child>(command);
     // Its writes cannot be seen, and a producer should find all of its work at once.
     if (setup.is_producer) first_write_ = trial_.now();

@@ -247,8 +247,9 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     if (!is_work && repeats > 3) {
         worker.account.add_poll();
         // A pool checks its connections with statements that name no table.
-        trial_.seen.polls_database |=
-            !connection.server->has_own_clock() && request.name.find(' ') != std::string::npos;
+        trial_.seen.polls_database |= !connection.server->has_own_clock() &&
+                                      !connection.server->has_skipped_time_of_day() &&
+                                      request.name.find(' ') != std::string::npos;
     }
     // A heartbeat can pass for an inferred step, and must not excuse a worker that is deaf.
     if (!is_work && is_named && (!exchange.is_inferred || !worker.in_hand.empty()))

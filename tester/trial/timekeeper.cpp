@@ -48,6 +48,9 @@ void Timekeeper::tick() {
     const Elapsed elapsed = moment - std::exchange(ticked_, moment);
     are_asleep_ = false;
     flow_.forget_look();
+    SharedTime& time = trial_.shared_time;
+    for (Store* const store : trial_.servers.stores())
+        store->set_time(trial_.pool.has_clock() ? std::optional(time.time_of_day()) : std::nullopt);
     heartbeats_.pass_time(
         trial_.shared_time.stands() ? elapsed : std::min<Elapsed>(elapsed, timing::longest_tick));
     if (!trial_.do_server_clocks_run()) return;

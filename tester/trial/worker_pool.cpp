@@ -35,11 +35,12 @@ void Worker::next_trial() {
 }
 
 WorkerPool::WorkerPool(SharedTime& time, Gate& gate, const Topology& topology,
-                       const ServerSet& servers, Options options)
+                       const ServerSet& servers, PrivateNetwork& network, Options options)
     : time_(time),
       gate_(gate),
       topology_(topology),
       servers_(servers),
+      network_(network),
       options_(std::move(options)) {
     if (!has_clock()) time_.run();
     for (const Service& service : topology_.services) {
@@ -84,7 +85,7 @@ Child::Command WorkerPool::command_for(std::vector<std::string> words, ClientId 
             if (fence && server->environment(0).empty() != has_variables &&
                 (options_.is_application || !has_variables))
                 for (const std::uint16_t port : server->usual_ports())
-                    gate_.listen_at(client, *server, *fence, port);
+                    gate_.add_listener(client, *server, fence->listen_at(port), port);
     for (const Store* const store : fence ? servers_.stores() : std::vector<Store*>())
         std::ranges::copy(store->mounts(), std::back_inserter(command.mounts));
     for (std::string& word : command.words)
@@ -106,9 +107,7 @@ void WorkerPool::start(Worker& worker, Texts placeholders) {
                     servers_.at(servers_.index_of(service.broker)), std::move(placeholders));
     command.environment.insert(service.environment.begin(), service.environment.end());
     if (options_.on_line) command.output = Child::Output::terminal;
-    for (const auto& [port, owner] : service_ports_)
-        if (worker.fence && owner != worker.service)
-            gate_.listen_at(worker.client, *servers_.all().back(), *worker.fence, port);
+    network_.admit(worker.client, command, worker.service);
     const Elapsed lead = time_.stands() ? worker.replica * timing::start_interval : Elapsed();
     worker.clock = make_clock(lead);
     if (worker.clock) command.environment.merge(worker.clock->environment());
@@ -142,31 +141,28 @@ bool WorkerPool::share_ports(Worker& worker) {
     if (std::ranges::includes(worker.checked_sockets, sockets)) return false;
     worker.checked_sockets = std::move(sockets);
     const std::set<std::uint16_t> ports = socket_use_of(family).listening_ports;
-    for (const std::uint16_t port : ports) {
-        if (!service_ports_.emplace(port, worker.service).second) continue;
-        // A service may have tried the port before anything listened there.
+    // A service may have tried the port before anything listened there.
+    for (const std::uint16_t port : ports)
         for (const char* const host : {"127.0.0.1", "[::1]"})
             other_servers_.erase(Peer{host, port}.text());
-        for (const Worker& other : workers_)
-            if (other.child && other.fence && other.service != worker.service)
-                gate_.listen_at(other.client, *servers_.all().back(), *other.fence, port);
-    }
+    network_.add_ports(worker.client, ports);
     return !ports.empty();
 }
 
-std::optional<ServerSocket> WorkerPool::connect_to_service(std::uint16_t port) {
-    if (service_ports_.contains(port)) called_services_.insert(service_ports_.at(port));
+std::optional<ServerSocket> WorkerPool::connect_to_service(std::uint16_t route) {
+    const auto target = network_.route_of(route);
+    if (!target) return {};
+    called_services_.insert(target->service);
     for (const Worker& worker : workers_)
-        if (worker.child && service_ports_.contains(port) &&
-            worker.service == service_ports_.at(port))
-            if (Descriptor socket = worker.fence->connect(port); socket.is_open())
+        if (worker.child && worker.service == target->service)
+            if (Descriptor socket = worker.fence->connect(target->port); socket.is_open())
                 return ServerSocket(std::move(socket));
     return {};
 }
 
 std::string WorkerPool::port_hint() const {
     std::string text;
-    for (const auto& [port, service] : service_ports_)
+    for (const auto& [service, port] : network_.ports())
         text +=
             fmt::format("; {} listens on port {}", service.empty() ? "the worker" : service, port);
     return text;
@@ -258,7 +254,8 @@ void WorkerPool::find_other_servers(Worker& worker, bool looks_at_sockets) {
         if (use) peers.merge(use->connected);
     }
     for (const Peer& peer : peers) {
-        const bool is_ours = peer.is_loopback() && gate_.has_listened_on(peer.port);
+        const bool is_ours = (peer.is_loopback() && gate_.has_listened_on(peer.port)) ||
+                             (worker.fence && OutsideNetwork::has_address(peer.host));
         if (is_ours || !worker.peers.insert(peer).second) continue;
         if (!use) use = socket_use_of(worker.child->processes());
         if (!use->is_own_server(peer) && !peer.is_name_service())

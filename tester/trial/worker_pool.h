@@ -16,6 +16,7 @@
 #include "tester/process/network_fence.h"
 #include "tester/process/worker_clock.h"
 #include "tester/trial/gate.h"
+#include "tester/trial/private_network.h"
 #include "tester/trial/server_set.h"
 
 namespace redeliver::tester {
@@ -92,9 +93,10 @@ public:
     };
 
     WorkerPool(SharedTime& time, Gate& gate, const Topology& topology, const ServerSet& servers,
-               Options options);
+               PrivateNetwork& network, Options options);
 
     std::vector<Worker>& workers() { return workers_; }
+    PrivateNetwork& network() { return network_; }
 
     using Texts = std::map<std::string, std::string>;
     void start(Worker& worker, Texts placeholders = {});
@@ -128,7 +130,7 @@ public:
     /// services reach it at that port.
     bool share_ports(Worker& worker);
     /// Connects to the first replica that accepts.
-    std::optional<ServerSocket> connect_to_service(std::uint16_t port);
+    std::optional<ServerSocket> connect_to_service(std::uint16_t route);
     const std::set<std::string>& called_services() const { return called_services_; }
     /// `; api listens on port 5000`, for the end of an error.
     std::string port_hint() const;
@@ -157,13 +159,12 @@ private:
     Gate& gate_;
     const Topology& topology_;
     const ServerSet& servers_;
+    PrivateNetwork& network_;
     Options options_;
     std::vector<Worker> workers_;
     /// For each service.
     std::map<std::string, std::uint32_t> last_names_;
     std::set<std::string> other_servers_;
-    /// The service that listens at each port.
-    std::map<std::uint16_t, std::string> service_ports_;
     std::set<std::string> called_services_;
     bool has_checked_reach_ = false;
 };

@@ -7,8 +7,10 @@ import http.client
 import json
 import signal
 import socket
+import ssl
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 
@@ -36,9 +38,11 @@ class ServeTest(unittest.TestCase):
     def connect(self):
         return self.enterContext(socket.create_connection(("127.0.0.1", self.port), timeout=30))
 
-    def start_call(self, action, **arguments):
+    def start_call(self, action, trust=None, **arguments):
         """Returns a function that waits for the reply."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
+        if trust:
+            connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=30, context=trust)
         self.addCleanup(connection.close)
         body = json.dumps({"QueueUrl": f"http://127.0.0.1:{self.port}/000000000000/orders", **arguments})
         headers = {"X-Amz-Target": f"AmazonSQS.{action}", "Content-Type": "application/x-amz-json-1.0"}
@@ -76,6 +80,19 @@ class ServeTest(unittest.TestCase):
         self.assertEqual(good.recv(11, socket.MSG_WAITALL)[7:], connection_start)
         (line,) = self.stop()
         self.assertRegex(line, r"^redeliver serve: the client at 127\.0\.0\.1:\d+ .*TLS")
+
+    def test_tls_and_plain_clients_share_the_port(self):
+        ca_file = self.enterContext(tempfile.TemporaryDirectory()) + "/ca.pem"
+        self.serve("sqs", "--queue", "orders", "--tls", ca_file)
+        self.start_call("SendMessage", MessageBody="x" * 200_000)()
+        trust = ssl.create_default_context(cafile=ca_file)
+        trust.verify_flags |= ssl.VERIFY_X509_STRICT
+        (message,) = self.start_call("ReceiveMessage", trust=trust)()["Messages"]
+        self.assertEqual(len(message["Body"]), 200_000)
+        with self.assertRaises(ssl.SSLCertVerificationError):
+            self.start_call("ReceiveMessage", trust=ssl.create_default_context())
+        self.assertIn("does not trust redeliver's certificate", self.server.stderr.readline())
+        self.assertEqual(self.stop(), [])
 
     def test_a_port_in_use_is_a_usage_error(self):
         self.serve("sqs")

@@ -139,6 +139,7 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
     std::ifstream file(folder.path() / "worker.json");
     const std::string text((std::istreambuf_iterator<char>(file)), {});
     folder.write("definitions.json", R"({"queues": []})");
+    folder.write("answers.json", R"({"answers": []})");
     const std::string mark = "  // \"";
     int examples = 0;
     for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at + 1)) {
@@ -147,9 +148,9 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
         // Some members work only together with another one.
         const std::string_view member = std::string_view(text).substr(at + mark.size());
         // These name the user's own programs and servers, as in tests/workers/test_applications.py.
-        const std::set<std::string_view> others = {"relays",   "procfile", "services",
-                                                   "replicas", "set_up",   "mysql",
-                                                   "mongodb",  "sqlite",   "ignore"};
+        const std::set<std::string_view> others = {"relays", "procfile", "services", "replicas",
+                                                   "set_up", "mysql",    "mongodb",  "sqlite",
+                                                   "ignore", "ca_files"};
         if (others.contains(member.substr(0, member.find('"')))) continue;
         if (member.starts_with("producer")) changed.insert(at, R"("publish": "true {keys}",)");
         if (member.starts_with("inputs")) changed.insert(at, R"("stream": "orders",)");

@@ -37,17 +37,20 @@ new_root() {
     rm -rf --one-file-system "$root"
     cp --archive "$clone/build/roots/$1" "$root"
     cp --recursive "$packages" "$root/packages"
-    cp "$clone"/tests/packages/{use.sh,record_clock.py} "$root"
+    cp "$clone"/tests/{packages/{use.sh,record_clock.py},workers/secure_worker.py} "$root"
     cp /etc/hosts /etc/resolv.conf "$root/etc"
-    chmod -R a+rX "$root"/{packages,use.sh,record_clock.py}
+    chmod -R a+rX "$root"/{packages,use.sh,record_clock.py,secure_worker.py}
     install --directory --owner=nobody "$root/home/user"
 }
 
 # in_root USER:GROUP COMMAND...: the namespaces remove the mount of /proc and end all processes afterwards.
+# The root is moved over /, because the kernel allows no user namespace in a plain chroot.
 in_root() {
+    # shellcheck disable=SC2016 # The inner shell expands these.
     unshare --mount --pid --fork --kill-child --mount-proc="$root/proc" \
+        sh -c 'mount --rbind "$0" "$0" && cd "$0" && mount --move . / && exec "$@"' "$root" \
         env --ignore-environment HOME=/home/user DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin \
-        chroot --userspec="$1" "$root" env --chdir=/home/user "${@:2}"
+        chroot --userspec="$1" . env --chdir=/home/user "${@:2}"
 }
 as_root() { in_root root:root "$@"; }
 as_user() { in_root nobody:nogroup "$@"; }
@@ -59,7 +62,7 @@ use_package() { as_user env PATH="$1:/usr/bin" /use.sh "$version" "${@:2}"; }
 check_notices() {
     local name
     for name in libc6-dev libstdc++ libgcc libboost1 libboost-context libfmt nlohmann-json libcli11 libxxhash \
-        libjemalloc zlib1g libsnappy liblz4 libzstd libpcre2; do
+        libjemalloc zlib1g libsnappy liblz4 libzstd libpcre2 libssl; do
         grep --quiet "^Packages:.* $name" "$1" || fail "$1 has no notice for $name"
     done
     for name in 'Apache Kafka' /usr/share/common-licenses/{LGPL-2.1,GPL-3,Apache-2.0}; do

@@ -40,6 +40,11 @@ redis_worker=(python3 /record_clock.py "$examples/quickstart/worker.py" wrong)
 expect_finding TWICE --only killed-before -- "${redis_worker[@]}"
 expect_finding LOST --only killed-late -- python3 /record_clock.py "$examples/quickstart/consumer.py"
 
+# Host names, TLS and SCRAM need neither root nor the system's OpenSSL.
+REDELIVER_SCRAM_PASSWORD=for-the-test expect 1 '^TWICE ' redeliver test --first --only killed-before \
+    --topic orders --host kafka.test:9093 --host api.payments.test:443 -- python3 /secure_worker.py \
+    kafka://SCRAM-SHA-512:for-the-test@kafka.test:9093 https://api.payments.test/charges
+
 if [[ $extent == --long ]]; then
     expect 0 'as expected' redeliver run
     # Without the preloaded clock, the measurement above must show no skipped time.

@@ -284,7 +284,7 @@ class BadInput(Served):
     def test_tls(self):
         with socket.create_connection(self.address, timeout=10) as raw, self.assertRaises(OSError):
             ssl.create_default_context().wrap_socket(raw, server_hostname="localhost")
-        self.assertIn("with TLS: use amqp://", self.last_line())
+        self.assertIn("with TLS: add --tls", self.last_line())
 
     def test_other_protocols(self):
         self.exchange_bytes(b"GET / HTTP/1.1\r\n\r\n")

@@ -55,12 +55,16 @@ TEST(DatabaseAddress, RefusesWhatIsElsewhere) {
     EXPECT_THAT(refusal("postgres://localhost\\@db.example.com/"), HasSubstr("backslashes"));
 }
 
+TEST(DatabaseAddress, KnowsWhetherTheWorkersNeedTls) {
+    EXPECT_TRUE(DatabaseAddress("postgres://localhost/?sslmode=require").asks_for_tls());
+    EXPECT_TRUE(DatabaseAddress("postgres://localhost/?sslmode=verify-full").asks_for_tls());
+    EXPECT_FALSE(DatabaseAddress("postgres://localhost/?sslmode=prefer").asks_for_tls());
+}
+
 TEST(DatabaseAddress, SaysWhatIsAllowedInstead) {
     EXPECT_THAT(refusal("localhost/shop"), HasSubstr("postgres://user@localhost/database"));
     EXPECT_THAT(refusal("mysql://localhost/shop"), HasSubstr("found 'mysql://localhost/shop'"));
     EXPECT_THAT(refusal("postgres://localhost:0/shop"), HasSubstr("found '0', expected a port"));
-    EXPECT_THAT(refusal("postgres://localhost/?sslmode=require"),
-                AllOf(HasSubstr("found 'sslmode=require'"), HasSubstr("sslmode=prefer")));
     EXPECT_THAT(refusal("postgres://localhost/?password=secret"),
                 AllOf(HasSubstr("PGPASSWORD"), Not(HasSubstr("secret"))));
 }

@@ -13,7 +13,10 @@ TEST(StatementName, IsWhatItDoesToWhichTable) {
     EXPECT_EQ(statement_name("select 1 from users where id = $1 for update"), "SELECT users");
     EXPECT_EQ(statement_name("UPDATE ONLY shop.stock SET n = n - 1"), "UPDATE shop.stock");
     EXPECT_EQ(statement_name("delete from \"Cart\""), "DELETE Cart");
-    EXPECT_EQ(statement_name("select now()"), "SELECT");
+    EXPECT_EQ(statement_name("select 1"), "SELECT");
+    EXPECT_EQ(statement_name("select finish_job($1)"), "SELECT finish_job");
+    EXPECT_EQ(statement_name("select finish_job($1)", Naming::released), "SELECT");
+    EXPECT_EQ(statement_name("select count(*) from jobs"), "SELECT jobs");
     EXPECT_EQ(statement_name("start transaction read write"), "BEGIN");
     EXPECT_EQ(statement_name("END"), "COMMIT");
     EXPECT_EQ(statement_name(""), "");

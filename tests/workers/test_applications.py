@@ -164,6 +164,23 @@ class Services(WithApplication):
         self.assertEqual(found["DIFFERENT"]["rows"], ["different in Redis stock: value=8 (baseline: 9)"])
         self.assertIn("POST /reserve/{} in front", self.gives(0, ["passed"], *options("remembers")))
 
+    def test_relay_to_a_server_of_the_user(self):
+        port = free_port()
+        self.serve(port, "redis-server", "--port", str(port), "--bind", "127.0.0.1", "--save", "")
+        worker = f"""from redis import Redis
+from http.server import *
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        Redis(port={port}, retry=None).incr("visits")
+        Redis().incr("orders")
+        self.send_response(204)
+        self.end_headers()
+HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()"""
+        options = ("--relay", str(port), "--request", "curl -sf localhost:8080", *only("killed-after"))
+        texts = ["INCRBY visits", f"the server at port {port} has no private copy, and gets real writes"]
+        self.gives(0, texts, *options, "--workers", "1", "--", sys.executable, "-c", worker)
+        self.assertGreater(int(subprocess.check_output(["redis-cli", "-p", str(port), "get", "visits"])), 3)
+
     def test_copies_are_removed_after_any_end(self):
         arguments = (
             "--service",
@@ -180,7 +197,8 @@ class Services(WithApplication):
                 time.sleep(0.05)
             (self.folder / "begun").unlink()
             (self.copies / "redeliver-copy-of-the-user").mkdir(exist_ok=True)
-            self.assertEqual(len(list(self.copies.iterdir())), 2)
+            # The user's folder, the database and the network's files.
+            self.assertEqual(len(list(self.copies.iterdir())), 3)
             process.send_signal(ending)
             process.wait()
         self.assertEqual([each.name for each in self.copies.iterdir()], ["redeliver-copy-of-the-user"])

@@ -110,6 +110,18 @@ class Libraries(unittest.TestCase):
         self.install_python("faststream", "requirements-old.txt")
         self.check("right", {"STUCK"})
 
+    def test_graphile_worker(self):
+        self.install("graphile-worker", "npm ci")
+        self.check_both_forms()
+
+    def test_pg_boss(self):
+        self.install("pg-boss", "npm ci")
+        self.check_both_forms()
+
+    def test_procrastinate(self):
+        self.install_python("procrastinate")
+        self.check_both_forms()
+
     def test_huey(self):
         self.install_python("huey")
         self.check_both_forms()

@@ -18,7 +18,7 @@ store = redis.Redis("localhost", 6379)
 def front(path):
     for attempts_left in (2, 1, 0):
         try:
-            urllib.request.urlopen("http://localhost:5100" + path, b"").close()
+            urllib.request.urlopen(os.environ.get("STOCK_URL", "http://localhost:5100") + path, b"").close()
             break
         except OSError:
             if not attempts_left:
@@ -39,4 +39,4 @@ class Handler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+HTTPServer((os.environ.get("ADDRESS", "127.0.0.1"), int(os.environ["PORT"])), Handler).serve_forever()

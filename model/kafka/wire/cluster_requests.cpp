@@ -68,18 +68,46 @@ Value api_versions(const Call& call) {
 }
 
 Value sasl_handshake(const Call& call) {
+    const StartLogin& start_scram = call.node.start_login;
+    const std::string& mechanism = call.body["Mechanism"].text();
     Value response;
     response.add("Mechanisms", Value("PLAIN"));
-    if (const std::string& mechanism = call.body["Mechanism"].text(); mechanism != "PLAIN") {
+    if (start_scram)
+        for (const char* const name : {"SCRAM-SHA-256", "SCRAM-SHA-512"})
+            response.add("Mechanisms", Value(name));
+    call.login = start_scram ? start_scram(mechanism) : Login();
+    if (mechanism == "PLAIN")
+        call.login = [](std::string_view) { return LoginStep{.answer = "", .is_last = true}; };
+    if (!call.login) {
         response.set("ErrorCode", unsupported_sasl_mechanism);
-        call.reply.problem = "asks for the SASL mechanism " + quote(mechanism) +
-                             ": set sasl.mechanism to PLAIN, which accepts any password";
+        call.reply.problem =
+            "asks for the SASL mechanism " + quote(mechanism) +
+            (mechanism.starts_with("SCRAM-") && !start_scram
+                 ? ": give redeliver its test password in REDELIVER_SCRAM_PASSWORD"
+                 : ": set sasl.mechanism to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512");
         call.reply.closes = true;
     }
     return response;
 }
 
-Value sasl_authenticate(const Call& /*call*/) { return Value().set("ErrorMessage", Value::null()); }
+std::optional<std::string> continue_login(const Call& call, std::string_view message) {
+    if (!call.login) return "";
+    LoginStep step = call.login(message);
+    if (step.is_last || !step.answer) call.login = nullptr;
+    if (!step.answer) {
+        call.reply.problem = "logs in with another password than that in REDELIVER_SCRAM_PASSWORD";
+        call.reply.closes = true;
+    }
+    return std::move(step.answer);
+}
+
+Value sasl_authenticate(const Call& call) {
+    Value response;
+    if (const auto answer = continue_login(call, call.body["AuthBytes"].text()))
+        return response.set("ErrorMessage", Value::null()).set("AuthBytes", *answer);
+    return response.set("ErrorCode", sasl_authentication_failed)
+        .set("ErrorMessage", "Authentication failed: invalid credentials");
+}
 
 Value find_coordinator(const Call& call) {
     const auto describe = [&](Value& coordinator) {

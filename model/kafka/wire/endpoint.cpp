@@ -53,8 +53,9 @@ struct Endpoint::Connection {
     Peer peer;
     std::string input = {};
     std::size_t parsed = 0;  ///< Bytes at the start of `input`.
-    /// After SaslHandshake 0, the password comes in a frame without a header.
+    /// After SaslHandshake 0, the messages of the login come in frames without a header.
     bool expects_bare_token = false;
+    Login login = {};
 
     // From when a request is parsed until its reply is taken.
     std::optional<Request> request = {};
@@ -77,8 +78,12 @@ struct Endpoint::State {
     RequestId last_request = 0;
 
     Call call_of(Connection& connection) {
-        return {node, connection.peer, *connection.request, connection.request->body,
-                connection.reply};
+        return {node,
+                connection.peer,
+                *connection.request,
+                connection.request->body,
+                connection.reply,
+                connection.login};
     }
     void respond_at_once(Connection& connection);
     void try_fetch(Connection& connection);
@@ -89,8 +94,13 @@ void Endpoint::State::respond_at_once(Connection& connection) {
     const Request& request = *connection.request;
     Reply& reply = connection.reply;
     connection.is_answered = true;
-    if (std::exchange(connection.expects_bare_token, false)) {
-        reply.bytes.assign(4, '\0');
+    if (connection.expects_bare_token) {
+        const auto answer = continue_login(call_of(connection), request.body["AuthBytes"].text());
+        connection.expects_bare_token = connection.login != nullptr;
+        if (!answer) return;
+        for (const unsigned shift : {24U, 16U, 8U, 0U})
+            reply.bytes += static_cast<char>(answer->size() >> shift);
+        reply.bytes += *answer;
         return;
     }
     const auto* const handler = std::ranges::find(handlers, request.name(), &Handler::request);
@@ -163,11 +173,13 @@ const Request* Endpoint::request(ConnectionId connection) {
     if (own.request) return &*own.request;
     const auto frame = first_frame(std::string_view(own.input).substr(own.parsed));
     if (!frame) return nullptr;
-    if (own.expects_bare_token)
+    if (own.expects_bare_token) {
         own.request.emplace().api =
             &*std::ranges::find(served_apis(), "SaslAuthenticate", &Api::name);
-    else
+        own.request->body.set("AuthBytes", std::string(*frame));
+    } else {
         own.request = parse_request(*frame);
+    }
     own.parsed += 4 + frame->size();
     return &*own.request;
 }

@@ -20,12 +20,16 @@ struct Call {
     const Value& body;
     /// A handler that refuses the request says why in it. The endpoint adds the bytes.
     Reply& reply;
+    /// Set from a SaslHandshake until the last message of its login.
+    Login& login;
 };
 
 // cluster_requests.cpp
 Value api_versions(const Call& call);
 Value sasl_handshake(const Call& call);
 Value sasl_authenticate(const Call& call);
+/// Nothing if the login has failed.
+std::optional<std::string> continue_login(const Call& call, std::string_view message);
 Value find_coordinator(const Call& call);
 Value describe_cluster(const Call& call);
 Value metadata(const Call& call);

@@ -38,6 +38,7 @@ std::string HostedTopic::uuid() const {
 
 Node::Node(const Settings& settings, Instant now)
     : groups(settings.groups),
+      start_login(settings.start_login),
       now_(now),
       default_partitions_(settings.default_partitions),
       first_offset_(settings.first_offset),

@@ -29,6 +29,7 @@ inline constexpr Error offset_metadata_too_large{12};
 inline constexpr Error invalid_topic{17};
 inline constexpr Error invalid_required_acks{21};
 inline constexpr Error unsupported_sasl_mechanism{33};
+inline constexpr Error sasl_authentication_failed{58};
 inline constexpr Error topic_already_exists{36};
 inline constexpr Error invalid_partitions{37};
 inline constexpr Error invalid_replication_factor{38};
@@ -90,6 +91,7 @@ public:
     GroupCoordinator groups;
     std::map<std::string, GroupDetails> group_details;
     TransactionCoordinator transactions;
+    StartLogin start_login;
 
     Instant now() const { return now_; }
     /// Moves the clock, ends what has timed out, and writes the markers that are due.

@@ -38,6 +38,7 @@ std::unique_ptr<model::Server> kafka_protocol(Options options) {
 KafkaProtocol::KafkaProtocol(Options options)
     : topics_(std::move(options.topics)), has_consumers_(options.has_consumers) {
     for (const TopicOption& topic : topics_) settings_.topics[topic.name] = topic.partitions;
+    settings_.start_login = std::move(options.start_login);
     reset();
 }
 
@@ -170,7 +171,7 @@ void KafkaProtocol::execute(ConnectionId connection) {
     Client& client = clients_.at(connection);
     client.described_for.reset();
     client.result = {};
-    client.is_logging_in = next.name() == "SaslHandshake";
+    client.is_logging_in = next.name().starts_with("Sasl");
     if (std::exchange(client.must_fail, false)) {
         client.result.line = "a retriable error";
         return endpoint_->refuse(connection, next.name() == "Produce"

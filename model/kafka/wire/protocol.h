@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "model/kafka/wire/settings.h"
 #include "model/server.h"
 
 namespace redeliver::model::kafka::wire {
@@ -21,6 +22,7 @@ struct Options {
     std::vector<TopicOption> topics = {};
     /// Workers get their messages here, so a trial must wait for their consumer groups.
     bool has_consumers = true;
+    StartLogin start_login = {};
 };
 
 /// Kafka as the trial loop sees it.

@@ -44,9 +44,7 @@ std::vector<WireRecord> records_if_valid(std::string_view batch) try {
 
 std::optional<std::string_view> first_frame(std::string_view input) {
     if (input.size() < 4) return std::nullopt;
-    if (input.starts_with("\x16\x03"))
-        throw ProtocolViolation(
-            "connects with TLS: set security.protocol to PLAINTEXT or SASL_PLAINTEXT");
+    if (input.starts_with("\x16\x03")) throw ProtocolViolation("connects with TLS: add --tls");
     const std::size_t size = static_cast<std::uint32_t>(ByteReader(input).integer(4));
     if (size > max_input_bytes)
         throw ProtocolViolation("announces a request of " + std::to_string(size) +

@@ -111,7 +111,7 @@ std::optional<Command> CommandReader::next() {
 std::optional<Command> CommandReader::read_header() {
     const std::string_view start = std::string_view(input_).substr(0, protocol_header.size());
     if (start.starts_with('\x16'))
-        throw ProtocolViolation("connects to RabbitMQ with TLS: use amqp:// instead of amqps://");
+        throw ProtocolViolation("connects to RabbitMQ with TLS: add --tls");
     if (!protocol_header.starts_with(start.substr(0, 4)))
         throw ProtocolViolation("sends " + quote(start) +
                                 " to RabbitMQ's port, which is not AMQP: check its address");

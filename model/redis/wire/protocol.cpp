@@ -72,9 +72,7 @@ void RedisProtocol::close(ConnectionId connection) {
 void RedisProtocol::feed(ConnectionId connection, std::string_view bytes) {
     Client& client = clients_.at(connection);
     if (!std::exchange(client.has_sent, true) && bytes.starts_with(tls_handshake))
-        throw ProtocolViolation(
-            "connects to Redis with TLS, which redeliver does not support: turn TLS off for the "
-            "test, and use redis:// in place of rediss://");
+        throw ProtocolViolation("connects to Redis with TLS: add --tls");
     client.reader.feed(bytes);
 }
 

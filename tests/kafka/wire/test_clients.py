@@ -107,7 +107,7 @@ class Kcat(BrokerTest):
     def test_sasl_plain_with_any_password(self) -> None:
         sasl = "-X security.protocol=SASL_PLAINTEXT -X sasl.username=a -X sasl.password=b -X sasl.mechanism="
         self.assertIn('"orders" with 2 partitions', self.kcat(f"-L {sasl}PLAIN"))
-        self.expected_complaint = "set sasl.mechanism to PLAIN"
+        self.expected_complaint = "test password in REDELIVER_SCRAM_PASSWORD"
         self.assertRaises(AssertionError, self.kcat, f"-L -m 1 {sasl}SCRAM-SHA-256")
 
     def test_tls_is_refused_and_the_broker_goes_on(self) -> None:

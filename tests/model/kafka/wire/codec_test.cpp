@@ -52,7 +52,7 @@ TEST(KafkaCodec, WaitsForAWholeFrame) {
 }
 
 TEST(KafkaCodec, SaysWhatToDoAboutInputThatItRefuses) {
-    EXPECT_THAT(refusal_of("\x16\3\1\2\0"s), HasSubstr("TLS: set security.protocol"));
+    EXPECT_THAT(refusal_of("\x16\3\1\2\0"s), HasSubstr("TLS: add --tls"));
     EXPECT_THAT(refusal_of("GET / HTTP/1.1"), HasSubstr("the limit is 67108864"));
     EXPECT_THAT(refusal_of("\377\377\377\377"), HasSubstr("the limit is"));
     EXPECT_THAT(refusal_of(framed("")), HasSubstr("malformed Kafka request"));

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "bridge/cryptography.h"
+#include "model/server.h"
+
+namespace redeliver::bridge {
+
+/// Stands between a client's socket and a server that knows nothing of TLS. A client that does not
+/// ask for TLS is passed through.
+class TlsFilter {
+public:
+    /// Without an authority, it passes everything through.
+    TlsFilter(const CertificateAuthority* authority, model::TlsStart start);
+
+    /// Returns what the server must get. Throws model::ProtocolViolation.
+    std::string receive(std::string_view bytes);
+    /// Takes what the server sends.
+    void send(std::string_view bytes);
+    void close();
+    /// What must be written to the socket.
+    std::string take_output();
+    bool has_ended() const { return session_ && session_->has_ended(); }
+
+private:
+    /// Removes a request for TLS from `head_` and answers it. False while bytes are missing.
+    bool look_for_start();
+    std::string mysql_login_from_client(std::string_view bytes);
+    void mysql_login_from_server(std::string& bytes);
+
+    const CertificateAuthority* authority_;
+    model::TlsStart start_;
+    std::unique_ptr<TlsSession> session_;
+    /// Whether the client's next bytes may ask for TLS.
+    bool may_start_ = false;
+    bool has_greeted_ = false;
+    bool is_in_mysql_login_ = false;
+    /// Input that is too short to tell what it is.
+    std::string head_;
+    std::string output_;
+};
+
+}  // namespace redeliver::bridge

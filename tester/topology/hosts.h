@@ -1,0 +1,18 @@
+#pragma once
+
+#include <vector>
+
+#include "tester/topology/options.h"
+#include "tester/topology/topology.h"
+
+namespace redeliver::tester {
+
+/// Those of --host and --answers. The topology has its services and servers. Throws
+/// std::invalid_argument.
+std::vector<Host> hosts_of(const Options& options, const Topology& topology);
+
+/// Reads the file of --answers, and sets what the options for the network imply. Throws
+/// std::invalid_argument and scenarios::BadInput.
+void check_network(Options& options, const ReadFile& read_file);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,194 @@
+#include "tester/trial/private_network.h"
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/printable.h"
+#include "tester/servers/dns.h"
+#include "tester/stores/programs.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::string_view local_host = "localhost";
+
+std::string host_name_for(std::string service) {
+    for (char& c : service) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return service;
+}
+
+}  // namespace
+
+PrivateNetwork::PrivateNetwork(Gate& gate, const Topology& topology, const ServerSet& servers,
+                               const Setup& setup)
+    : gate_(gate),
+      topology_(topology),
+      servers_(servers),
+      is_private_(setup.wants_private_network() && setup.is_isolated == true) {
+    if (!setup.wants_private_network()) return;
+    folder_.emplace();
+    // The --publish command of a producer writes to the database itself.
+    if (is_private_) hide_machine(!setup.is_producer || !setup.postgres);
+    // Without isolation, the programs may need the real CAs for real servers.
+    if (bridge::cryptography == nullptr || !(is_private_ || setup.has_tls)) return;
+    std::vector<std::string> names;
+    std::vector<std::string> words = {setup.set_up.value_or(""), setup.publish.value_or("")};
+    names.reserve(topology.hosts.size());
+    for (const Host& host : topology.hosts) names.push_back(host.name);
+    for (const Service& service : topology.services)
+        words.insert(words.end(), service.command.begin(), service.command.end());
+    auto authority = bridge::cryptography->make_authority(names);
+    trust_.emplace(*authority, *folder_, words, setup.ca_files);
+    gate.accept_tls(std::move(authority));
+}
+
+void PrivateNetwork::hide_machine(bool hides_stores) {
+    const PrivateFolder& folder = folder_.value();
+    std::array<char, 256> own_name{};
+    ::gethostname(own_name.data(), own_name.size() - 1);
+    const std::string hosts =
+        fmt::format("127.0.0.1 localhost\n::1 localhost\n127.0.0.1 {}\n", own_name.data());
+    mounts_ = hiding_server_sockets(folder / "empty", hides_stores);
+    mounts_.push_back({folder.write("hosts", hosts), "/etc/hosts"});
+    // Without a search list of its own, the resolver would take the machine's domain.
+    mounts_.push_back(
+        {folder.write("resolv.conf", "nameserver 127.0.0.1\nsearch .\n"), "/etc/resolv.conf"});
+}
+
+void PrivateNetwork::admit(ClientId client, Child::Command& command,
+                           std::optional<std::string> service) {
+    if (trust_) trust_->apply_to(command);
+    if (!is_private_) return;
+    command.mounts.insert(command.mounts.end(), mounts_.begin(), mounts_.end());
+    constexpr std::uint16_t dns_port = 53;
+    const auto member =
+        std::make_shared<Member>(Member{.client = client,
+                                        .fence = command.fence,
+                                        .service = std::move(service),
+                                        .dns = command.fence->listen_for_datagrams(dns_port)});
+    gate_.watch(client, member->dns.get(), [this, member] { answer_queries(*member); });
+    std::erase_if(members_, [](const auto& each) { return each.expired(); });
+    members_.push_back(member);
+    open_listeners(*member);
+}
+
+void PrivateNetwork::add_ports(ClientId client, const std::set<std::uint16_t>& ports) {
+    if (ports.empty()) return;
+    for (const auto& each : members_)
+        if (const auto member = each.lock(); member && member->client == client) {
+            member->is_listening = true;
+            for (const std::uint16_t port : ports) ports_.insert({member->service.value(), port});
+        }
+    for (const auto& each : members_)
+        if (const auto member = each.lock()) open_listeners(*member);
+}
+
+std::vector<Host> PrivateNetwork::hosts_for(const Member& member) const {
+    std::vector<Host> hosts = topology_.hosts;
+    if (!servers_.all().back()->leads_to_service()) return hosts;
+    const bool must_bind_first =
+        member.service && !member.is_listening && bind_first_.contains(*member.service);
+    for (const auto& [service, port] : ports_) {
+        if (!service.empty())
+            hosts.push_back({.name = host_name_for(service), .port = port, .service = service});
+        if (!must_bind_first && !(member.service && ports_.contains({*member.service, port})))
+            hosts.push_back({.name = std::string(local_host), .port = port});
+    }
+    return hosts;
+}
+
+void PrivateNetwork::open_listeners(Member& member) {
+    std::vector<Host> hosts = hosts_for(member);
+    // A client may take the host from its settings, and the port from a variable such as PGPORT.
+    for (Host host : topology_.hosts) {
+        if (host.server.empty() || host.name == local_host) continue;
+        const model::Server& server = servers_.at(servers_.index_of(host.server));
+        if (!gate_.serves(member.client, server)) continue;
+        host.port = gate_.port_of(member.client, server);
+        hosts.push_back(host);
+    }
+    for (const Host& host : hosts) {
+        const bool is_local = host.name == local_host;
+        if ((!is_local && !member.outside) || !member.served.emplace(host.name, host.port).second)
+            continue;
+        Descriptor socket = is_local
+                                ? member.fence->listen_at(host.port)
+                                : member.outside->listen(number_of(host.name).value(), host.port);
+        if (!host.server.empty()) {
+            gate_.add_listener(member.client, servers_.at(servers_.index_of(host.server)),
+                               std::move(socket), host.port);
+            continue;
+        }
+        auto route = std::ranges::find(routes_, host);
+        if (route == routes_.end()) route = routes_.insert(route, host);
+        gate_.add_listener(member.client, *servers_.all().back(), std::move(socket), host.port,
+                           static_cast<std::uint16_t>(route - routes_.begin()));
+    }
+}
+
+std::optional<PrivateNetwork::Route> PrivateNetwork::route_of(std::uint16_t number) const {
+    const Host& host = routes_.at(number);
+    for (const Service& service : topology_.services)
+        if ((host.service.empty() || host.service == service.name) &&
+            ports_.contains({service.name, host.port}))
+            return Route{service.name, host.port};
+    // The service may listen at another port than in production, such as that in PORT.
+    const auto first = std::ranges::find(ports_, host.service, &Route::service);
+    return first == ports_.end() ? std::nullopt : std::optional(*first);
+}
+
+std::optional<std::uint32_t> PrivateNetwork::number_of(const std::string& name) {
+    auto found = std::ranges::find(names_, name);
+    if (found == names_.end() && names_.size() == OutsideNetwork::most_hosts) return {};
+    if (found == names_.end()) found = names_.insert(found, name);
+    return static_cast<std::uint32_t>(found - names_.begin());
+}
+
+/// Every name has an address, because only the connection shows the port.
+void PrivateNetwork::answer_queries(Member& member) {
+    const auto note_attempts = [this, &member] {
+        for (const auto& [host, port] : member.outside->take_attempts())
+            if (host < names_.size() && !member.served.contains({names_[host], port}))
+                attempts_.emplace(names_[host], port);
+    };
+    const auto find = [&](const std::string& name) -> std::optional<std::uint32_t> {
+        if (name == local_host) return INADDR_LOOPBACK;
+        if (!member.outside) {
+            member.outside = std::make_unique<OutsideNetwork>(*member.fence);
+            gate_.watch(member.client, member.outside->descriptor(), note_attempts);
+            open_listeners(member);
+        }
+        const auto number = number_of(name);
+        return number ? std::optional(OutsideNetwork::address_of(*number)) : std::nullopt;
+    };
+    while (true) {
+        std::array<char, 512> query;
+        ::sockaddr_in from{};
+        ::socklen_t from_size = sizeof from;
+        auto* const sender = reinterpret_cast<::sockaddr*>(&from);
+        const ::ssize_t size =
+            ::recvfrom(member.dns.get(), query.data(), query.size(), 0, sender, &from_size);
+        if (size < 0) return;
+        const std::string answer =
+            answer_dns_query({query.data(), static_cast<std::size_t>(size)}, find);
+        ::sendto(member.dns.get(), answer.data(), answer.size(), 0, sender, from_size);
+    }
+}
+
+std::set<std::string> PrivateNetwork::unserved() const {
+    auto attempts = attempts_;
+    for (const Host& host : hosts_for({})) attempts.erase({host.name, host.port});
+    std::set<std::string> texts;
+    for (const auto& [name, port] : attempts)
+        texts.insert(fmt::format("{}:{}", scenarios::printable(name), port));
+    return texts;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,88 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bridge/cryptography.h"
+#include "tester/process/child.h"
+#include "tester/process/outside_network.h"
+#include "tester/stores/private_folder.h"
+#include "tester/stores/trust_files.h"
+#include "tester/trial/gate.h"
+#include "tester/trial/server_set.h"
+
+namespace redeliver::tester {
+
+/// What programs find in their network besides the ports that variables name: the hosts of the
+/// topology, the ports of other services, and a CA. Every member may throw NotTestable.
+class PrivateNetwork {
+public:
+    /// A port of a service.
+    struct Route {
+        std::string service;
+        std::uint16_t port = 0;
+        friend auto operator<=>(const Route&, const Route&) = default;
+    };
+
+    PrivateNetwork(Gate& gate, const Topology& topology, const ServerSet& servers,
+                   const Setup& setup);
+
+    /// Call it when the client has its ports at the gate, and before the command starts. Commands
+    /// that are not a service have no `service`.
+    void admit(ClientId client, Child::Command& command, std::optional<std::string> service = {});
+
+    /// A process listens on these ports. From now on, the other programs reach its service there.
+    void add_ports(ClientId client, const std::set<std::uint16_t>& ports);
+    /// For a service that has found its port taken: from now on, its processes get the ports of
+    /// other services only once they listen. False if that was so already.
+    bool let_bind_first(const std::string& service) { return bind_first_.insert(service).second; }
+    /// Where the relay between the services must lead a connection that it knows by this number.
+    std::optional<Route> route_of(std::uint16_t number) const;
+    const std::set<Route>& ports() const { return ports_; }
+
+    /// `api.payments.test:443`: what the programs have tried to reach, and nothing serves.
+    std::set<std::string> unserved() const;
+
+private:
+    /// It lives as long as its client at the gate.
+    struct Member {
+        ClientId client{};
+        const NetworkFence* fence = nullptr;
+        std::optional<std::string> service = {};
+        bool is_listening = false;
+        Descriptor dns = Descriptor();
+        /// Made when the program first looks up a name.
+        std::unique_ptr<OutsideNetwork> outside = {};
+        /// Each name and port at which it has a listener.
+        std::set<std::pair<std::string, std::uint16_t>> served = {};
+    };
+
+    void hide_machine(bool hides_stores);
+    /// Those of the topology, and each known port under its service's name and under `localhost`.
+    std::vector<Host> hosts_for(const Member& member) const;
+    void open_listeners(Member& member);
+    void answer_queries(Member& member);
+    std::optional<std::uint32_t> number_of(const std::string& name);
+
+    Gate& gate_;
+    const Topology& topology_;
+    const ServerSet& servers_;
+    bool is_private_;
+    std::optional<PrivateFolder> folder_;
+    std::optional<TrustFiles> trust_;
+    std::vector<Mount> mounts_;
+    std::vector<std::weak_ptr<Member>> members_;
+    std::set<Route> ports_;
+    std::set<std::string> bind_first_;
+    /// Both by their number. A route without a service leads to the first that has its port.
+    std::vector<Host> routes_;
+    std::vector<std::string> names_;
+    std::set<std::pair<std::string, std::uint16_t>> attempts_;
+};
+
+}  // namespace redeliver::tester
