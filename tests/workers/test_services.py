@@ -1,8 +1,20 @@
 """Two brokers in one application: Kafka, relay, RabbitMQ, billing, PostgreSQL. verdicts.sh runs this."""
 
 import os
+import shlex
+import sys
 
 from test_applications import WithApplication, only, service
+
+NEW_QUEUE_AT_EACH_START = """import pika, redis
+channel = pika.BlockingConnection().channel()
+channel.exchange_declare("uploads", "fanout")
+queue = channel.queue_declare("").method.queue
+channel.queue_bind(queue, "uploads")
+for method, _, _ in channel.consume(queue):
+    redis.Redis().set("listed", 1)
+    channel.basic_ack(method.delivery_tag)"""
+UPLOAD = "import pika; pika.BlockingConnection().channel().basic_publish('uploads', '', b'video')"
 
 
 def pipeline(relay, table):
@@ -23,3 +35,10 @@ class Services(WithApplication):
         summary = self.gives(0, [], *pipeline("right", "paid_once"))
         for tested in ("OffsetCommit orders in relay", "paid_once in billing", "expelled", "cancelled"):
             self.assertIn(tested, summary.partition("not tested")[0])
+
+    def test_message_in_a_queue_that_was_replaced(self):
+        """The message stays there in any case, which matters only if its work is not done."""
+        lister = ("--service", "lister: " + shlex.join([sys.executable, "-c", NEW_QUEUE_AT_EACH_START]))
+        request = ("--request", shlex.join([sys.executable, "-c", UPLOAD]))
+        found = self.finds({"LOST"}, *lister, *request, *only("killed-before"))
+        self.assertNotIn("basic.ack", found["LOST"]["sentence"])

@@ -92,6 +92,15 @@ const std::vector<Place>& RabbitmqProtocol::places() {
         const std::string name = server_.work_queues().name_of(own_name);
         if (!server_.work_queues().carries_work(queue) || queue.messages.entries().empty())
             continue;
+        // A service that gets a new queue at each start never reads the old one again. What is in
+        // there is lost, unless its work was done.
+        const auto replaces_it = [&](const auto& other) {
+            return !other.second.consumers.empty() &&
+                   server_.work_queues().name_of(other.first) == name;
+        };
+        if (own_name.starts_with("amq.") && queue.consumers.empty() &&
+            std::ranges::any_of(server_.node().queues(), replaces_it))
+            continue;
         const bool is_read = std::ranges::count(server_.work_queues().read(), name) > 0;
         Place& place = places_.emplace_back(Place{Place::Kind::queue, name});
         for (const auto& [number, entry] : queue.messages.entries()) {
