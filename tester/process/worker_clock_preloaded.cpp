@@ -15,6 +15,7 @@
 #include <sys/mman.h>
 #include <sys/select.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -358,6 +359,23 @@ void note_alarm(Nanoseconds delay, bool repeats) {
                                             : machine_time(CLOCK_MONOTONIC) + delay;
 }
 
+/// Up to version 21, gunicorn's workers show that they are alive by changing the mode of such a
+/// file. The master compares the time of that change with its own clock, and kills those that lag.
+bool is_heartbeat_file(const struct ::stat& status) {
+    return page && S_ISREG(status.st_mode) && status.st_nlink == 0 && status.st_size == 0;
+}
+
+int read_status(int file, void* buffer) {
+    if (const long result = kernel(SYS_fstat, file, address(buffer)); result != 0)
+        return static_cast<int>(with_errno(result));
+    auto& status = *static_cast<struct ::stat*>(buffer);
+    // Nothing can set the time of a change, so fchmod below keeps it as that of the last write.
+    if (is_heartbeat_file(status))
+        status.st_ctim =
+            (status.st_mode & S_IRUSR) != 0 ? split(now(CLOCK_REALTIME)) : status.st_mtim;
+    return 0;
+}
+
 }  // namespace
 
 // The C library fixes the types of these parameters, and has other names for them.
@@ -549,6 +567,26 @@ int setsockopt(int file, int level, int name, const void* value, ::socklen_t siz
     if (page && level == SOL_SOCKET && name == SO_RCVTIMEO) page->has_socket_timeouts = true;
     return next<::setsockopt>("setsockopt")(file, level, name, value, size);
 }
+
+#if defined(__x86_64__) || defined(__aarch64__)
+int fstat(int file, struct ::stat* status) noexcept { return read_status(file, status); }
+int fstat64(int file, struct ::stat64* status) noexcept { return read_status(file, status); }
+/// Programs that were built before glibc 2.33 call this one.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
+int __fxstat64(int /*version*/, int file, void* status) noexcept {
+    return read_status(file, status);
+}
+
+int fchmod(int file, ::mode_t mode) noexcept {
+    const long result = kernel(SYS_fchmod, file, mode);
+    if (struct ::stat status{};
+        result == 0 && read_status(file, &status) == 0 && is_heartbeat_file(status)) {
+        const std::array<::timespec, 2> times = {{{0, UTIME_OMIT}, split(now(CLOCK_REALTIME))}};
+        kernel(SYS_utimensat, file, 0, address(times.data()));
+    }
+    return static_cast<int>(with_errno(result));
+}
+#endif
 
 int connect(int file, const ::sockaddr* peer, ::socklen_t size) {
     const int result = next<::connect>("connect")(file, peer, size);

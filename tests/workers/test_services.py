@@ -4,6 +4,7 @@ import os
 import shlex
 import sys
 
+from public_clients import python
 from test_applications import WithApplication, only, service
 
 NEW_QUEUE_AT_EACH_START = """import pika, redis
@@ -14,6 +15,11 @@ channel.queue_bind(queue, "uploads")
 for method, _, _ in channel.consume(queue):
     redis.Redis().set("listed", 1)
     channel.basic_ack(method.delivery_tag)"""
+COUNTING_SITE = """import redis
+def app(_, start_response):
+    redis.Redis().incr("visits")
+    start_response("204 No Content", [])
+    return []"""
 UPLOAD = "import pika; pika.BlockingConnection().channel().basic_publish('uploads', '', b'video')"
 
 
@@ -35,6 +41,13 @@ class Services(WithApplication):
         summary = self.gives(0, [], *pipeline("right", "paid_once"))
         for tested in ("OffsetCommit orders in relay", "paid_once in billing", "expelled", "cancelled"):
             self.assertIn(tested, summary.partition("not tested")[0])
+
+    def test_gunicorn_keeps_its_worker_while_time_is_skipped(self):
+        """Up to version 21, it compares the time of a file with its clock."""
+        (self.folder / "site_of_test.py").write_text(COUNTING_SITE)
+        gunicorn = (python("", "gunicorn==21.2.0 redis==5.2.1")[0], "-m", "gunicorn", "site_of_test:app")
+        web = ("--service", "web: " + shlex.join(map(str, gunicorn)))
+        self.gives(0, ["passed"], *web, "--request", "curl -sf localhost:5000", *only("killed-before"))
 
     def test_message_in_a_queue_that_was_replaced(self):
         """The message stays there in any case, which matters only if its work is not done."""
