@@ -397,7 +397,7 @@ void ProcessRunner::prepare(Processes which) {
         throw NotTestable(record.why, telling_log(record));
     }
     if (is_application) {
-        choose_entry();
+        choose_entry(record);
         data_.begin();
     }
     start_ = record.steps;
@@ -408,7 +408,7 @@ void ProcessRunner::prepare(Processes which) {
 }
 
 /// An application's entry is a broker that it uses, and without a request one that it reads.
-void ProcessRunner::choose_entry() {
+void ProcessRunner::choose_entry(const Record& start) {
     const auto fits = [&](model::Server* broker) {
         return options_.setup.request ? seen_.servers.contains(std::string(broker->name()))
                                       : broker->inbox()->can_publish();
@@ -420,7 +420,8 @@ void ProcessRunner::choose_entry() {
     if (!options_.setup.request)
         throw NotTestable(
             "no service reads a topic, queue or stream to which redeliver can publish: give the "
-            "application its work with --request");
+            "application its work with --request",
+            telling_log(start));
 }
 
 /// Some consumers join no group and read no lasting queue. Only their own broker can tell, by

@@ -76,7 +76,7 @@ private:
     void check_guess() const;
     void start_all();
     void start_missing();
-    void choose_entry();
+    void choose_entry(const Record& start);
     /// Throws unless a trial without faults has run to its end.
     static void refuse_broken_baseline(const Record& record);
     /// The log that is most likely to explain a failed trial.

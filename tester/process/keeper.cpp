@@ -3,21 +3,27 @@
 #include "tester/process/keeper.h"
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <climits>
 #include <csignal>
+#include <cstdlib>
+#include <string_view>
 
+#include "tester/process/memory_file.h"
 #include "tester/process/network_fence.h"
 
 namespace redeliver::tester {
@@ -25,11 +31,48 @@ namespace {
 
 constexpr int control_socket = 3;
 
-/// Sockets of other workers must close when redeliver closes them.
-void close_from(int first) {
-    if (::syscall(SYS_close_range, first, ~0U, 0) == 0) return;
+void close_between(int first, int last) {
+    if (first > last || ::syscall(SYS_close_range, first, last, 0) == 0) return;
     constexpr int highest_in_use = 65'536;
-    for (int number = first; number < highest_in_use; ++number) ::close(number);
+    for (int number = first; number <= std::min(last, highest_in_use); ++number) ::close(number);
+}
+
+/// The clock's library and its page, or 0.
+using LentFiles = std::array<int, 2>;
+
+/// Sockets of other workers must close when redeliver closes them.
+void close_others(LentFiles lent) {
+    std::ranges::sort(lent);
+    int first = control_socket + 1;
+    for (const int file : lent) {
+        close_between(first, file - 1);
+        first = std::max(first, file + 1);
+    }
+    close_between(first, INT_MAX);
+}
+
+::ino_t user_namespace() {
+    struct ::stat status {};
+    ::stat("/proc/self/ns/user", &status);
+    return status.st_ino;
+}
+
+/// A program in another user namespace may not open redeliver's memory files. It may open the
+/// keeper's copies, if the keeper has no more capabilities than the program.
+LentFiles lend_memory_files(char* const* variables) {
+    const auto theirs = descriptor_folder(::getppid());
+    const auto ours = descriptor_folder(::getpid());
+    LentFiles lent{};
+    for (std::size_t count = 0; *variables != nullptr && count < lent.size(); ++variables) {
+        const std::size_t at = std::string_view(*variables).find({theirs.data(), theirs.size()});
+        if (at == std::string_view::npos) continue;
+        const char* const number = std::ranges::copy(ours, *variables + at).out;
+        lent[count++] = static_cast<int>(std::strtol(number, nullptr, 10));
+    }
+    ::__user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+    std::array<::__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> none{};
+    ::syscall(SYS_capset, &header, none.data());
+    return lent;
 }
 
 bool mount_all(const std::vector<Mount>& mounts) {
@@ -106,6 +149,7 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::setsid();
     ::prctl(PR_SET_NAME, "worker-keeper");
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+    const ::ino_t home = user_namespace();
     if ((command.fence && !command.fence->enter()) || !mount_all(command.mounts) ||
         (command.user && !become_user(*command.user))) {
         const KeeperReport failure = {.status = errno};
@@ -117,7 +161,7 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::dup2(errors, STDERR_FILENO);
     ::dup2(control, control_socket);
     ::fcntl(control_socket, F_SETFD, FD_CLOEXEC);
-    close_from(control_socket + 1);
+    close_others(user_namespace() == home ? LentFiles() : lend_memory_files(variables));
 
     std::array<int, 2> failure{};
     const int program = ::pipe2(failure.data(), O_CLOEXEC) == 0 ? ::fork() : -1;

@@ -11,6 +11,15 @@
 
 namespace redeliver::tester {
 
+std::array<char, 17> descriptor_folder(pid_t process) {
+    std::array<char, 17> folder{};
+    std::string_view("/proc/////////fd/").copy(folder.data(), folder.size());
+    for (std::size_t at = folder.size() - std::string_view("0/fd/").size(); process > 0;
+         process /= 10)
+        folder[at--] = static_cast<char>('0' + process % 10);
+    return folder;
+}
+
 MemoryFile::MemoryFile(const char* name, std::string_view content)
     : file_(::memfd_create(name, MFD_CLOEXEC)), size_(content.size()) {
     const bool is_written = ::write(file_.get(), content.data(), size_) == std::ssize(content);
@@ -23,7 +32,8 @@ MemoryFile::MemoryFile(const char* name, std::string_view content)
 MemoryFile::~MemoryFile() { ::munmap(data_, size_); }
 
 std::string MemoryFile::path() const {
-    return fmt::format("/proc/{}/fd/{}", ::getpid(), file_.get());
+    const auto folder = descriptor_folder(::getpid());
+    return std::string(folder.begin(), folder.end()) + std::to_string(file_.get());
 }
 
 std::string MemoryFile::preload() const {

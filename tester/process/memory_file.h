@@ -1,5 +1,8 @@
 #pragma once
 
+#include <sys/types.h>
+
+#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -7,6 +10,10 @@
 #include "tester/process/descriptor.h"
 
 namespace redeliver::tester {
+
+/// `/proc/PID/fd/`. Slashes pad it to one length, so that a keeper can put its own id into a path.
+/// It allocates nothing.
+std::array<char, 17> descriptor_folder(pid_t process);
 
 /// A file in memory that child processes can open by its path. Nothing is left on the disk, and the
 /// path has no space in it, which LD_PRELOAD could not express.

@@ -123,6 +123,7 @@ void read_procfile(Setup& setup, const ReadFile& read_file) {
         throw scenarios::BadInput({file, 1, 0},
                                   scenarios::json::unreadable_as_a_whole(text).value());
     if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+    if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
     std::vector<std::string> services;
     std::istringstream lines(text);
     std::uint32_t number = 0;

@@ -41,8 +41,8 @@ expect_finding TWICE --only killed-before -- "${redis_worker[@]}"
 expect_finding LOST --only killed-late -- python3 /record_clock.py "$examples/quickstart/consumer.py"
 
 # Host names, TLS and SCRAM need neither root nor the system's OpenSSL.
-REDELIVER_SCRAM_PASSWORD=for-the-test expect 1 '^TWICE ' redeliver test --first --only killed-before \
-    --topic orders --host kafka.test:9093 --host api.payments.test:443 -- python3 /secure_worker.py \
+REDELIVER_SCRAM_PASSWORD=for-the-test expect_finding TWICE --only killed-before --topic orders \
+    --host kafka.test:9093 --host api.payments.test:443 -- python3 /record_clock.py /secure_worker.py \
     kafka://SCRAM-SHA-512:for-the-test@kafka.test:9093 https://api.payments.test/charges
 
 if [[ $extent == --long ]]; then
