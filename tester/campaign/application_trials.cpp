@@ -154,7 +154,7 @@ void ProcessRunner::conclude_application(Record& record) {
             "would do it later",
             options_.setup.patience.count());
     }
-    if (!calibration_.has_baseline) application_.steps = record.steps;
+    if (!calibration_.has_baseline && !record.steps.empty()) application_.steps = record.steps;
 }
 
 /// The data of one request shows nothing about the next. So a service that has seen an error must
