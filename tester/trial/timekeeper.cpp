@@ -97,6 +97,12 @@ bool Timekeeper::are_all_asleep() {
             .waited = waited,
             .is_polling = worker.repeats > repeats_when_asleep_[worker.client] + many_polls,
             .is_outage = trial_.faults.outage.has_value()};
+        // No message shows whether a service is at work. It may compute for seconds, as when it
+        // loads code at its first request, and a jump would then fire its own timeouts.
+        constexpr int patience_factor = 3;
+        if (trial_.setup.is_application() && !worker.is_spinning && !awake.is_polling &&
+            !awake.is_outage && waited < patience_factor * trial_.setup.patience)
+            return false;
         if (!may_jump_past(worker, awake, trial_.calibration)) return false;
     }
     if (std::ranges::none_of(workers, &Worker::is_spinning) &&

@@ -20,6 +20,18 @@ def app(_, start_response):
     redis.Redis().incr("visits")
     start_response("204 No Content", [])
     return []"""
+COMPUTES_UNDER_A_WATCHDOG = """import os, redis, threading, time, wsgiref.simple_server
+def app(_, start_response):
+    watchdog = threading.Timer(20, os.abort)
+    watchdog.start()
+    end = time.process_time() + 3
+    while time.process_time() < end:
+        pass
+    redis.Redis().incr("visits")
+    watchdog.cancel()
+    start_response("204 No Content", [])
+    return []
+wsgiref.simple_server.make_server("localhost", 5000, app).serve_forever()"""
 UPLOAD = "import pika; pika.BlockingConnection().channel().basic_publish('uploads', '', b'video')"
 
 
@@ -48,6 +60,11 @@ class Services(WithApplication):
         gunicorn = (python("", "gunicorn==21.2.0 redis==5.2.1")[0], "-m", "gunicorn", "site_of_test:app")
         web = ("--service", "web: " + shlex.join(map(str, gunicorn)))
         self.gives(0, ["passed"], *web, "--request", "curl -sf localhost:5000", *only("killed-before"))
+
+    def test_time_is_not_skipped_while_a_service_computes(self):
+        web = ("--service", "web: " + shlex.join([sys.executable, "-c", COMPUTES_UNDER_A_WATCHDOG]))
+        options = ("--request", "curl -sf localhost:5000", "--jobs", "1", *only("killed-before"))
+        self.gives(0, ["passed"], *web, *options)
 
     def test_message_in_a_queue_that_was_replaced(self):
         """The message stays there in any case, which matters only if its work is not done."""
