@@ -1,4 +1,4 @@
-"""Runs the same worker on every broker, for the table in docs/jobs.md."""
+"""Runs the same worker on every broker, for the table in docs/systems/jobs.md."""
 
 import json
 import subprocess

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Writes what the manual and the schemas say of faults and promises from the program's own tables,
-and what the schema of a case says of its story from the schema of a story. The comparison of
-brokers in docs/jobs.md comes from trials.
+"""Writes the reference pages and the schemas from the program's own tables, and what the schema of a
+case says of its story from the schema of a story. The comparison of brokers in docs/systems/jobs.md
+comes from trials.
 
     derived.py build/release/redeliver [--check]
 
@@ -19,17 +19,9 @@ from typing import Any
 import comparison
 import system_schemas
 from markdown import ROOT
+from reference import findings, listed, reference_pages
 
 SCHEMAS = ROOT / "docs/schemas"
-
-
-def listed(program: Path, what: str, *system: str) -> dict[str, Any]:
-    printed = subprocess.run(
-        [program, "list", *system, f"--{what}", "--json"], check=True, capture_output=True, text=True
-    )
-    document = json.loads(printed.stdout)
-    assert isinstance(document, dict)
-    return document
 
 
 def with_rows(page: str, header: str, rows: list[str]) -> str:
@@ -38,31 +30,6 @@ def with_rows(page: str, header: str, rows: list[str]) -> str:
     table = re.compile(rf"({re.escape(header)}\n{re.escape(rule)}\n)(?:\|.*\n)+")
     assert len(table.findall(page)) == 1, header
     return table.sub(lambda found: found[1] + "".join(f"{row}\n" for row in rows), page)
-
-
-def faults_page(page: str, faults: dict[str, Any]) -> str:
-    drawn = [
-        f"| `{kind['name']}` | {kind['sentence']} | {kind['parameters']} "
-        f"| {', '.join(kind['phases'])} | `{kind['story']}` |"
-        for kind in faults["faults"]
-    ]
-    singles: list[str] = []
-    victim = ""
-    for single in faults["singles"]:
-        if single["strikes"] != victim:
-            victim = single["strikes"]
-            singles.append(f"| | *{victim}* |")
-        singles.append(f"| `{single['name']}` | {single['sentence']} |")
-    page = with_rows(page, "| kind | what | parameters | where | story |", drawn)
-    return with_rows(page, "| kind | what happens |", singles)
-
-
-def promises_page(page: str, promises: list[dict[str, str]]) -> str:
-    rows = [
-        f"| `{promise['name']}` | {promise['sentence']} | {promise['broken_by']} |"
-        for promise in promises
-    ]
-    return with_rows(page, "| promise | sentence | broken by |", rows)
 
 
 def with_words(schema: str, known: str, words: list[str]) -> str:
@@ -94,7 +61,10 @@ def with_random_faults(schema: str, kinds: list[dict[str, Any]]) -> str:
             )
         return ",\n".join(rows) + "\n"
 
-    row = r'"[a-z_]+": \{(?:\s*"description": "[^"]*",\s*"allOf": \[)?\{?"\$ref": "#/definitions/intensity"\}\]?\s*\}?'
+    row = (
+        r'"[a-z_]+": \{(?:\s*"description": "[^"]*",\s*"allOf": \[)?'
+        r'\{?"\$ref": "#/definitions/intensity"\}\]?\s*\}?'
+    )
     return re.sub(rf"^( *){row}(?:,\n *{row})*\n", written, schema, flags=re.M)
 
 
@@ -129,14 +99,12 @@ def derived(program: Path) -> dict[Path, str]:
     promises = listed(program, "promises", "chat")["promises"]
     paths = [path["name"] for path in listed(program, "paths", "chat")["paths"]]
     chat_faults = listed(program, "faults", "chat")["faults"]
-    written = {
-        ROOT / "docs/faults.md": faults_page((ROOT / "docs/faults.md").read_text(), faults),
-        ROOT / "docs/promises.md": promises_page((ROOT / "docs/promises.md").read_text(), promises),
-    }
+    written = reference_pages(program)
+    page = ROOT / "docs/reference/findings.md"
+    header = "| finding | what happens to the message or the worker |"
+    written[page] = with_rows(page.read_text(), header, findings())
     for path in sorted(SCHEMAS.glob("*.json")):
-        schema = with_words(
-            path.read_text(), "no_run_lost", [promise["name"] for promise in promises]
-        )
+        schema = with_words(path.read_text(), "no_run_lost", [promise["name"] for promise in promises])
         schema = with_words(schema, "lose_machine", [each["name"] for each in faults["singles"]])
         schema = with_words(schema, paths[0], paths)
         written[path] = with_random_faults(schema, chat_faults)
@@ -144,7 +112,7 @@ def derived(program: Path) -> dict[Path, str]:
     for system in ("orders", "jobs", "delays", "checkout", "shards", "streams", "pipeline"):
         schema = system_schemas.schema_of(program, system, scenario)
         written[SCHEMAS / f"{system}.schema.json"] = schema
-    jobs = ROOT / "docs/jobs.md"
+    jobs = ROOT / "docs/systems/jobs.md"
     written[jobs] = with_rows(jobs.read_text(), comparison.HEADER, comparison.rows(program))
     case = SCHEMAS / "case.schema.json"
     written[case] = case_schema(written[case], written[SCHEMAS / "scenario.schema.json"])
@@ -159,7 +127,7 @@ def outdated(program: Path) -> list[str]:
     return [
         f"{path.relative_to(ROOT)}: is not as the program says; write it with ./dev derive"
         for path, text in derived(program).items()
-        if path.read_text() != text
+        if not path.exists() or path.read_text() != text
     ]
 
 
@@ -173,7 +141,7 @@ def main(arguments: list[str]) -> int:
         print("\n".join(found) or "derived: all as the program says")
         return 1 if found else 0
     for path, text in derived(program).items():
-        if path.read_text() != text:
+        if not path.exists() or path.read_text() != text:
             path.write_text(text)
             print(path.relative_to(ROOT))
     return 0

@@ -1,20 +1,23 @@
 #!/usr/bin/env python3
-"""Does what README.md and docs/*.md show, and fails where something else comes of it.
+"""Does what README.md and the pages in docs/ show, and fails where something else comes of it.
 
-    manual.py build/release/redeliver [PAGE...]
+    manual.py build/release/redeliver [--clients] [PAGE...]
 
 Runs each line `$ command` of a fenced block in a folder of its page's own and compares the output
 below it: `…` on a line of its own stands for any lines, `…` within a line for any text; seconds,
 trials a second and build ids may differ. Commands without output must be understood by the program.
 Lines that start with `progress ` are ignored, because `redeliver test` prints one every ten seconds.
 A fence that ends in `not-run` is only listed: it starts builds, servers, or what takes minutes.
-A `json` block is written to the file that the paragraph above it names, and run. Commands within
-the text are begun, and must be understood too. Links, files, options and the tables of settings must
-be true as well.
+A fence that ends in `needs=MODULE,...` needs these Python clients. Such blocks are only listed too,
+unless you pass --clients, which runs just the pages that have one.
+A `json` block is written to the file that the paragraph above it names, and run. A `python file` block
+is only written. Commands within the text are begun, and must be understood too. Links, files, options
+and the tables of settings must be true as well.
 """
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -39,6 +42,7 @@ class Shell:
 
     folder: Path
     program: Path
+    has_clients: bool
     not_run: list[str] = field(default_factory=list)
     commands: int = 0
 
@@ -47,6 +51,10 @@ class Shell:
         release.mkdir(parents=True)
         (release / "redeliver").symlink_to(self.program)
         (self.folder / "tests").symlink_to(ROOT / "tests")
+        # Copies, because a test writes its output folder next to the example.
+        for example in ("quickstart", "shop", "workers/boto3", "workers/pika"):
+            left_out = shutil.ignore_patterns("venv", "node_modules", "out")
+            shutil.copytree(ROOT / "examples" / example, self.folder / "examples" / example, ignore=left_out)
 
     def run(self, command: str, seconds: float = 120) -> tuple[int | None, str]:
         """How it ended, or none if it went on for longer than so many seconds, and what it said."""
@@ -85,6 +93,10 @@ def without_progress(printed: str) -> list[str]:
     return [line for line in printed.splitlines() if not line.startswith("progress ")]
 
 
+def needs_clients(block: Block) -> bool:
+    return any(note.startswith("needs=") for note in block.notes)
+
+
 def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
     found: list[str] = []
     for number, command, shown in commands_in(block):
@@ -92,7 +104,10 @@ def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
         if "not-run" in block.notes:
             shell.not_run.append(where)
             continue
-        ended, printed = shell.run(command)
+        if needs_clients(block) and not shell.has_clients:
+            shell.not_run.append(f"{where} (runs with --clients)")
+            continue
+        ended, printed = shell.run(command, seconds=600 if needs_clients(block) else 120)
         if not shown:
             if ended is None or ended in REFUSED:
                 found.append(f"{where}\n  ended with {ended}: {printed.strip()}")
@@ -102,12 +117,14 @@ def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
 
 
 def wrong_file(page: Page, block: Block, shell: Shell) -> list[str]:
-    """Writes a file that is shown to where the text says, and runs it."""
+    """Writes a file that is shown to where the text says, and runs it if it is a story."""
     where = f"{page.name}:{block.line}"
-    names = re.findall(r"`([\w-]+\.json)`", block.before)
+    names = re.findall(r"`([\w-]+\.(?:json|py))`", block.before)
     if not names:
         return [f"{where}: the paragraph above does not name the file"]
     (shell.folder / names[-1]).write_text("\n".join(block.lines) + "\n")
+    if block.language != "json":
+        return []
     ended, printed = shell.run(f"redeliver run ./{names[-1]} --quiet")
     return [] if ended == 0 else [f"{where}: {names[-1]} ends with {ended}:\n{printed}"]
 
@@ -127,12 +144,12 @@ def wrong_spans(page: Page, shell: Shell) -> list[str]:
     return found
 
 
-def judge(page: Page, program: Path) -> tuple[list[str], Shell]:
+def judge(page: Page, program: Path, has_clients: bool) -> tuple[list[str], Shell]:
     with tempfile.TemporaryDirectory() as folder:
-        shell = Shell(Path(folder), program)
+        shell = Shell(Path(folder), program, has_clients)
         found: list[str] = []
         for block in page.blocks:
-            if block.language == "json":
+            if block.language == "json" or "file" in block.notes:
                 found += wrong_file(page, block, shell)
             else:
                 found += wrong_commands(page, block, shell)
@@ -145,13 +162,17 @@ def main(arguments: list[str]) -> int:
         return 64
     program = Path(arguments[0]).resolve()
     every = pages()
-    wanted = {str(Path(name).resolve()) for name in arguments[1:]}
+    wanted = {str(Path(name).resolve()) for name in arguments[1:] if name != "--clients"}
     chosen = [page for page in every if not wanted or str(page.path) in wanted]
-    found = wrong_links(every) + wrong_options(every, program)
-    found += wrong_settings(program) + outdated(program)
+    has_clients = "--clients" in arguments
+    found = wrong_links(every)
+    if has_clients:
+        chosen = [page for page in chosen if any(map(needs_clients, page.blocks))]
+    else:
+        found += wrong_options(every, program) + wrong_settings(program) + outdated(program)
     with ThreadPoolExecutor(os.cpu_count()) as several:
-        judged = list(several.map(lambda page: judge(page, program), chosen))
-    for page, (wrong, shell) in zip(chosen, judged):
+        judged = list(several.map(lambda page: judge(page, program, has_clients), chosen))
+    for page, (wrong, shell) in zip(chosen, judged, strict=True):
         print(f"{page.name}: {shell.commands} commands")
         for each in shell.not_run:
             print(f"  not run: {each}")

@@ -53,12 +53,10 @@ def read_page(path: Path) -> Page:
         else:
             paragraph = "\n".join(prose).rstrip().rsplit("\n\n", 1)[-1]
             notes = tuple(fence[1:])
-            blocks.append(
-                Block(number - len(inside), "".join(fence[:1]), notes, tuple(inside), paragraph)
-            )
+            blocks.append(Block(number - len(inside), "".join(fence[:1]), notes, tuple(inside), paragraph))
             fence = None
     return Page(path, tuple(blocks), "\n".join(prose))
 
 
 def pages() -> list[Page]:
-    return [read_page(path) for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]]
+    return [read_page(path) for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]]

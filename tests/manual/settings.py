@@ -1,4 +1,4 @@
-"""The tables of settings in docs/stories.md against the program's own defaults and the schema."""
+"""The keys in docs/reference/stories.md against the program's own defaults and the schema."""
 
 import json
 import re
@@ -33,22 +33,16 @@ def left_out(row: str, section: str, schema: dict[str, Any], value: Any) -> list
     if "maximum" in schema:
         wanted.append(f"{schema['minimum']:,} to {schema['maximum']:,}")
     words = [f"`{word}`" for word in schema.get("enum", [])]
-    return [each for each in wanted if each not in row] + [
-        word for word in words if word not in section
-    ]
+    return [each for each in wanted if each not in row] + [word for word in words if word not in section]
 
 
 def wrong_settings(program: Path) -> list[str]:
-    page = (ROOT / "docs/stories.md").read_text()
+    page = (ROOT / "docs/reference/stories.md").read_text()
     sections = dict(re.findall(r"^### `([a-z]+)`[^\n]*\n(.*?)(?=^#|\Z)", page, re.M | re.S))
     schema = json.loads((ROOT / "docs/schemas/scenario.schema.json").read_text())
     definitions = schema["definitions"]
     usual = defaults(program)
-    parts = {
-        name: (part["properties"], usual["system"][name])
-        for name, part in definitions["system"]["properties"].items()
-        if name != "kind"  # Of systems that are not chat: docs/own-systems.md
-    }
+    parts = {}
     for name in ("workload", "faults", "message", "schedule"):
         parts[name] = (definitions[name]["properties"], usual.get(name, {}))
     parts["expect"] = (definitions["expectations"]["properties"], usual["expect"])
@@ -59,8 +53,8 @@ def wrong_settings(program: Path) -> list[str]:
             section = sections.get(name, "")
             row = re.search(rf"^\| `{setting}` \|.*$", section, re.M)
             if row is None:
-                found.append(f"docs/stories.md: {name}.{setting} is missing")
+                found.append(f"docs/reference/stories.md: {name}.{setting} is missing")
                 continue
             for missing in left_out(row[0], section, meaning, values.get(setting)):
-                found.append(f"docs/stories.md: {name}.{setting} does not say {missing}")
+                found.append(f"docs/reference/stories.md: {name}.{setting} does not say {missing}")
     return found

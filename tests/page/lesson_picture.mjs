@@ -1,4 +1,4 @@
-// Takes docs/lesson.png, the picture of a lesson in the README: Break it, after every crash point has been tried.
+// Takes docs/lesson.png, the picture of a lesson in the manual: Break it, after every crash point has been tried.
 //
 //     node tests/page/lesson_picture.mjs CHROMIUM REDELIVER
 

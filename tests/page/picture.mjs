@@ -1,4 +1,4 @@
-// Takes the picture of a page as it opens on a laptop, for the README.
+// Takes the picture of a page as it opens on a laptop, for the manual.
 //
 //     node tests/page/picture.mjs CHROMIUM REPORT.html
 
