@@ -20,7 +20,7 @@ Examples:
   redeliver lesson lab --exercise class/ada
   redeliver grade class/* --csv points.csv
 
-The exit code is 0 whatever the points are. The manual is docs/exercises.md.)");
+The exit code is 0 whatever the points are. The manual is docs/guides/exercises.md.)");
 }
 
 GradeOptions GradeArguments::options() const {

@@ -49,7 +49,7 @@ Exit codes:
   70  redeliver itself failed, or could not write its output
   130 stopped by Ctrl-C (143: by SIGTERM); 'run' prints and writes its results so far
 
-Read on: docs/start.md explains the timeline and how to write your own story.
+Read on: docs/README.md is the index of the manual, with three tutorials.
 Run 'redeliver <command> --help' for help with a command.)";
 
 const std::string_view after_list = R"(Examples:
@@ -202,7 +202,7 @@ Examples:
 Reordering: message arrivals, ends of work and process starts can overtake each other if they are
 due within --slack (default 5ms, or 1us for exhaustive). Each connection stays first in, first out.
 
-docs/search.md describes each strategy and what it covers.)";
+docs/explanation/search.md describes each strategy and what it covers.)";
 
 const std::string_view after_merge =
     R"(Give every shard the same 'run' or 'explore' command, with its own --shard I/N. Each writes a
@@ -215,7 +215,7 @@ Examples:
   redeliver run standard --seeds 100000 --shard 2/2 --out shards
   redeliver merge shards --out findings
 
-docs/campaigns.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.)";
+docs/guides/campaigns.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.)";
 
 const std::string_view after_report =
     R"(Writes the trial as a trace, DIR/trace.jsonl, and generates every format from it. Also writes
@@ -245,7 +245,7 @@ Examples:
   redeliver report no-reply-key --out ci --format junit,summary,annotations
       write the files for CI
 
-docs/reports.md describes traces, and how to open each format.)";
+docs/reference/reports.md describes traces, and how to open each format.)";
 
 const std::string_view after_bench =
     R"(A planted bug is one wrong value in a small system that has no other flaw. Each is a mistake from
@@ -297,8 +297,7 @@ Examples:
   redeliver serve sqs --queue orders:VisibilityTimeout=60
       be SQS on 127.0.0.1:9324, with one queue
 
-docs/modelled.md lists the supported Redis commands, and docs/serve-kafka.md the Kafka requests.
-docs/serve-queues.md describes RabbitMQ and SQS.)";
+docs/guides/serve.md lists what each broker supports.)";
 
 const std::string_view after_test =
     R"(Runs your worker unchanged, in any language, against a Redis, Kafka, RabbitMQ or SQS of its own.
@@ -350,7 +349,7 @@ can test with your production timeouts.
 Exit codes: 0 every planned fault fired and nothing broke; 1 a violation was confirmed;
 2 inconclusive, because something essential was not tested; 64 the command cannot be tested.
 
-The manual is docs/real-workers.md.)";
+The manual is docs/reference/workers.md, and docs/tutorials/first-worker.md is a tutorial.)";
 
 const std::string_view after_completion =
     R"text(Tab then completes commands, options, files, and the names of stories, settings and faults. The

@@ -52,7 +52,7 @@ std::string program_examples() {
             program_name(), story, settings.front().path);
     const std::string_view codes = help::after_program.substr(help::after_program.find("\nExit"));
     text += codes.substr(0, codes.rfind("\nRead on"));
-    return text + "\nRead on: docs/own-systems.md";
+    return text + "\nRead on: docs/guides/cpp.md";
 }
 
 std::string for_this_program(std::string_view help) {

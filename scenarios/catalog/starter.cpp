@@ -249,7 +249,7 @@ std::string starter_story(const std::string& name, const SystemKind& system) {
     const std::string head = comment(
         "A story for redeliver. Each setting has the value that counts without "
         "its line, so that you need to keep only what you change. "
-        "docs/stories.md has the settings that are not here.",
+        "docs/reference/settings.md has the settings that are not here.",
         0);
     return fmt::format(
         "{}{{\n  \"name\": \"{}\",\n  \"story\": \"Our system as it is.\",\n{}}}\n", head, name,

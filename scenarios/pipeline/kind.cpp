@@ -23,7 +23,7 @@ namespace {
 using scenarios::Scenario;
 
 constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it is.",
-  // docs/pipeline.md describes every key.
+  // docs/guides/pipeline.md describes every key.
   "system": {
     "kind": "pipeline",
     // redis, kafka, rabbitmq, sqs, rocketmq or pulsar.

@@ -24,7 +24,7 @@ TEST(Help, TeachesWithExamplesAndExitCodes) {
     EXPECT_EQ(finished.err, "");
     EXPECT_THAT(finished.out,
                 AllOf(HasSubstr("redeliver replay crash-before-xack --seed 7"),
-                      HasSubstr("Exit codes:"), HasSubstr("70  "), HasSubstr("docs/start.md")));
+                      HasSubstr("Exit codes:"), HasSubstr("70  "), HasSubstr("docs/README.md")));
 }
 
 TEST(Help, OfEachCommandExplainsItsOptions) {

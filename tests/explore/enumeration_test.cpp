@@ -32,7 +32,7 @@ Recording without_faults(Scenario scenario) {
     return std::move(*runner.run(scenario, plan, 1, Level::everything).recording);
 }
 
-/// How many single faults there are, from the steps and from docs/faults.md alone.
+/// How many single faults there are, from the steps and from docs/reference/faults.md alone.
 ///
 /// Of a request: at each of 4 points 6 kinds of the client, one more of a worker and of a user, and
 /// 6 of its connections; a loss at 3 of them; and at 2 of them 4 kinds of any server, 6 more of

@@ -28,7 +28,7 @@ test_archive() {
     new_root python
     as_user tar --extract --file "/packages/$archive.tar.gz"
     use_package "/home/user/$archive" "/home/user/$archive/examples"
-    # The first command of docs/real-workers.md.
+    # The worker of docs/guides/redis.md.
     quietly as_user env --chdir="$archive" ./redeliver test --only killed-before --effects 'cat done.txt' -- \
         python3 tests/workers/worker.py none '{name}' .
 }

@@ -7,7 +7,7 @@ from program import ProgramTest
 
 ONE_JOB = {"runs": 0, "messages": [{"number": 1, "session": 1, "at": "1s"}]}
 # Repaired designs on RocketMQ and Pulsar, with settings that make their trials short. This test also runs
-# under sanitizers, so it has only a sample. The test of docs/jobs.md explores all of them.
+# under sanitizers, so it has only a sample. The test of docs/systems/jobs.md explores all of them.
 REPAIRED = {
     "sync-flush-keeps-job": [],
     "database-backs-queue-lock": [],

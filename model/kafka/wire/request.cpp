@@ -12,7 +12,7 @@ const Api& api_with_key(std::int64_t key) {
     for (const Api& api : served_apis())
         if (api.key == key) return api;
     throw ProtocolViolation("sends a request with API key " + std::to_string(key) +
-                            ", which is not served: see docs/serve-kafka.md for those that are");
+                            ", which is not served: see docs/guides/serve.md for those that are");
 }
 
 /// The fields that hold topics, by name or as structures with a name.

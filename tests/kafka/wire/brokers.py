@@ -37,7 +37,7 @@ transaction.state.log.replication.factor=1
 transaction.state.log.min.isr=1
 log.cleaner.dedupe.buffer.size=4194304
 
-# The timers that docs/serve-kafka.md lists as differences have the values of our broker.
+# The timers that docs/guides/serve.md lists as differences have the values of our broker.
 group.initial.rebalance.delay.ms=0
 group.consumer.heartbeat.interval.ms=500
 group.consumer.min.heartbeat.interval.ms=500
