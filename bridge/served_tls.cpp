@@ -57,7 +57,7 @@ public:
     }
 
     void close(ConnectionId id, Closing how) override {
-        if (auto client = clients_.extract(id)) {
+        if (const auto client = clients_.extract(id)) {
             client.mapped().filter.close();
             sockets_->queue(id, client.mapped().filter.take_output());
         }

@@ -58,7 +58,8 @@ std::set<std::string> ca_bundles(const std::vector<std::string>& words) {
         if (::glob(pattern.c_str(), 0, nullptr, &found) == 0)
             for (const char* const path : std::span(found.gl_pathv, found.gl_pathc)) {
                 std::error_code error;
-                if (auto file = std::filesystem::canonical(path, error); !error) files.insert(file);
+                if (const auto file = std::filesystem::canonical(path, error); !error)
+                    files.insert(file);
             }
         ::globfree(&found);
     }

@@ -176,7 +176,7 @@ const Request* Endpoint::request(ConnectionId connection) {
     if (own.expects_bare_token) {
         own.request.emplace().api =
             &*std::ranges::find(served_apis(), "SaslAuthenticate", &Api::name);
-        own.request->body.set("AuthBytes", std::string(*frame));
+        own.request->body.set("AuthBytes", *frame);
     } else {
         own.request = parse_request(*frame);
     }
