@@ -231,7 +231,7 @@ class NoFalseAlarm(InAFolder):
 
 class ClearRefusals(InAFolder):
     def test_tls_and_lua(self):
-        self.expect(64, "rediss://", *stream_worker("uses_redis_py", "tls"))
+        self.expect(64, "with TLS: add --tls", *stream_worker("uses_redis_py", "tls"))
         self.expect(64, "add --redis real", *stream_worker("uses_redis_py", "lock"))
 
     def test_input_without_end(self):
