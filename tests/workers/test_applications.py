@@ -190,6 +190,8 @@ HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()"""
             "--set-up",
             "touch begun; sleep 1000",
         )
+        # A shell's background job ignores SIGINT, and its children would inherit that.
+        signal.signal(signal.SIGINT, signal.default_int_handler)
         for ending in (signal.SIGKILL, signal.SIGINT):
             process = self.begin(*arguments)
             while not (self.folder / "begun").exists():
