@@ -24,7 +24,13 @@ endif()
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 # In a release build, GCC 12 gives false warnings about std::string and small vectors.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    add_compile_options($<$<CONFIG:Release>:-Wno-restrict> $<$<CONFIG:Release>:-Wno-stringop-overread>)
+    add_compile_options(
+        "$<$<CONFIG:Release>:-Wno-restrict;-Wno-stringop-overread;-Wno-stringop-overflow;-Wno-array-bounds>")
+endif()
+
+# GCC collects its garbage from 128 MB on, which a precompiled header alone exceeds.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_compile_options(--param=ggc-min-heapsize=600000)
 endif()
 
 # GCC clears and copies a struct of a hundred bytes with `rep`, which is slower than plain stores or a call.

@@ -81,8 +81,9 @@ set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/redeliver)
 configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/redeliverConfig.cmake.in
     ${PROJECT_BINARY_DIR}/redeliverConfig.cmake
     INSTALL_DESTINATION ${package_folder})
+# A release keeps what earlier ones offered, so 0.4 satisfies a request for 0.1.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/redeliverConfigVersion.cmake
-    COMPATIBILITY SameMinorVersion)
+    COMPATIBILITY SameMajorVersion)
 install(EXPORT redeliverTargets NAMESPACE redeliver:: DESTINATION ${package_folder})
 install(FILES
         ${PROJECT_SOURCE_DIR}/cmake/compression.cmake

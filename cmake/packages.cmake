@@ -2,6 +2,7 @@
 # packaging/build.sh packs it.
 
 add_executable(redeliver_static EXCLUDE_FROM_ALL cli/main.cpp cmake/package/fmt.cpp)
+link_hot_code_first(redeliver_static)
 target_include_directories(redeliver_static PRIVATE ${PROJECT_SOURCE_DIR})
 # packaging/notices.py reads from the dependency file which libraries are linked in.
 target_link_options(redeliver_static PRIVATE -static -s
@@ -26,9 +27,14 @@ if(REDELIVER_PROFILE)
     set(generate -fprofile-generate)
     set(use -fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile -flto=auto
         --param=inline-unit-growth=100 --param=max-inline-insns-auto=100 --param=max-inline-insns-single=300)
+    # A folder is compiled as one, and GCC stops inlining when that has grown by a fixed share. Going further saves
+    # under a tenth of the instructions and takes half as long again to compile, so only packages do it.
+    set(inline_further -fvisibility-inlines-hidden -fpeel-loops -fipa-cp-clone
+        --param=inline-unit-growth=200 --param=large-function-growth=200 --param=early-inlining-insns=20
+        --param=max-inline-insns-auto=60 --param=max-inline-insns-single=300)
     get_property(hot GLOBAL PROPERTY REDELIVER_HOT_LIBRARIES)
     foreach(layer IN LISTS hot)
-        target_compile_options(redeliver_${layer} PRIVATE ${${REDELIVER_PROFILE}} -fno-pic)
+        target_compile_options(redeliver_${layer} PRIVATE ${inline_further} ${${REDELIVER_PROFILE}} -fno-pic)
         # A compiler cache respells paths, by which a profile knows its functions.
         set_target_properties(redeliver_${layer} PROPERTIES CXX_COMPILER_LAUNCHER "")
     endforeach()

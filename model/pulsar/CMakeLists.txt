@@ -1,5 +1,5 @@
 add_folder_library(pulsar
-    COLD
+    SOURCES
         core/subscription.cpp
         part/broker.cpp
         part/client.cpp

@@ -1,5 +1,5 @@
 add_folder_library(rocketmq_core
-    COLD
+    SOURCES
         core/broker.cpp
     USES sim)
 

@@ -1,5 +1,5 @@
 add_folder_library(checkout
-    COLD
+    SOURCES
         checkout.cpp
         order_service.cpp
         stock_service.cpp

@@ -1,5 +1,5 @@
 add_folder_library(delays
-    COLD
+    SOURCES
         delays.cpp
         mechanisms.cpp
         timing_wheel.cpp

@@ -1,5 +1,5 @@
 add_folder_library(shards
-    COLD
+    SOURCES
         shards.cpp
     USES system)
 

@@ -1,5 +1,5 @@
 add_folder_library(streams
-    COLD
+    SOURCES
         streams.cpp
     USES system)
 

@@ -1,5 +1,5 @@
 add_folder_library(queue
-    COLD
+    SOURCES
         server.cpp
         steps.cpp
     USES parts fmt::fmt)

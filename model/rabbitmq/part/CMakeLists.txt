@@ -1,5 +1,5 @@
 add_folder_library(rabbitmq
-    COLD
+    SOURCES
         broker.cpp
         channel.cpp
     USES rabbitmq_core queue)

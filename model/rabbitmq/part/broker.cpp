@@ -117,13 +117,14 @@ Routed SimulatedNode::publish(sim::NodeId sender, sim::Subject about, Message me
 void SimulatedNode::record_events(sim::NodeId client, std::string_view why_requeued) {
     using Kind = Event::Kind;
     // A dead letter leaves its queue after it has entered the next, so that it is never nowhere.
-    std::optional<Event> dead;
+    const Event* dead = nullptr;
     const auto finish_move = [&] {
-        if (!dead) return;
+        if (dead == nullptr) return;
         record<Happening::moved>(node(), label_of(dead->body), {"dead letter", dead->queue});
-        dead.reset();
+        dead = nullptr;
     };
-    for (const Event& event : core_.take_events()) {
+    const auto events = core_.take_events();
+    for (const Event& event : events) {
         if (event.kind != Kind::enqueued) finish_move();
         const sim::Subject message = label_of(event.body);
         const auto words = [&](std::string_view verb, std::string_view why = {}) {
@@ -135,12 +136,13 @@ void SimulatedNode::record_events(sim::NodeId client, std::string_view why_reque
         case Kind::enqueued:
             if (dead_letter_queues_.contains(event.queue))
                 record<Happening::dead_lettered>(
-                    dead ? node() : client, message,
-                    words("dead letter",
-                          dead ? cause_of_death(dead->reason) : "a client publishes it there"));
+                    dead != nullptr ? node() : client, message,
+                    words("dead letter", dead != nullptr ? cause_of_death(dead->reason)
+                                                         : "a client publishes it there"));
             else
-                record<Happening::published>(dead ? node() : client, message,
-                                             words(dead ? "dead letter" : "basic.publish"));
+                record<Happening::published>(
+                    dead != nullptr ? node() : client, message,
+                    words(dead != nullptr ? "dead letter" : "basic.publish"));
             break;
         case Kind::unroutable:
             record<Happening::unroutable>(client, message,
@@ -158,7 +160,7 @@ void SimulatedNode::record_events(sim::NodeId client, std::string_view why_reque
         case Kind::requeued:
             record<Happening::requeued>(client, message, words("requeue", why_requeued));
             break;
-        case Kind::dead_lettered: dead = event; break;
+        case Kind::dead_lettered: dead = &event; break;
         case Kind::dropped:
             record<Happening::dropped>(node(), message,
                                        words("drop", cause_of_death(event.reason) +

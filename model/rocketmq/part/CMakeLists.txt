@@ -1,5 +1,5 @@
 add_folder_library(rocketmq
-    COLD
+    SOURCES
         broker.cpp
         client.cpp
         steps.cpp

@@ -1,4 +1,4 @@
 add_folder_library(sqs
-    COLD
+    SOURCES
         broker.cpp
     USES sqs_core queue)
