@@ -19,6 +19,7 @@
 #include "cli/run.h"
 #include "cli/serve.h"
 #include "cli/sweep.h"
+#include "cli/syntax.h"
 #include "cli/test.h"
 #include "cli/version.h"
 
@@ -31,20 +32,20 @@ struct ShellFilesOptions {
     ProgramInfo program;
     std::string folder;
 };
-/// The help, a completion script or the completions of a word: print it.
-struct HelpWanted {
+/// A completion script or the completions of a word: print it.
+struct TextWanted {
     std::string text;
 };
 /// Nothing was asked for: print the help, as an error.
 struct NothingWanted {
-    std::string help;
+    ProgramInfo program;
 };
 
-using Command =
-    std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
-                 ExplainOptions, ExploreOptions, MergeOptions, ReportOptions, BenchOptions,
-                 ServeOptions, SweepOptions, TestOptions, LessonOptions, CourseOptions,
-                 GradeOptions, VersionOptions, ShellFilesOptions, HelpWanted, NothingWanted>;
+using Command = std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
+                             ExplainOptions, ExploreOptions, MergeOptions, ReportOptions,
+                             BenchOptions, ServeOptions, SweepOptions, TestOptions, LessonOptions,
+                             CourseOptions, GradeOptions, VersionOptions, ShellFilesOptions,
+                             HelpWanted, TextWanted, NothingWanted>;
 
 /// What the arguments ask for. Throws UsageError.
 Command parse_arguments(int argc, const char* const* argv);

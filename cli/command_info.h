@@ -3,13 +3,14 @@
 #include <string>
 #include <vector>
 
-/// The option definitions as plain data. Man pages and completions are generated from it.
+/// The option definitions as plain data. The help, man pages and completions are generated from it.
 namespace redeliver::cli {
 
 struct OptionInfo {
     std::string name = {};         ///< `--out`, or a name without dashes for an argument.
     std::string placeholder = {};  ///< `DIR`. Empty for a flag.
     std::string description = {};
+    std::string group = {};  ///< Its heading in the help.
     bool is_required = false;
     bool is_repeatable = false;
     char delimiter = 0;  ///< Separates several values in one word, unless it is 0.
@@ -20,6 +21,7 @@ struct OptionInfo {
 struct CommandInfo {
     std::string name = {};
     std::string summary = {};
+    std::string group = {};    ///< Its heading in the program's help.
     std::string details = {};  ///< What the help prints below the options.
     std::vector<OptionInfo> arguments = {};
     std::vector<OptionInfo> options = {};
@@ -31,5 +33,9 @@ struct ProgramInfo {
     std::string details = {};
     std::vector<CommandInfo> commands = {};  ///< Without the hidden ones.
 };
+
+/// The ways to call a command, such as `redeliver test [OPTION]... [FILE] [-- COMMAND...]`.
+/// Placeholders are in capitals.
+std::vector<std::string> usages_of(const ProgramInfo& program, const CommandInfo& command);
 
 }  // namespace redeliver::cli

@@ -10,6 +10,7 @@
 
 #include "cli/arguments.h"
 #include "cli/errors.h"
+#include "cli/help_page.h"
 #include "cli/interruption.h"
 #include "cli/output.h"
 #include "cli/shell_files.h"
@@ -78,11 +79,16 @@ struct CarryOut {
         return ExitCode::as_expected;
     }
     ExitCode operator()(const HelpWanted& wanted) const {
+        streams.out.print(wanted.command ? help_page(wanted.program, *wanted.command, streams.look)
+                                         : help_page(wanted.program, streams.look));
+        return ExitCode::as_expected;
+    }
+    ExitCode operator()(const TextWanted& wanted) const {
         streams.out.print(wanted.text);
         return ExitCode::as_expected;
     }
     ExitCode operator()(const NothingWanted& nothing) const {
-        streams.err.print(nothing.help);
+        streams.err.print(help_page(nothing.program, streams.err_look));
         streams.err.flush();
         return ExitCode::usage;
     }

@@ -42,12 +42,12 @@ const std::string_view after_program = R"(Begin with:
       run the broker for a real client: redis-cli -p 6380 XADD chat '*' user ada
 
 Exit codes:
-  0   every story gave its expected result
-  1   a promise that should hold broke, another expectation was not met, or a replay differs
-  2   inconclusive: nothing failed, but a required path was not reached or a trial hit a limit
-  64  the command line or a file is invalid; one line says what is wrong and where
-  70  redeliver itself failed, or could not write its output
-  130 stopped by Ctrl-C (143: by SIGTERM); 'run' prints and writes its results so far
+  0    every test passed, or every story gave its expected result
+  1    a promise that should hold broke, another expectation was not met, or a replay differs
+  2    inconclusive: nothing failed, but a required path was not reached or a trial hit a limit
+  64   the command line or a file is invalid; one line says what is wrong and where
+  70   redeliver itself failed, or could not write its output
+  130  stopped by Ctrl-C (143: by SIGTERM); 'run' prints and writes its results so far
 
 Read on: docs/README.md is the index of the manual, with three tutorials.
 Run 'redeliver <command> --help' for help with a command.)";
@@ -180,14 +180,14 @@ to hold; 2 nothing broke, or a budget ran out before shrinking finished.)";
 
 const std::string_view after_explore =
     R"(Strategies:
-  enumerate  removes the story's own faults, runs a baseline trial, and tries every kind of fault at
-             every point of every step; with --faults 2, also a second fault at each later step
-  random     runs one seed after another with the story's pinned and random faults, as 'run' does
-  swarm      like random, but each seed turns off about half of the kinds of fault
-  priority   reorders events without faults, by random priorities that change at random steps
-  mutate     starts like random, then varies the plans that reached something new or rare
-  exhaustive tries every order of concurrent steps in a tiny story, without faults and with each
-             single fault
+  enumerate   removes the story's own faults, runs a baseline trial, and tries every kind of fault at
+              every point of every step; with --faults 2, also a second fault at each later step
+  random      runs one seed after another with the story's pinned and random faults, as 'run' does
+  swarm       like random, but each seed turns off about half of the kinds of fault
+  priority    reorders events without faults, by random priorities that change at random steps
+  mutate      starts like random, then varies the plans that reached something new or rare
+  exhaustive  tries every order of concurrent steps in a tiny story, without faults and with each
+              single fault
 
 Examples:
   redeliver explore crash-before-xack
@@ -326,6 +326,8 @@ Examples:
       the messages of one account must be processed in order
   redeliver test --topic orders:3 --message '{"order": "o-{n}"}' -- python3 consumer.py
       Kafka, with three partitions and JSON records
+  redeliver test --procfile Procfile --postgres empty --request './place-order {key}'
+      a whole application; after each trial, its data must equal that of a trial without faults
   redeliver test --faults 2 --seconds 600 -- python3 worker.py
       pairs of faults too, for at most ten minutes
   redeliver test --case out/twice-o-2.json -- python3 worker.py

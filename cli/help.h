@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-/// What `--help` teaches, below what CLI11 says about each option.
+/// What `--help` teaches, below the options. help_page.cpp says how a text is wrapped.
 namespace redeliver::cli::help {
 
 inline constexpr const char* shard =

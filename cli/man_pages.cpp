@@ -194,26 +194,24 @@ std::string entry_of(const OptionInfo& option) {
 }
 
 std::string synopsis_of(const ProgramInfo& program, const CommandInfo& command) {
-    const std::string start = bold(program.name + " " + command.name);
-    const std::string options = " [" + italic("OPTION") + "]...";
-    // The parser takes a worker's command off the line before the option definitions apply.
-    const std::string worker =
-        fmt::format("{} [{}] [{} {}...]\n", options, italic("FILE"), bold("--"), italic("COMMAND"));
-    if (command.name == "test") return start + worker;
-    if (command.name == "init") {
-        const bool has_test = std::ranges::count(program.commands, "test", &CommandInfo::name) > 0;
-        return fmt::format("{} [{}] [{}]\n", start, italic("SYSTEM"), italic("FILE")) +
-               (has_test ? ".br\n" + start + " " + bold("worker") + worker : "");
+    const auto font_of = [](char each) {
+        if (std::isupper(static_cast<unsigned char>(each)) != 0) return 'I';
+        return std::string_view("[]|. ").find(each) == std::string_view::npos ? 'B' : 'R';
+    };
+    std::string text;
+    for (const std::string& usage : usages_of(program, command)) {
+        text += (text.empty() ? "" : ".br\n") + bold(program.name);
+        for (auto begin = usage.begin() + std::ssize(program.name); begin != usage.end();) {
+            const char font = font_of(*begin);
+            const auto end =
+                std::find_if(begin, usage.end(), [&](char each) { return font_of(each) != font; });
+            const std::string run(begin, end);
+            text += font == 'I' ? italic(run) : font == 'B' ? bold(run) : run;
+            begin = end;
+        }
+        text += "\n";
     }
-    std::string text = start;
-    for (const OptionInfo& option : command.options)
-        if (option.is_required) text += " " + usage_of(option);
-    if (!command.options.empty()) text += options;
-    for (const OptionInfo& argument : command.arguments) {
-        text += argument.is_required ? " " + usage_of(argument) : " [" + usage_of(argument) + "]";
-        if (argument.is_repeatable) text += "...";
-    }
-    return text + "\n";
+    return text;
 }
 
 std::string help_option() { return item(bold("-h") + ", " + bold("--help"), "print the help"); }

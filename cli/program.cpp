@@ -17,9 +17,8 @@ std::string program_name() { return scenarios::listed_systems().front()->program
 std::string program_purpose() {
     if (scenarios::user_systems().empty()) return std::string(help::program);
     return fmt::format(
-        "{} runs a system of your own on one simulated clock, breaks it on purpose, and judges\n"
-        "what became of every message. A trial is decided by its seed alone, so whatever happened\n"
-        "can be seen again.",
+        "{} runs your own system on one simulated clock, injects faults, and checks what happens\n"
+        "to every message. The same seed always gives the same trial.",
         program_name());
 }
 

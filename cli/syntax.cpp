@@ -16,16 +16,6 @@ namespace redeliver::cli {
 
 namespace {
 
-/// Leaves a line free between what a command is for and how it is called.
-class HelpFormatter : public CLI::Formatter {
-public:
-    HelpFormatter() { column_width(28); }
-
-    std::string make_usage(const CLI::App* app, std::string name) const override {
-        return "\n" + CLI::Formatter::make_usage(app, std::move(name));
-    }
-};
-
 /// `take` gets all that was typed for the option, once. CLI11's own way to fill a variable is a
 /// template that knows every type there is, and is as slow to compile.
 CLI::Option& add(CLI::App& command, const char* name, const char* placeholder, const char* says,
@@ -61,6 +51,7 @@ OptionInfo option_info(const CLI::App& command, const CLI::Option& option) {
     OptionInfo info{.name = option.get_name(),
                     .placeholder = option.get_expected_max() == 0 ? "" : option.get_type_name(),
                     .description = option.get_description(),
+                    .group = option.get_group(),
                     .is_required = option.get_required(),
                     .is_repeatable = option.get_expected_max() > 1,
                     .delimiter = option.get_delimiter()};
@@ -71,6 +62,18 @@ OptionInfo option_info(const CLI::App& command, const CLI::Option& option) {
         if (std::ranges::count(option.get_excludes(), other) > 0)
             info.excludes.push_back(other->get_name());
     }
+    return info;
+}
+
+CommandInfo command_info(const CLI::App& command) {
+    CommandInfo info{.name = command.get_name(),
+                     .summary = command.get_description(),
+                     .group = command.get_group(),
+                     .details = command.get_footer()};
+    for (const CLI::Option* const option : command.get_options())
+        if (option != command.get_help_ptr())
+            (option->get_positional() ? info.arguments : info.options)
+                .push_back(option_info(command, *option));
     return info;
 }
 
@@ -88,6 +91,11 @@ Option Option::excludes(Option other) const {
 
 Option Option::needs(Option other) const {
     option_->needs(other.option_);
+    return *this;
+}
+
+Option Option::in_group(const char* heading) const {
+    option_->group(heading);
     return *this;
 }
 
@@ -141,17 +149,14 @@ ProgramSyntax::ProgramSyntax(const std::string& name, const std::string& says,
     : program_(std::make_unique<CLI::App>(says, name)) {
     program_->require_subcommand(1);
     program_->footer(teaches);
-    program_->formatter(std::make_shared<HelpFormatter>());
 }
 
 ProgramSyntax::~ProgramSyntax() = default;
 
-Syntax ProgramSyntax::command(const char* name, const char* says) {
-    // It inherits the formatter, and would the footer.
-    return Syntax(*program_->add_subcommand(name, says)->footer(""));
+Syntax ProgramSyntax::command(const char* group, const char* name, const char* says) {
+    // It would inherit the footer.
+    return Syntax(*program_->add_subcommand(name, says)->group(group)->footer(""));
 }
-
-std::string ProgramSyntax::help() const { return program_->help(); }
 
 ProgramInfo ProgramSyntax::info() const {
     const CLI::App& program = *program_;
@@ -159,25 +164,19 @@ ProgramInfo ProgramSyntax::info() const {
                      .purpose = program.get_description(),
                      .details = program.get_footer()};
     const auto is_shown = [](const CLI::App* command) { return !command->get_group().empty(); };
-    for (const CLI::App* const command : program.get_subcommands(is_shown)) {
-        CommandInfo each{.name = command->get_name(),
-                         .summary = command->get_description(),
-                         .details = command->get_footer()};
-        for (const CLI::Option* const option : command->get_options())
-            if (option != command->get_help_ptr())
-                (option->get_positional() ? each.arguments : each.options)
-                    .push_back(option_info(*command, *option));
-        info.commands.push_back(std::move(each));
-    }
+    for (const CLI::App* const command : program.get_subcommands(is_shown))
+        info.commands.push_back(command_info(*command));
     return info;
 }
 
-std::optional<std::string> ProgramSyntax::parse(std::vector<std::string> words) {
+std::optional<HelpWanted> ProgramSyntax::parse(std::vector<std::string> words) {
     std::ranges::reverse(words);  // As CLI11 wants them.
     try {
         program_->parse(std::move(words));
     } catch (const CLI::CallForHelp&) {
-        return program_->help();
+        const auto used = program_->get_subcommands();
+        if (used.empty()) return HelpWanted{info()};
+        return HelpWanted{info(), command_info(*used.front())};
     } catch (const CLI::ParseError& error) {
         refuse(*program_, error);
     }

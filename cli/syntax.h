@@ -24,6 +24,7 @@ public:
     Option required() const;
     Option excludes(Option other) const;
     Option needs(Option other) const;
+    Option in_group(const char* heading) const;
     /// Several values in one word, with this between them.
     Option separated_by(char delimiter) const;
 
@@ -61,18 +62,23 @@ private:
     CLI::App* command_;
 };
 
+/// `--help` was typed, for the whole program or for one command.
+struct HelpWanted {
+    ProgramInfo program;
+    std::optional<CommandInfo> command = {};
+};
+
 /// All commands of a program.
 class ProgramSyntax {
 public:
     ProgramSyntax(const std::string& name, const std::string& says, const std::string& teaches);
     ~ProgramSyntax();
 
-    Syntax command(const char* name, const char* says);
+    Syntax command(const char* group, const char* name, const char* says);
 
-    std::string help() const;
     ProgramInfo info() const;
     /// Fills the variables. Where help is asked for, that is the answer. Throws UsageError.
-    std::optional<std::string> parse(std::vector<std::string> words);
+    std::optional<HelpWanted> parse(std::vector<std::string> words);
 
 private:
     std::unique_ptr<CLI::App> program_;

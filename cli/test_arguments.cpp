@@ -15,6 +15,14 @@
 namespace redeliver::cli {
 namespace {
 
+/// The headings of the help, each by the flag with which its part of the option table begins.
+const std::map<std::string_view, const char*> option_groups = {
+    {"--workers", "Workers and messages"}, {"--broker", "The broker"},
+    {"--postgres", "Other servers"},       {"--isolate", "The workers' network"},
+    {"--procfile", "Applications"},        {"--effects", "Effects"},
+    {"--restart", "Restarts and time"},    {"--only", "Faults"},
+    {"--jobs", "The run and its results"}};
+
 bool is_json_file(const std::string& path) {
     return path.ends_with(".json") || path.ends_with(".JSON");
 }
@@ -26,8 +34,10 @@ TestArguments::TestArguments(Syntax command) {
     command.option("file", "FILE", files_,
                    "a file with these options, as 'redeliver init worker' writes it");
     std::map<std::string_view, Option> added;
+    const char* group = option_groups.at("--workers");
     for (const tester::OptionInfo& row : tester::option_table()) {
         if (row.flag.empty()) continue;
+        if (option_groups.contains(row.flag)) group = option_groups.at(row.flag);
         Slot& slot = slots_[row.flag];
         const bool repeats = row.field.type == Type::texts || row.field.type == Type::faults;
         const std::string flag(row.flag);
@@ -37,6 +47,7 @@ TestArguments::TestArguments(Syntax command) {
             row.field.type == Type::flag ? command.flag(flag.c_str(), slot.is_given, help.c_str())
             : repeats ? command.option(flag.c_str(), value.c_str(), slot.texts, help.c_str())
                       : command.option(flag.c_str(), value.c_str(), slot.text, help.c_str());
+        option.in_group(group);
         for (const std::string_view other : row.excludes) option.excludes(added.at(other));
         if (!row.needs.empty()) option.needs(added.at(row.needs));
         added.emplace(row.flag, option);

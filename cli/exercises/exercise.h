@@ -17,7 +17,7 @@ std::span<const EmbeddedFile> embedded_exercises();
 
 }  // namespace redeliver::scenarios
 
-/// Exercises and their grading. docs/exercises.md describes the files.
+/// Exercises and their grading. docs/guides/exercises.md describes the files.
 namespace redeliver::cli::exercises {
 
 /// A requirement on an answer. It is met if all of its checks pass.

@@ -19,7 +19,7 @@ std::span<const EmbeddedFile> embedded_lessons();
 
 namespace redeliver::explore {
 
-/// A lesson file. docs/course.md describes its members.
+/// A lesson file. docs/guides/course.md describes its members.
 struct Lesson {
     using Settings = std::vector<std::string>;
 

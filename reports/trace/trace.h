@@ -63,7 +63,7 @@ struct TraceDelivery {
 struct TraceStep {
     sim::StepNumber number = sim::no_step;
     std::int64_t at_us = 0;
-    std::string kind;   ///< `Sent`, `Crashed`, …: docs/reports.md lists them.
+    std::string kind;   ///< `Sent`, `Crashed`, …: docs/reference/reports.md lists them.
     std::string actor;  ///< A node's name; empty for the world.
     std::uint32_t incarnation = 0;
     std::string subject;  ///< A run, or a node; may be empty.

@@ -10,8 +10,8 @@
 #include "scenarios/own/system.h"
 #include "scenarios/story/system_kind.h"
 
-/// A system that a story describes as queues, tables, services and handlers. docs/pipeline.md says
-/// what each member means.
+/// A system that a story describes as queues, tables, services and handlers.
+/// docs/guides/pipeline.md says what each member means.
 namespace redeliver::pipeline {
 
 /// Every pipeline can use this table. Its key is the message together with the handler.

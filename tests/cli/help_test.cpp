@@ -1,7 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <iterator>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "scenarios/build_info.h"
 #include "scenarios/catalog/catalog.h"
@@ -34,6 +36,41 @@ TEST(Help, OfEachCommandExplainsItsOptions) {
                 AllOf(HasSubstr("--at STEP"), HasSubstr("--all"), HasSubstr("marks")));
     EXPECT_EQ(run_program({.arguments = {"list", "--help"}}).exit_code, 0);
     EXPECT_EQ(run_program({.arguments = {"version", "--help"}}).exit_code, 0);
+}
+
+TEST(Help, GroupsTheCommandsAndStartsWithTest) {
+    EXPECT_THAT(run_program({.arguments = {"--help"}}).out,
+                AllOf(HasSubstr("...\n\nTest real workers and applications:\n  test  "),
+                      HasSubstr("\nLearn and teach:\n  lesson  ")));
+}
+
+TEST(Help, OfTestShowsTheWorkersCommandAndGroupsItsOptions) {
+    EXPECT_THAT(run_program({.arguments = {"test", "--help"}}).out,
+                AllOf(HasSubstr("Usage: redeliver test [OPTION]... [FILE] [-- COMMAND...]\n"),
+                      HasSubstr("\nFaults:\n  --only KIND  "), HasSubstr("needs --random"),
+                      testing::Not(HasSubstr("Excludes"))));
+}
+
+TEST(Help, WrapsAllButCommandsAndLosesNoWord) {
+    const auto words_of = [](const std::string& text) {
+        std::istringstream in(text);
+        return std::vector<std::string>(std::istream_iterator<std::string>(in), {});
+    };
+    for (const std::string command : {"--help", "test", "explore", "sweep", "run", "list"}) {
+        const std::string wide = run_program({.arguments = {command, "--help"}}).out;
+        for (const std::size_t width : {50U, 80U}) {
+            const std::string narrow =
+                run_program({.arguments = {command, "--help"},
+                             .environment = {"COLUMNS=" + std::to_string(width)}})
+                    .out;
+            EXPECT_EQ(words_of(narrow), words_of(wide)) << command;
+            std::istringstream lines(narrow);
+            for (std::string line; std::getline(lines, line);) {
+                if (line.starts_with("  redeliver ") || line.starts_with("Usage: ")) continue;
+                EXPECT_LE(line.size(), width) << command << ": " << line;
+            }
+        }
+    }
 }
 
 TEST(Version, IsTheOneThatCasesRecord) {

@@ -1,6 +1,7 @@
 """Writes the reference pages that come from the program's help, lists and tables."""
 
 import json
+import os
 import re
 import subprocess
 from collections.abc import Iterable
@@ -12,8 +13,13 @@ from markdown import ROOT
 NOTICE = "<!-- ./dev derive writes this page from the program. Do not edit it. -->"
 # The keys of a story that are no settings of its system. docs/reference/stories.md describes them.
 STORY_KEYS = {"$schema", "workload", "faults", "schedule", "expect", "seeds", "quiet", "stream_bound"}
-RELATIONS = re.compile(r" (Excludes|Needs):((?: --[a-z-]+)+)")
-DESCRIPTION_COLUMN = 28
+# Plain words for the values of `strikes`, which are released JSON and so cannot change.
+TARGETS = {
+    "to whoever performs it": "the actor",
+    "to its connections": "its connections",
+    "to the server that it asks": "its server",
+    "to that server, by others": "its server's data",
+}
 # The program does not print the sentences of its worker faults, so they are read from the source.
 WORKER_FAULTS = {
     "any": "tester/history/fault.cpp",
@@ -27,7 +33,7 @@ WORKER_FAULTS = {
 
 
 def printed(program: Path, *arguments: str) -> str:
-    return subprocess.check_output([program, *arguments], text=True)
+    return subprocess.check_output([program, *arguments], text=True, env={**os.environ, "COLUMNS": ""})
 
 
 def listed(program: Path, what: str, *system: str) -> dict[str, Any]:
@@ -59,26 +65,21 @@ def commands(program: Path) -> dict[str, str]:
     return dict(re.findall(r"^  ([a-z]+)  +(.*)", printed(program, "--help"), re.M))
 
 
-def options(help_text: str) -> list[tuple[str, str]]:
-    """Each option with its value, and its description."""
-    found = []
-    for line, further in re.findall(r"^(  --[a-z].*)\n((?: {4,}.*\n)*)", help_text, re.M):
-        head, text = line[:DESCRIPTION_COLUMN], line[DESCRIPTION_COLUMN:]
-        # A long head takes the whole line, and has no plain word after the column.
-        if not head.endswith(" ") or not re.search(r"(?<![\w-])[a-z]", text):
-            head, text = line, ""
-        needs = [f"; needs{flags}" for kind, flags in RELATIONS.findall(head) if kind == "Needs"]
-        name = RELATIONS.sub("", head).replace(" ...", "").replace(" REQUIRED", "").strip()
-        found.append((f"`{name}`", " ".join(f"{text} {further}".split()) + "".join(needs)))
-    return found
+def options(group: str) -> list[tuple[str, str]]:
+    """Each option under one heading of the help, with its value, and its description."""
+    found = re.findall(r"^  (--.*?)(?:  +|\n +)(\S.*(?:\n {4,}.*)*)", group, re.M)
+    return [(f"`{name}`", " ".join(text.split())) for name, text in found]
 
 
 def options_page(program: Path) -> str:
     parts = ["`redeliver COMMAND --help` prints the same options, with the notes that *see below* refers to."]
-    for name, summary in sorted(commands(program).items(), key=lambda each: each[0] != "test"):
+    for name, summary in commands(program).items():
         parts += [f"## {name}", f"{summary[0].upper()}{summary[1:]}."]
-        if rows := options(printed(program, name, "--help")):
-            parts.append(table(["option", "meaning"], rows))
+        for group in printed(program, name, "--help").split("\n\n"):
+            heading = group.partition(":\n")[0]
+            if rows := options(group):
+                parts += [] if heading == "Options" else [f"### {heading}"]
+                parts.append(table(["option", "meaning"], rows))
     return page("Commands and options", *parts)
 
 
@@ -124,7 +125,9 @@ def faults_page(program: Path) -> str:
         ]
         for kind in faults["faults"]
     ]
-    singles = [[f"`{each['name']}`", each["strikes"], each["sentence"]] for each in faults["singles"]]
+    singles = [
+        [f"`{each['name']}`", TARGETS[each["strikes"]], each["sentence"]] for each in faults["singles"]
+    ]
     return page(
         "Kinds of fault",
         "## Faults for real workers",
@@ -136,7 +139,8 @@ def faults_page(program: Path) -> str:
         table(["kind", "what happens", "parameters", "where", "story"], random),
         "## Single faults",
         "`redeliver explore` tries these at every point of every step. Faults that differ only in length\n"
-        "are tried on each side of each threshold. *For a while* means for `faults.longest`.",
+        "are tried on each side of each threshold. *The actor* is the one that performs the step, and\n"
+        "*for a while* means for `faults.longest`.",
         table(["kind", "target", "what happens"], singles),
     )
 

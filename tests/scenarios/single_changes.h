@@ -11,7 +11,8 @@
 
 #include "scenarios/story/case.h"
 
-/// The moves that docs/search.md states, written anew to judge the shrinker: nothing here uses it.
+/// The moves that docs/explanation/search.md states, written anew to judge the shrinker: nothing
+/// here uses it.
 namespace redeliver::scenarios::shrunk {
 
 /// A case that is simpler by one move, and which one that was.

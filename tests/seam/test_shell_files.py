@@ -45,16 +45,16 @@ class ShellFiles(ProgramTest):
         return re.sub(r"\\f[BIR]|\\&", "", text).replace("\\-", "-")
 
     def test_every_command_and_option_of_the_help_is_in_the_page_and_is_completed(self):
-        table = self.call(0, "--help").split("Subcommands:\n")[1].split("\n\n")[0]
-        commands = {line.split()[0] for line in table.splitlines()}
+        table = self.call(0, "--help").split("Begin with:")[0]
+        commands = set(re.findall(r"^  (\S+)  ", table, re.MULTILINE))
         self.assertIn("run", commands)
         self.assertNotIn("shell-files", commands)
         self.assertEqual(self.tab(" "), commands)
         for command in commands:
             with self.subTest(command):
                 self.assertIn(f"{NAME}-{command}(1)", self.page(NAME))
-                table = self.call(0, command, "--help").split("Options:\n")[1].split("\n\n")[0]
-                options = set(re.findall(r"^  (?:-h,)?(--[\w-]+)", table, re.MULTILINE))
+                table = self.call(0, command, "--help")
+                options = set(re.findall(r"^  (?:-h, )?(--[\w-]+)", table, re.MULTILINE))
                 page = self.page(f"{NAME}-{command}")
                 entries = re.findall(r"^\.TP\n(?:-h, )?(--[\w-]+)", page, re.MULTILINE)
                 self.assertEqual(set(entries), options)
