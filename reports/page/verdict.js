@@ -188,10 +188,11 @@ function show_why(trial) {
 /** The last sentence repeats the promise, which stands above. */
 const said = (text, promise) => text.replace(`, which breaks ${promise.name}: ${promise.sentence}`, ".");
 
-/** Starts a sentence with a capital, unless it starts with the name of a node or a message. */
+/** Starts a sentence with a capital, unless it starts with a name, such as that of a node, a message or a table. */
 function capital(trial, text) {
     const [word] = text.split(/[ ':,]/, 1);
-    return trial.roles.has(word) || trial.is_message(word) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+    const is_name = trial.roles.has(word) || trial.is_message(word) || /[._\d]./.test(word);
+    return is_name ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 function promise_list(trial) {

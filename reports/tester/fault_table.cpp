@@ -1,6 +1,7 @@
 #include "reports/tester/fault_table.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
@@ -8,68 +9,77 @@
 
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
+#include "reports/text/words.h"
 
 namespace redeliver::reports {
 namespace {
 
-using Outcomes = std::multiset<tester::Tried::Outcome>;
+using TrialOutcome = tester::Tried::Outcome;
 
-/// Shows the worst outcome.
-Cell cell_of(const Outcomes& outcomes) {
-    using Outcome = tester::Tried::Outcome;
-    for (const auto& [outcome, word, tone] :
-         {std::tuple(Outcome::broken, "break", Tone::bad),
-          std::tuple(Outcome::undecided, "undecided", Tone::uncertain),
-          std::tuple(Outcome::not_reached, "missed", Tone::uncertain),
-          std::tuple(Outcome::known, "accepted", Tone::plain)})
-        if (outcomes.contains(outcome))
-            return {fmt::format("{} of {} {}", outcomes.count(outcome), outcomes.size(), word),
-                    tone};
-    return {outcomes.empty() ? "" : std::to_string(outcomes.size()), Tone::plain};
+struct OutcomeLabel {
+    TrialOutcome outcome;
+    std::string_view word;
+    Tone tone;
+};
+
+/// The worst comes last, next to the findings.
+constexpr std::array outcome_labels = {
+    OutcomeLabel{TrialOutcome::known, "accepted", Tone::plain},
+    OutcomeLabel{TrialOutcome::not_reached, "never fired", Tone::uncertain},
+    OutcomeLabel{TrialOutcome::undecided, "undecided", Tone::uncertain},
+    OutcomeLabel{TrialOutcome::broken, "broke", Tone::bad}};
+
+struct StepTrials {
+    std::string name;
+    std::size_t count = 0;
+    std::map<TrialOutcome, std::vector<tester::Fault>> faults = {};
+};
+
+std::string kinds_text(const std::vector<tester::Fault>& faults) {
+    std::string text;
+    for (const tester::Fault& fault : std::set(faults.begin(), faults.end()))
+        text.append(text.empty() ? "" : ", ").append(fault.name);
+    return text;
 }
 
 }  // namespace
 
 std::string fault_table(const std::vector<tester::Tried>& trials,
-                        const std::function<std::string(const tester::Tried&)>& column_of,
+                        const std::function<std::string(const tester::Tried&)>& step_of,
                         const Look& look) {
-    constexpr std::size_t margin = 11;
-    constexpr std::size_t gap = 3;
-    std::size_t fault_width = 15;
-    std::set<tester::Fault> faults;
-    std::vector<std::string> names;
-    std::map<std::pair<std::string, tester::Fault>, Outcomes> cells;
+    if (trials.empty()) return {};
+    std::vector<tester::Fault> all_faults;
+    std::vector<StepTrials> steps;
     for (const tester::Tried& tried : trials) {
-        const std::string name = column_of(tried);
-        faults.insert(tried.fault.fault);
-        fault_width = std::max(fault_width, tried.fault.fault.name.size());
-        if (std::ranges::count(names, name) == 0) names.push_back(name);
-        cells[{name, tried.fault.fault}].insert(tried.outcome);
+        const std::string name = step_of(tried);
+        auto step = std::ranges::find(steps, name, &StepTrials::name);
+        if (step == steps.end()) step = steps.insert(step, {.name = name});
+        ++step->count;
+        step->faults[tried.outcome].push_back(tried.fault.fault);
+        all_faults.push_back(tried.fault.fault);
     }
-    std::string text;
-    for (std::size_t next = 0; next < names.size();) {
-        std::vector<Column> columns = {{.gap = margin}};
-        std::vector<std::vector<Cell>> rows = {{{"", Tone::faint}}};
-        for (const tester::Fault fault : faults) rows.push_back({{std::string(fault.name)}});
-        for (std::size_t used = margin + fault_width; next < names.size(); ++next) {
-            std::vector<Cell> column = {{names[next], Tone::faint}};
-            for (const tester::Fault fault : faults)
-                column.push_back(cell_of(cells[{names[next], fault}]));
-            used += gap + std::ranges::max(column, {}, [](const Cell& cell) {
-                              return cell.text.size();
-                          }).text.size();
-            if (columns.size() > 1 && used > std::min(look.width, readable_width)) break;
-            columns.push_back({.align = Align::right, .gap = gap});
-            for (std::size_t row = 0; row < rows.size(); ++row) rows[row].push_back(column[row]);
-        }
-        Columns table(std::move(columns));
-        for (std::vector<Cell>& row : rows)
-            if (std::any_of(row.begin() + 1, row.end(),
-                            [](const Cell& cell) { return !cell.text.empty(); }))
-                table.add(std::move(row));
-        text += table.render(look);
-    }
-    return text;
+
+    constexpr std::size_t margin = 11;
+    Columns table({{.gap = margin}, {.wraps = true}});
+    table.add({{"kinds", Tone::faint}, {kinds_text(all_faults)}});
+    std::vector<std::string> passed;
+    for (const StepTrials& step : steps)
+        if (std::ranges::none_of(outcome_labels, [&step](const OutcomeLabel& label) {
+                return step.faults.contains(label.outcome);
+            }))
+            passed.push_back(step.name);
+    if (!passed.empty())
+        table.add({{"passed", Tone::good}, {fmt::format("{}", fmt::join(passed, ", "))}});
+    for (const OutcomeLabel& label : outcome_labels)
+        for (const StepTrials& step : steps)
+            if (const auto faults = step.faults.find(label.outcome); faults != step.faults.end())
+                table.add(
+                    {{std::string(label.word), label.tone},
+                     {fmt::format("{}, {} of {}: {}", step.name, faults->second.size(),
+                                  counted(step.count, "trial"), kinds_text(faults->second))}});
+    Look readable = look;
+    readable.width = std::min(look.width, readable_width);
+    return table.render(readable);
 }
 
 }  // namespace redeliver::reports

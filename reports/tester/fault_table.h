@@ -9,10 +9,10 @@
 
 namespace redeliver::reports {
 
-/// One row for each kind of fault, and one column for each name that `column_of` gives a trial.
-/// Columns that do not fit continue in another table below.
+/// Lists the kinds of fault and the steps at which all trials passed, and has a line for each other
+/// step. `step_of` names a trial's step. The index page has the full grid.
 std::string fault_table(const std::vector<tester::Tried>& trials,
-                        const std::function<std::string(const tester::Tried&)>& column_of,
+                        const std::function<std::string(const tester::Tried&)>& step_of,
                         const Look& look);
 
 }  // namespace redeliver::reports

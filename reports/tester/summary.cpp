@@ -265,10 +265,12 @@ std::string consequence_of(const tester::Finding& finding) {
                        place->second, evidence_of(record));
 }
 
-/// The end of the result. It holds for only some of what the workers read, and must say so itself.
-std::string other_inputs(const CampaignWords& words) {
-    const auto gap = std::ranges::find(words.gaps, tester::Gap::Kind::inputs, &tester::Gap::kind);
-    return gap == words.gaps.end() ? "" : "; not tested: " + gap->text;
+/// The end of the result, if it holds for only a part of the work.
+std::string limits_of(const CampaignWords& words) {
+    std::string text;
+    for (const tester::Gap& gap : words.gaps)
+        if (gap.limits_result) text += (text.empty() ? "; not tested: " : "; ") + gap.text;
+    return text;
 }
 
 }  // namespace
@@ -309,7 +311,7 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     if (result.slowest) text += labelled("delay", delay_text(*result.slowest), look);
     std::string_view label = "not tested";
     for (const tester::Gap& gap : words.gaps)
-        if (gap.kind != tester::Gap::Kind::option && gap.kind != tester::Gap::Kind::inputs)
+        if (gap.kind != tester::Gap::Kind::option && !gap.limits_result)
             text += labelled(std::exchange(label, ""), gap.text, look);
     for (const tester::Gap& gap : words.gaps)
         if (gap.kind == tester::Gap::Kind::option) text += labelled("note", gap.text, look);
@@ -319,8 +321,8 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);
-    else if (!other_inputs(words).empty())
-        text += labelled("result", "failed" + other_inputs(words), look);
+    else if (!limits_of(words).empty())
+        text += labelled("result", "failed" + limits_of(words), look);
     return text;
 }
 
@@ -328,16 +330,16 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
     const std::vector<Tried> all = every_trial(result);
     if (words.passes && all.empty())
         return "no fault was injected: the kinds that --only names have no injection point" +
-               other_inputs(words);
+               limits_of(words);
     if (words.passes)
         return fmt::format("passed: no {}violation in {} with faults{}",
                            count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
-                           counted(all.size(), "trial"), other_inputs(words));
+                           counted(all.size(), "trial"), limits_of(words));
     std::vector<std::string> reasons;
     if (!words.stopped.empty()) reasons.push_back(words.stopped);
     if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))
         return reasons.empty() ? ""
-                               : "failed, and incomplete: " + reasons.front() + other_inputs(words);
+                               : "failed, and incomplete: " + reasons.front() + limits_of(words);
     if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
     if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
         reasons.push_back(counted(missed, "planned fault") + " never fired");
@@ -345,7 +347,7 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
         reasons.push_back(counted(open, "trial") + " undecided");
     for (const tester::Gap& gap : words.gaps)
         if (gap.prevents_pass) reasons.push_back(gap.text);
-    return fmt::format("inconclusive: {}{}", fmt::join(reasons, "; "), other_inputs(words));
+    return fmt::format("inconclusive: {}{}", fmt::join(reasons, "; "), limits_of(words));
 }
 
 std::string finding_text(const ToldFinding& told) {

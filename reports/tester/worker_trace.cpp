@@ -253,7 +253,6 @@ private:
     void add_tables(std::vector<model::Table> tables, TraceStep& step) {
         for (model::Table& table : tables) {
             table.title = shown(table.title);
-            table.node = record_.broker;
             for (auto& row : table.rows)
                 for (std::string& cell : row) cell = shown(cell);
         }

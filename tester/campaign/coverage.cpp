@@ -83,7 +83,10 @@ void check_application(const Record& points, const Setup& setup, const Usage& us
             gaps.push_back(
                 {Gap::Kind::database, fmt::format("no service connected to {}", server), true});
     const auto add = [&](Gap::Kind kind, const Names& names, std::string_view which) {
-        if (!names.empty()) gaps.push_back({kind, fmt::format("{}: {}", which, listed(names))});
+        if (names.empty()) return;
+        gaps.push_back({.kind = kind,
+                        .text = fmt::format("{}: {}", which, listed(names)),
+                        .limits_result = kind == Gap::Kind::inputs});
     };
     add(Gap::Kind::inputs, usage.idle_services, "services that take no step and get no call");
     add(Gap::Kind::effects, usage.background_data, "data that changes without any request");
@@ -106,10 +109,12 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
                    std::vector<Gap>& gaps) {
     Names steps;
     for (const Step& step : result.baseline.points.steps) steps.insert({step.command, step.name()});
-    const auto add = [&](Names names, std::string_view which) {
+    const auto add = [&](Names names, std::string_view which, bool limits_result = false) {
         std::erase_if(names, [&](const std::string& name) { return steps.contains(name); });
         if (!names.empty())
-            gaps.push_back({Gap::Kind::requests, fmt::format("{}: {}", which, listed(names))});
+            gaps.push_back({.kind = Gap::Kind::requests,
+                            .text = fmt::format("{}: {}", which, listed(names)),
+                            .limits_result = limits_result});
         steps.merge(names);
     };
     std::map<Skipped, Names> skipped;
@@ -128,7 +133,11 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
         if (result.calm.application ||
             !skipped[Skipped::poll].contains(name.substr(0, name.find(' '))))
             skipped[Skipped::poll].insert(name);
-    add(skipped[Skipped::poll], "polls and background requests");
+    // Without a broker, the queue is in a database, and these may be what fetches and finishes a
+    // job.
+    const auto writes = [](const Step&, const StepTraits& traits) { return traits.changes_broker; };
+    add(skipped[Skipped::poll], "polls and background requests",
+        result.calm.application && !has_step(result.baseline.points, writes));
     if (!plan.has_starts && !result.calm.application)
         add(skipped[Skipped::start_up], "requests at start-up (use --at-start)");
 }
@@ -199,9 +208,11 @@ void list_inputs(const Setup& setup, const Usage& usage, std::vector<Gap>& gaps)
         if (hint.empty() && is_in_broker && !setup.publish)
             hint = fmt::format(" (use --{} '{}', or add it with --input)", option, name);
     }
-    gaps.push_back({Gap::Kind::inputs,
-                    fmt::format("the workers also read {}, where redeliver put no message{}",
-                                listed(names), hint)});
+    gaps.push_back(
+        {.kind = Gap::Kind::inputs,
+         .text = fmt::format("the workers also read {}, where redeliver put no message{}",
+                             listed(names), hint),
+         .limits_result = true});
 }
 
 /// A name may choose a default, but the output must show it.

@@ -29,6 +29,8 @@ struct Gap {
     std::string text;
     /// A pass would be untrue, so the result is inconclusive.
     bool prevents_pass = false;
+    /// The result holds for only a part of the work, so its line names this gap.
+    bool limits_result = false;
 };
 
 /// What the workers did over all trials, besides their steps.

@@ -73,7 +73,10 @@ void Timeline::log_tables() {
     }
     std::vector<model::Table> tables;
     for (model::Server* const broker : trial_.servers.brokers())
-        std::ranges::move(broker->tables(), std::back_inserter(tables));
+        for (model::Table& table : broker->tables()) {
+            table.node = broker->name();
+            tables.push_back(std::move(table));
+        }
     record.events.back().tables = page_.keep(std::move(tables), record.keys);
 }
 

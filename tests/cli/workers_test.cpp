@@ -42,7 +42,9 @@ TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
     const Finished finished = test("none", {"--without", "outage"});
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
     EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("41 of 41 tried"),
-                                    Not(HasSubstr("undecided"))));
+                                    Not(HasSubstr("undecided")), Not(HasSubstr(" broke ")),
+                                    HasSubstr("kinds   killed before, killed after,"),
+                                    HasSubstr("passed  XREADGROUP, ")));
 }
 
 TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
@@ -50,6 +52,7 @@ TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
     EXPECT_EQ(found.exit_code, 1) << found.err;
     EXPECT_THAT(found.out, AllOf(HasSubstr("TWICE      o-1"), HasSubstr("before XACK"),
                                  HasSubstr("5 of 5 times"),
+                                 HasSubstr("broke   XACK, 3 of 3 trials: killed before\n"),
                                  HasSubstr("redeliver test --case out/twice-o-1.json -- python3")));
 
     const Finished again = test("no_unique_key", {"--case", "out/twice-o-1.json"});
