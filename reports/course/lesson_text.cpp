@@ -127,9 +127,17 @@ private:
 
     /// What happens to messages and nodes. If that is too much, the middle is left out.
     std::string timeline(const Trace& trace) const {
+        // A record that never becomes readable has no other step that shows its send.
+        const auto is_unreadable_send = [&trace](const TraceStep& send) {
+            return send.kind == "Appended" &&
+                   std::ranges::none_of(trace.steps, [&send](const TraceStep& step) {
+                       return step.meaning == "published" && step.about == send.about;
+                   });
+        };
         std::vector<const TraceStep*> steps;
         for (const TraceStep& step : trace.steps)
-            if (!step.meaning.empty() || !step.mark.empty() || step.kind == "WorkStarted")
+            if (!step.meaning.empty() || !step.mark.empty() || step.kind == "WorkStarted" ||
+                is_unreadable_send(step))
                 steps.push_back(&step);
         std::erase_if(steps, [&](const TraceStep* step) {
             return step->kind == "Cut" || step->kind == "Healed" ||

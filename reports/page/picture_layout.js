@@ -84,20 +84,24 @@ class PictureLayout {
         for (const scale of [1.2, 1.1]) {
             const size = {width: width / scale, height: height / scale};
             const roomy = {width: size.width * 0.93, height: size.height * 0.93};
-            if (!this.arrange(pictureDetails[0], roomy, isUpright, false)) continue;
-            const boxes = this.arrange(pictureDetails[0], size, isUpright, false);
+            if (!this.arrange(pictureDetails[0], roomy, isUpright, "broker")) continue;
+            const boxes = this.arrange(pictureDetails[0], size, isUpright, "broker");
             if (boxes) return {boxes, scale, isUpright, ...size};
         }
+        // A table without a node belongs to the brokers, so it leaves them only if smaller text does not help.
+        const hasLoose = this.cast.boxes.some(({zone}) => zone === "loose");
+        const homes = isUpright || !hasLoose ? ["broker"] : ["broker", "shelf", "worker", "store", "producer"];
         for (let least = leastScale; ; least *= 0.9)
             for (const detail of pictureDetails) {
                 // Below the wanted size, legible text no longer justifies tables that say nothing.
                 if (least < leastScale && least > 0.5 && (detail.rows < 2 || detail.weight > 80)) continue;
-                for (let scale = least < leastScale ? least : 1; ; scale = Math.max(least, scale - 0.05)) {
-                    const size = {width: width / scale, height: height / scale};
-                    const boxes = this.arrange(detail, size, isUpright, least < 0.1);
-                    if (boxes) return {boxes, scale, isUpright, ...size};
-                    if (scale <= least) break;
-                }
+                for (const home of homes)
+                    for (let scale = least < leastScale ? least : 1; ; scale = Math.max(least, scale - 0.05)) {
+                        const size = {width: width / scale, height: height / scale};
+                        const boxes = this.arrange(detail, size, isUpright, home, least < 0.1);
+                        if (boxes) return {boxes, scale, isUpright, ...size};
+                        if (scale <= least) break;
+                    }
             }
     }
 
@@ -105,20 +109,16 @@ class PictureLayout {
      * @param {PictureDetail} detail
      * @param {{width: number, height: number}} size
      * @param {boolean} isUpright
+     * @param {string} home The zone for tables without a node, or "shelf".
      * @param {boolean} isForced Whether to accept a plan that does not fit.
      */
-    arrange(detail, size, isUpright, isForced) {
-        for (const home of isUpright ? ["broker"] : ["broker", "shelf", "worker", "store", "producer"]) {
-            const plans = this.cast.boxes.map((box) => this.planBox(box, detail, isUpright));
-            const zones = ["producer", "broker", "worker", "store"].map((zone) =>
-                plans
-                    .filter(({box}) => box.zone === zone)
-                    .concat(plans.filter(({box}) => box.zone === "loose" && home === zone)),
-            );
-            const shelf = home === "shelf" ? plans.filter(({box}) => box.zone === "loose") : [];
-            if (picturePlace(zones, shelf, size, isUpright) || isForced) return plans;
-        }
-        return null;
+    arrange(detail, size, isUpright, home, isForced = false) {
+        const plans = this.cast.boxes.map((box) => this.planBox(box, detail, isUpright));
+        const loose = plans.filter(({box}) => box.zone === "loose");
+        const zones = ["producer", "broker", "worker", "store"].map((zone) =>
+            plans.filter(({box}) => box.zone === zone).concat(home === zone ? loose : []),
+        );
+        return picturePlace(zones, home === "shelf" ? loose : [], size, isUpright) || isForced ? plans : null;
     }
 
     /**

@@ -113,6 +113,10 @@ TEST_F(Lessons, EachPartFitsOnOneScreen) {
     EXPECT_GE(count, 24);
 }
 
+TEST_F(Lessons, ShowASendThatNoConsumerCanRead) {
+    EXPECT_THAT(run({"lesson", "two-writes"}).out, ContainsRegex("checkout +Produce +order-1"));
+}
+
 TEST_F(Lessons, OneThatItsTrialsContradictIsNotShown) {
     const auto expect_refusal = [&](const char* changes, const std::string& reason) {
         write_lesson(Json::parse(changes));

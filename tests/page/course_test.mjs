@@ -321,6 +321,22 @@ async function checkWords(reader) {
     assert.deepEqual(keys.filter((key) => !(key in words)), [], "words that course.json lacks");
 }
 
+/** No word of a chapter's heading is split, and the table of consumer groups stands under its broker. */
+async function checkLayout(reader) {
+    await reader.open("index");
+    const linesOfWords = `[...each.textContent.matchAll(/\\w+/g)].map(({0: word, index}) => {
+        const range = new Range();
+        range.setStart(each.firstChild, index);
+        range.setEnd(each.firstChild, index + word.length);
+        return range.getClientRects().length;
+    })`;
+    assert.deepEqual(new Set((await reader.all(".chapter h2", linesOfWords)).flat()), new Set([1]));
+
+    await reader.open("kafka-commit", "#watch");
+    const [broker] = await reader.all(`[data-node="kafka-1"]`, "each.offsetLeft");
+    assert.deepEqual(await reader.all(`[data-node="consumer groups"]`, "each.offsetLeft"), [broker]);
+}
+
 /** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */
 async function checkNavigation(reader) {
     const {tab} = reader;
@@ -423,6 +439,7 @@ try {
     }
     const reader = new Reader(tab, site, projector);
     await checkWords(reader);
+    await checkLayout(reader);
     await checkNavigation(reader);
     await checkMotion(reader);
     await checkHostileText(tab);
