@@ -4,8 +4,8 @@ import json
 import sys
 
 from test_kafka import WithKafka, consumer
-from test_queues import ALONE, on_rabbitmq
-from test_verdicts import HERE, KILLED_BEFORE, ONE
+from test_queues import ALONE, DONE, on_rabbitmq
+from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE
 
 
 def deployed(habit):
@@ -35,6 +35,26 @@ class Kafka(WithKafka):
         inputs = ("--topic", "orders", "--input", "refunds order=r-{n}")
         texts = ["OffsetCommit orders", "OffsetCommit refunds", "passed"]
         self.gives(0, texts, *ALONE, *inputs, *KILLED_BEFORE, *consumer("reads_two_topics"))
+
+
+class Redis(WithKafka):
+    def test_keepalive_ends_a_silent_connection(self):
+        options = (*ONE, *ALONE, *DONE, "--only", "silent-connection", "--first")
+        worker = ("--", sys.executable, HERE / "keepalive_worker.py")
+        self.gives(1, ["DEAF", "go silent"], *options, *worker, "off")
+        output = self.gives(0, ["passed"], *options, *worker, "on")
+        self.assertNotIn("0 of 0 tried", output)
+
+
+class SecondInput(WithKafka):
+    def test_loss_in_it_is_found(self):
+        for broker, first in (("redis", "--stream"), ("rabbitmq", "--queue"), ("sqs", "--queue")):
+            with self.subTest(broker):
+                inputs = ("--broker", broker, first, "orders", "--input", "refunds refund=r-{n}")
+                worker = ("--", sys.executable, HERE / "two_inputs_worker.py", broker)
+                options = (*ONE, *ALONE, *DONE, *inputs, *KILLED_AFTER, *worker)
+                self.gives(0, ["passed"], *options, "right")
+                self.gives(1, ["LOST r-"], *options, "hasty")
 
 
 class RabbitMq(WithKafka):
