@@ -9,29 +9,79 @@ step of judge.sh are checked.
 import re
 import sys
 from pathlib import Path
+from typing import NamedTuple
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "results"))
 from section import check_lines, keep, table  # noqa: E402
 
-# What was tried, whose text tells of it, and the lines that say what came of it: what is the same
-# each time that this judge runs.
+
+class Row(NamedTuple):
+    """A row of the page. It has only figures that are the same in every run."""
+
+    comparison: str
+    step: str
+    # Selects the lines of the step's log.
+    lines: str
+    # Must match those lines, joined by "; ". Its groups fill `result`.
+    figures: str
+    result: str
+
+
+WRONG_MODELS = (r"^mutations: (.*)", r"\w+ told (\d+) of (\d+) wrong models.*", "{} of {} are caught")
 JUDGES = [
-    ("Redis's own tests of streams", "suite", r"^redis_suite: (?:redeliver serve, )?(.*)"),
-    (
-        "generated scripts, compared with redis-server 7.0.15 reply by reply",
+    Row(
+        "Redis's own tests of streams",
+        "suite",
+        r"^redis_suite: (?:redeliver serve, )?(.*)",
+        r"without DEBUG: (\d+) of (\d+) passed.*; with DEBUG: (\d+) of (\d+) passed.*"
+        r"tests fail, as they must",
+        "{} of {} pass, and {} of {} with `DEBUG`",
+    ),
+    Row(
+        "Generated scripts, reply by reply",
         "differential",
         r"^(?:differential: )?(.* commands in .* scripts agree.*|.* met pending entries.*| *masked.*)",
+        r"(\d+) commands in (\d+) scripts agree, and (\d+) questions .*; (\d+) % of the commands met .*"
+        r"masked fields: none; order not compared: (.*)",
+        "{} commands in {} scripts and {} queries of the state agree. {} % of the commands meet pending "
+        "entries. Not compared: the order of {}",
     ),
-    (
-        "every declared combination of command, option and outcome",
+    Row(
+        "Combinations of command, option and outcome",
         "differential",
         r"^coverage: (.*)",
+        r"(\d+) of (\d+) declared cells were met",
+        "{} of {} occur",
     ),
-    ("kills at a random command, and failovers", "differential", r"^((?:restarts|failovers): .*)"),
-    ("wrong brokers", "mutations", r"^mutations: (.*)"),
-    ("one worker loop with three client libraries", "clients", r"^real clients: (.*)"),
-    ("the story `lab-check` against redis-server", "lab-check", r"^lab-check, (.*)"),
-    ("libFuzzer on the endpoint", "fuzz", r"^fuzz: (.*)"),
+    Row(
+        "Kills at a random command, and failovers",
+        "differential",
+        r"^((?:restarts|failovers): .*)",
+        r"restarts: (\d+) agree with the model; failovers: (\d+) agree with the model",
+        "{} restarts and {} failovers agree",
+    ),
+    Row("Deliberately wrong models", "mutations", *WRONG_MODELS),
+    Row(
+        "One worker loop with three client libraries",
+        "clients",
+        r"^real clients: (.*)",
+        r"(.*), \d+ lines each, the same against redis-server and redeliver serve",
+        "{} behave the same with `redeliver serve`",
+    ),
+    Row(
+        "The story `lab-check` on the real server",
+        "lab-check",
+        r"^lab-check, (.*)",
+        r"seed \d+: (\d+) replies of redis-server (\S+) reached the actors, 0 unlike the model's",
+        "{} replies of Redis {} agree",
+    ),
+    Row(
+        "libFuzzer on the endpoint",
+        "fuzz",
+        r"^fuzz: (.*)",
+        r"(\d+) inputs, nothing found",
+        "{} inputs, no error",
+    ),
 ]
 
 
@@ -41,23 +91,27 @@ def steady(line: str) -> str:
     return re.sub(r"\d+ tests failed, as they must", "tests fail, as they must", line)
 
 
-def said(results: Path, judges: list[tuple[str, str, str]]) -> list[str]:
-    """A row for each judge. One that said nothing of the kind is an error."""
+def result_of(row: Row, summary: str) -> str:
+    found = re.fullmatch(row.figures, summary)
+    if not found:
+        sys.exit(f"{row.step}.txt has no result for '{row.comparison}'; it says: {summary}")
+    return row.result.format(*(f"{int(each):,}" if each.isdigit() else each for each in found.groups()))
+
+
+def said(results: Path, judges: list[Row]) -> list[str]:
     rows = []
-    for tried, name, pattern in judges:
-        text = (results / f"{name}.txt").read_text()
+    for row in judges:
+        text = (results / f"{row.step}.txt").read_text()
         # The page counts the whole list of wrong models. Every shard of it must catch all of its own.
         if listed := re.search(r"^listed: (\d+)$", text, re.MULTILINE):
             text = re.sub(r"told (\d+) of \1 ", f"told {listed[1]} of {listed[1]} ", text)
-        lines = re.findall(pattern, text, re.MULTILINE)
-        if not lines:
-            sys.exit(f"{results}/{name}.txt does not say what came of: {tried}")
-        rows.append([tried, "; ".join(steady(line.strip()) for line in lines)])
-    return table(["tried", "came of it"], rows)
+        lines = re.findall(row.lines, text, re.MULTILINE)
+        rows.append([row.comparison, result_of(row, "; ".join(steady(line.strip()) for line in lines))])
+    return table(["comparison", "result"], rows)
 
 
-def of_step(judges: list[tuple[str, str, str]], step: str) -> list[tuple[str, str, str]]:
-    return [judge for judge in judges if judge[1] == step] or sys.exit(f"judge.sh has no step {step}")
+def of_step(judges: list[Row], step: str) -> list[Row]:
+    return [row for row in judges if row.step == step] or sys.exit(f"judge.sh has no step {step}")
 
 
 if __name__ == "__main__":

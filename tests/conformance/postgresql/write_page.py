@@ -11,30 +11,46 @@ from pathlib import Path
 from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from write_page import check_lines, keep, of_step, said, table  # noqa: E402
+from write_page import WRONG_MODELS, Row, check_lines, keep, of_step, said, table  # noqa: E402
 
 JUDGES = [
-    ("the same with what the actors of the catalogue say", "postgresql-stories", r"^stories: (.*)"),
-    ("more sessions than the limit", "postgresql", r"^limit of (.*)"),
-    ("kills at a random step, and failovers", "postgresql", r"^((?:kills|failovers).*)"),
-    ("wrong databases", "postgresql-mutations", r"^mutations: (.*)"),
-    (
-        "the likeliest of them, put into redeliver itself: does a story notice?",
-        "postgresql-verdicts",
-        r"^mutations: (.*)",
+    Row(
+        "The statements of the included stories",
+        "postgresql-stories",
+        r"^stories: (.*)",
+        r"(\d+) statements of the actors of (\d+) stories agree with PostgreSQL, "
+        r"0 could not be said; (\d+) more .*",
+        "{} statements of {} stories agree. Left out: {} stories that lose their server "
+        "or set its clock back",
     ),
+    Row(
+        "More sessions than the limit",
+        "postgresql",
+        r"^limit of (.*)",
+        r"(\d+) connections: both accept \1, then 53300",
+        "both accept {} connections, and refuse the next with the same error",
+    ),
+    Row(
+        "Kills at a random step, and failovers",
+        "postgresql",
+        r"^((?:kills|failovers).*)",
+        r".* on: (\d+) agree; \d+ rows survived, 0 were undone.* off: (\d+) agree; .* in (\d+) of them; "
+        r"failovers: (\d+) agree; .* in (\d+) of them",
+        "{} kills with `synchronous_commit` on agree, and lose no row. {} kills with it off agree, "
+        "and {} of them lose rows. {} failovers agree, and {} of them lose rows",
+    ),
+    Row("Deliberately wrong models", "postgresql-mutations", *WRONG_MODELS),
+    Row("The likeliest wrong models, checked only by the stories", "postgresql-verdicts", *WRONG_MODELS),
 ]
 
 
-def section(results: Path, judges: list[tuple[str, str, str]]) -> list[str]:
-    compared: dict[str, Any] = json.loads((results / "postgresql.json").read_text())[
-        "interleavings"
-    ]
+def section(results: Path, judges: list[Row]) -> list[str]:
+    compared: dict[str, Any] = json.loads((results / "postgresql.json").read_text())["interleavings"]
     interleavings = [
-        f"statements of several sessions, interleaved, compared with PostgreSQL {compared['version'].split('.')[0]}",
-        f"{compared['interleavings']} interleavings of {compared['statements']} statements agree",
+        f"Interleaved statements of several sessions, on PostgreSQL {compared['version'].split('.')[0]}",
+        f"{compared['interleavings']:,} interleavings of {compared['statements']:,} statements agree",
     ]
-    return [*table(["tried", "came of it"], [interleavings]), *said(results, judges)[2:]]
+    return [*table(["comparison", "result"], [interleavings]), *said(results, judges)[2:]]
 
 
 if __name__ == "__main__":
