@@ -63,6 +63,7 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
     if (!worker.cut_off.empty() && !was_leaving) {
         for (const auto& [server, connections] : worker.cut_off)
             trial_.seen.fatal_outages.emplace(trial_.servers.at(server).name());
+        trial_.seen.was_restarted = true;
         return restart(worker);
     }
     constexpr std::uint32_t max_restarts = 15;

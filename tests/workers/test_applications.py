@@ -127,6 +127,9 @@ class Essentials(WithApplication):
 
 
 class Shop(WithApplication):
+    # The naive form has seven findings to confirm, which takes about 400 s.
+    most_seconds = 1200
+
     def test_naive_form_gives_every_finding(self):
         self.enter_shop("naive")
         kinds = {"HALF DONE", "LOST", "TWICE", "DIFFERENT", "STUCK", "ENDED", "DEAF"}

@@ -42,6 +42,9 @@ def rows_of(table):
 
 
 class InAFolder(unittest.TestCase):
+    # Only ends a run that hangs.
+    most_seconds = 400
+
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         (self.folder / "done").mkdir()
@@ -60,7 +63,7 @@ class InAFolder(unittest.TestCase):
         return process
 
     def expect_of(self, process, code, *texts):
-        output = process.communicate(timeout=400)[0]
+        output = process.communicate(timeout=self.most_seconds)[0]
         self.assertEqual(process.returncode, code, output)
         for text in texts:
             self.assertIn(text, " ".join(output.split()))
