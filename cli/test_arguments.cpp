@@ -9,6 +9,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
+#include "tester/history/fault.h"
 #include "tester/topology/case.h"
 #include "tester/topology/worker_file.h"
 
@@ -74,6 +75,13 @@ TestOptions TestArguments::options() const try {
     if (slots_.at("--schema").is_given) return {.prints_schema = true};
     TestOptions options;
     if (!files_.empty()) {
+        // Reports write the names of faults with spaces.
+        for (const char* const flag : {"--only", "--with", "--without"})
+            for (const std::string& start : slots_.at(flag).texts)
+                if (const std::string name = fmt::format("{} {}", start, fmt::join(files_, " "));
+                    std::ranges::count(tester::fault_names(), name) > 0)
+                    throw UsageError(fmt::format("{}: found '{}' in several words; write {}", flag,
+                                                 name, tester::replaced(name, " ", "-")));
         // The user has probably forgotten the dashes.
         if (files_.size() > 1 || !is_json_file(files_.front()))
             throw UsageError(

@@ -9,6 +9,7 @@
 #include "reports/steps/faults.h"
 #include "reports/steps/schedule.h"
 #include "reports/text/paragraph.h"
+#include "reports/text/text_width.h"
 #include "reports/text/words.h"
 #include "reports/trial/outcomes.h"
 #include "reports/trial/sentences.h"
@@ -149,9 +150,7 @@ std::string schedule_lines(const ExplainedCase& explained, const FaultNeed& need
 // ------------------------------------------------------------------ variations
 
 std::string variation_text(const Variation& variation) {
-    std::string text =
-        fmt::format("--set {} ({}", shell_word(variation.setting),
-                    variation.says.empty() ? "now " + variation.was : variation.says);
+    std::string text = "(" + (variation.says.empty() ? "now " + variation.was : variation.says);
     if (variation.still_breaks && *variation.still_breaks != variation.was)
         text += fmt::format(", still breaks with {}", *variation.still_breaks);
     text += ")";
@@ -170,8 +169,15 @@ std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     const std::size_t shown = std::min(most_variations, explanation.passing.size());
     for (std::size_t each = 0; each < shown; ++each) {
         const Variation& variation = explanation.passing[each];
-        text += labelled("passes", Tone::good, variation_text(variation), look) +
-                command_line(explained, with_option(variation));
+        const std::string option = "--set " + shell_word(variation.setting);
+        // An argument in quotes could not be pasted if it were wrapped.
+        if (option.ends_with('\''))
+            text += painted(Tone::good, padded("passes", label_width), look) +
+                    scenarios::printable(option) + "\n" +
+                    labelled("", Tone::plain, variation_text(variation), look);
+        else
+            text += labelled("passes", Tone::good, option + " " + variation_text(variation), look);
+        text += command_line(explained, with_option(variation));
     }
     const std::size_t more = explanation.passing.size() - shown;
     std::string tried = fmt::format("{} tried", counted(explanation.variations, "single value"));

@@ -41,6 +41,7 @@ TEST_P(Usage, EndsWith64AndOneLineThatHelps) {
 const std::vector<Mistake> mistakes = {
     {{"test"}, {"is required", "redeliver test -- python3 worker.py"}},
     {{"test", "python3", "worker.py"}, {"'python3'", "after --", "redeliver test -- python3"}},
+    {{"test", "--only", "answer", "lost", "--", "true"}, {"--only", "write answer-lost"}},
     {{"test", "missing.json"}, {"cannot read missing.json"}},
     {{"init", "worker", "mine.txt"}, {"'mine.txt'", ".json"}},
     {{"init", "worker", "--json", "--", "true"}, {"init worker: --schema, --case and --json"}},
