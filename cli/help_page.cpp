@@ -96,6 +96,7 @@ std::string details_below(const std::string& details, const reports::Look& look)
 std::string help_page(const ProgramInfo& program, const reports::Look& look) {
     constexpr std::size_t column = 14;
     std::vector<HelpEntry> entries;
+    entries.reserve(program.commands.size());
     for (const CommandInfo& command : program.commands)
         entries.push_back({command.group, command.name, command.summary});
     return rewrapped(program.purpose, look) +
@@ -107,6 +108,7 @@ std::string help_page(const ProgramInfo& program, const CommandInfo& command,
                       const reports::Look& look) {
     constexpr std::size_t column = 28;
     std::vector<HelpEntry> entries;
+    entries.reserve(command.arguments.size() + command.options.size() + 1);
     for (const OptionInfo& argument : command.arguments)
         entries.push_back({"Arguments", argument.placeholder, argument.description});
     for (const OptionInfo& option : command.options) {

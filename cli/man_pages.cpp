@@ -209,7 +209,7 @@ std::string synopsis_of(const ProgramInfo& program, const CommandInfo& command) 
             text += font == 'I' ? italic(run) : font == 'B' ? bold(run) : run;
             begin = end;
         }
-        text += "\n";
+        text += '\n';
     }
     return text;
 }
