@@ -133,11 +133,14 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
         if (result.calm.application ||
             !skipped[Skipped::poll].contains(name.substr(0, name.find(' '))))
             skipped[Skipped::poll].insert(name);
-    // Without a broker, the queue is in a database, and these may be what fetches and finishes a
-    // job.
+    // If a queue is in a database, these may be what fetches and finishes a job.
     const auto writes = [](const Step&, const StepTraits& traits) { return traits.changes_broker; };
+    const bool has_statements =
+        std::ranges::any_of(skipped[Skipped::poll], [&](const std::string& name) {
+            return usage.background_statements.contains(name) && !steps.contains(name);
+        });
     add(skipped[Skipped::poll], "polls and background requests",
-        result.calm.application && !has_step(result.baseline.points, writes));
+        result.calm.application && (has_statements || !has_step(result.baseline.points, writes)));
     if (!plan.has_starts && !result.calm.application)
         add(skipped[Skipped::start_up], "requests at start-up (use --at-start)");
 }

@@ -63,6 +63,8 @@ struct Usage {
     /// Whether services can serve a second request after their data was restored.
     bool is_probed = true;
     bool polls_database = false;
+    /// The background requests that use a table or function of a database.
+    std::set<std::string> background_statements = {};
 };
 
 /// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.

@@ -109,6 +109,8 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     seen_.has_resent |= theirs.has_resent;
     seen_.was_restarted |= theirs.was_restarted;
     seen_.polls_database |= theirs.polls_database;
+    seen_.background_statements.insert(theirs.background_statements.begin(),
+                                       theirs.background_statements.end());
     calibration_.has_claims |= other.calibration_.has_claims;
     calibration_.longest_threshold =
         std::max(calibration_.longest_threshold, other.calibration_.longest_threshold);
@@ -474,6 +476,7 @@ Usage ProcessRunner::usage() const {
             usage.idle_services.insert(service.name.empty() ? "the worker" : service.name);
     usage.is_probed = !application_.needs_fresh_processes;
     usage.polls_database = seen_.polls_database;
+    usage.background_statements = seen_.background_statements;
     if (const auto& comparison = application_.comparison) {
         usage.background_data = comparison->background();
         usage.unstable_data = comparison->unstable();

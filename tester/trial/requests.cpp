@@ -244,13 +244,17 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     if (is_work) trial_.progress.moved = trial_.now();
     if (is_work || repeats == 1) worker.heard = trial_.now();
     if (!is_work) worker.repeats = std::max(worker.repeats, repeats);
+    // A pool checks its connections with statements that name no table.
+    const bool names_place = request.name.find(' ') != std::string::npos;
     if (!is_work && repeats > 3) {
         worker.account.add_poll();
-        // A pool checks its connections with statements that name no table.
         trial_.seen.polls_database |= !connection.server->has_own_clock() &&
-                                      !connection.server->has_skipped_time_of_day() &&
-                                      request.name.find(' ') != std::string::npos;
+                                      !connection.server->has_skipped_time_of_day() && names_place;
     }
+    const std::string_view server = connection.server->name();
+    if (is_background && names_place &&
+        (server == "PostgreSQL" || server == "MySQL" || server == "MongoDB"))
+        trial_.seen.background_statements.insert(inferred_name(request));
     // A heartbeat can pass for an inferred step, and must not excuse a worker that is deaf.
     if (!is_work && is_named && (!exchange.is_inferred || !worker.in_hand.empty()))
         worker.is_retrying = true;

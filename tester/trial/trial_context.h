@@ -45,6 +45,8 @@ struct Observations {
     /// Workers ask a database the same again and again. They may wait for its clock, which is the
     /// machine's.
     bool polls_database = false;
+    /// The background requests that use a table or function of a database.
+    std::set<std::string> background_statements;
     /// The servers whose outage has made a worker exit.
     std::set<std::string> fatal_outages;
 };

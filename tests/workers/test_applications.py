@@ -167,6 +167,32 @@ class Services(WithApplication):
         self.assertEqual(found["DIFFERENT"]["rows"], ["different in Redis stock: value=8 (baseline: 9)"])
         self.assertIn("POST /reserve/{} in front", self.gives(0, ["passed"], *options("remembers")))
 
+    def test_result_names_background_statements_beside_a_broker(self):
+        worker = """import os, threading, time, psycopg, redis
+from http.server import *
+def finish_jobs():
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as database:
+        while True:
+            database.execute("delete from jobs where done")
+            time.sleep(1)
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        redis.Redis().sadd("orders", "one")
+        self.send_response(204)
+        self.end_headers()
+threading.Thread(target=finish_jobs).start()
+HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()"""
+        database = (
+            "--postgres",
+            "empty",
+            "--set-up",
+            "psql $DATABASE_URL -c 'create table jobs (done bool)'",
+        )
+        options = ("--request", "curl -sf localhost:8080", *only("killed-before"), "--workers", "1")
+        output = self.gives(0, [], *database, *options, "--", sys.executable, "-c", worker)
+        result = " ".join(output.rpartition("\nresult")[2].split())
+        self.assertIn("not tested: polls and background requests: DELETE jobs", result)
+
     def test_relay_to_a_server_of_the_user(self):
         port = free_port()
         self.serve(port, "redis-server", "--port", str(port), "--bind", "127.0.0.1", "--save", "")
