@@ -87,7 +87,7 @@ def main() -> None:
         if "{table}" not in measure["command"]:
             less, more = measure["sizes"]
             found = difference(f"{options.redeliver} {measure['command']}", less, more)
-            report(measure["what"], found.instructions // (more - less))
+            report(measure["what"], found.instructions // ((more - less) * measure.get("each", 1)))
     busy = difference(f"{options.redeliver} run {BUSY} --jobs 1 --seeds {{}}", 2, 5)
     report("a request where nobody is idle", busy.instructions // busy.requests)
     less, more = 50_000, 250_000
