@@ -60,7 +60,8 @@ build_mutant() {
     compile=${compile/"-o $object"/"-g0 -Og -Wno-error -o $3/mutant.o"}
     compile=$(sed -E 's/ -MD -MT [^ ]+ -MF [^ ]+//' <<<"$compile")
     link=$(command_for "$judge")
-    link=${link/"-o $judge"/"$3/mutant.o -Wl,--allow-multiple-definition -Wl,--strip-debug -o $3/judge"}
+    link=$(sed -E "s| [^ ]+\.o | $3/mutant.o&|" <<<"$link")
+    link=${link/"-o $judge"/"-Wl,--allow-multiple-definition -Wl,--strip-debug -o $3/judge"}
     (cd "$build" && eval "$compile" && eval "$link")
 }
 
