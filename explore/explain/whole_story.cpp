@@ -92,14 +92,17 @@ std::optional<Price> WholeStory::price_of(const std::string& setting) {
         if (!after || !after->has_held) return {};
         Price price{before_->outcomes, after->outcomes, seeds};
         if (does_more_harm(price)) return {};
-        // The story's author has accepted the longer wait of the repair that it names.
-        if (is_much_slower(price) && setting != repairing_setting(story_)) return {};
+        // The story's author has accepted that the repair which it names may take longer, or
+        // depend on when the messages arrive.
+        const bool is_named = setting == repairing_setting(story_);
+        if (is_much_slower(price) && !is_named) return {};
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';
         // They are over some day, and what only waits for that repairs nothing.
         if (is_amount && after->struck * 100 < before_->struck * 95) return {};
+        const Instants instants = is_named ? Instants::as_written : Instants::moved;
         if (is_amount && !run(changed, Until::one_is_worse,
-                              {first_seed + seeds, confirming_factor * seeds, Instants::moved}))
+                              {first_seed + seeds, confirming_factor * seeds, instants}))
             return {};
         return price;
     } catch (const BadInput&) {

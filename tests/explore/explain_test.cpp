@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <map>
 
+#include "explore/explain/whole_story.h"
 #include "explore/shrink/shrink.h"
 #include "explore/trial/knobs.h"
 #include "tests/explore/shrunk_stories.h"
@@ -126,6 +127,16 @@ TEST(Explain, NamesTheRepairOfTheStoryFirst) {
     EXPECT_EQ(story.explanation.passing.front().setting, "database.unique_reply=present");
     EXPECT_EQ(story.explanation.passing.front().was, "absent");
     EXPECT_EQ(story.explanation.passing.front().origin, Variation::Origin::repair);
+}
+
+TEST(Explain, OffersANamedRepairThatDependsOnWhenMessagesArrive) {
+    const Scenario story = find_story("ninth-partition-moves-keys").value();
+    TrialRunner runner;
+    const Patience patience;
+    TrialBudget budget(patience);
+    WholeStory whole(runner, story, "results_in_order", budget, patience);
+    EXPECT_TRUE(whole.price_of("operations.0.at=55s"));
+    EXPECT_FALSE(whole.price_of("operations.0.at=56s")) << "which the story does not name";
 }
 
 TEST(Explain, FindsWhereADurationBeginsToHelp) {
