@@ -156,10 +156,8 @@ std::string variation_text(const Variation& variation) {
     text += ")";
     if (variation.origin == Variation::Origin::repair) text += ": the repair that the story names";
     if (variation.faults == Variation::Faults::miss) text += "; one of the faults then never fires";
-    text += "; the whole story";
-    if (variation.price.seeds < scenarios::Price::most_seeds)
-        text += fmt::format(", on {} only", counted(variation.price.seeds, "seed"));
-    return text + ": " + price_text(variation.price);
+    return fmt::format("{}; the whole story with {}: {}", text,
+                       counted(variation.price.seeds, "new seed"), price_text(variation.price));
 }
 
 std::string variation_lines(const ExplainedCase& explained, const Look& look) {
@@ -182,7 +180,8 @@ std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     const std::size_t more = explanation.passing.size() - shown;
     std::string tried = fmt::format("{} tried", counted(explanation.variations, "single value"));
     const bool has_ended = explanation.extent == Explanation::Extent::budget_ended;
-    if (shown == 0 && !has_ended) tried += ", and none keeps the promise in the whole story";
+    if (shown == 0 && !has_ended)
+        tried += ", and none keeps the promise in the whole story; it may take several changes";
     if (more > 0) tried += fmt::format("; {} more keep the promise (--json lists them)", more);
     if (has_ended) tried += "; the budget ran out before all were tried";
     return with_arrows(text, look.charset) + labelled("", Tone::faint, tried, look);
