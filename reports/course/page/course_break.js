@@ -30,7 +30,7 @@ class BreakPart {
             "div",
             {class: "tools"},
             tag("p", {class: "soft"}, prose(this.content.text)),
-            tag("div", {class: "switches"}, this.switches, this.noFault),
+            this.switches.length > 0 && tag("div", {class: "switches"}, this.switches),
             this.chart?.element,
             this.strip,
         );
@@ -71,8 +71,8 @@ class BreakPart {
             step.title = say("break.kill", {actor: crash.actor});
             return step;
         });
-        this.strip.hidden = this.noFault.hidden = crashes.length === 0;
-        fill(this.strip, tag("h2", {id: "strip-title"}, say("break.strip")), tag("div", {}, this.steps));
+        this.strip.hidden = crashes.length === 0;
+        fill(this.strip, tag("h2", {id: "strip-title"}, say("break.strip")), tag("div", {}, this.steps), this.noFault);
     }
 
     /**

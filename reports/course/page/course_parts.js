@@ -180,7 +180,8 @@ class ProvePart {
     command(text) {
         // A line must not break inside an option such as --set.
         const pieces = text.split(/ (?=--)/).flatMap((piece, index) => [index > 0 && " ", tag("span", {}, piece)]);
-        const code = tag("code", {}, pieces);
+        // A long command scrolls, also by keyboard.
+        const code = tag("code", {tabindex: 0}, pieces);
         const copy = async () => {
             // Where a page may not use the clipboard, the reader can still copy the selection.
             getSelection().selectAllChildren(code);
