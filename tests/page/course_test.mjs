@@ -324,17 +324,25 @@ async function checkWords(reader) {
 /** No word of a chapter's heading is split, and the table of consumer groups stands under its broker. */
 async function checkLayout(reader) {
     await reader.open("index");
-    const linesOfWords = `[...each.textContent.matchAll(/\\w+/g)].map(({0: word, index}) => {
-        const range = new Range();
-        range.setStart(each.firstChild, index);
-        range.setEnd(each.firstChild, index + word.length);
-        return range.getClientRects().length;
-    })`;
+    const linesOfWords = `[each, ...each.querySelectorAll("*")]
+        .flatMap(({childNodes}) => [...childNodes].filter((node) => node instanceof Text))
+        .flatMap((text) => [...text.data.matchAll(/\\w+/g)].map(({0: word, index}) => {
+            const range = new Range();
+            range.setStart(text, index);
+            range.setEnd(text, index + word.length);
+            return range.getClientRects().length;
+        }))`;
     assert.deepEqual(new Set((await reader.all(".chapter h2", linesOfWords)).flat()), new Set([1]));
 
     await reader.open("kafka-commit", "#watch");
     const [broker] = await reader.all(`[data-node="kafka-1"]`, "each.offsetLeft");
     assert.deepEqual(await reader.all(`[data-node="consumer groups"]`, "each.offsetLeft"), [broker]);
+
+    if (isShort) return;
+    // This lesson has the most options.
+    const narrow = new Reader(reader.tab, reader.site, phone);
+    await narrow.open("two-writes", "#break");
+    assert.deepEqual(new Set((await narrow.all(".switch .option", linesOfWords)).flat()), new Set([1]));
 }
 
 /** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */

@@ -14,7 +14,7 @@ import {availableParallelism} from "node:os";
 import {resolve} from "node:path";
 import {pathToFileURL} from "node:url";
 import {Browser} from "./browser.mjs";
-import {complaint, names} from "./readers.mjs";
+import {complaint, names, timed_out} from "./readers.mjs";
 
 const [program, ...reports] = process.argv.slice(2);
 const [shard, shards] = (process.env.SHARD ?? "1/1").split("/").map(Number);
@@ -148,8 +148,10 @@ const try_without = (things) =>
         if (!in_shard(title) || seen.get(title)) return;
         const {address, options} = prepare(place);
         let by;
-        for (const test of [...tests])
-            if (!by && (await complaint(browser, address, test, options))) by = test;
+        for (const test of [...tests]) {
+            const wrong = !by && (await complaint(browser, address, test, options));
+            if (wrong && wrong !== timed_out) by = test;
+        }
         seen.set(title, by);
         if (by) recent.unshift(...recent.splice(recent.indexOf(by), 1));
         console.log(by ? `  ok ${title} (${by})` : `  ?? ${title}`);

@@ -637,6 +637,25 @@ const tests = {
         assert.equal(await paper(), light, "by key as well");
     },
 
+    async "the picture opens, follows its controls and the window, and closes"(tab) {
+        const is_shown = () => tab.value(`document.getElementById("picture").checkVisibility()`);
+        const frame = () => tab.value("page.picture.index");
+        const places = () =>
+            tab.value(`[...document.querySelectorAll(".picture-box")].map((box) => box.style.cssText)`);
+        await tab.click("#picture_button");
+        assert.equal(await is_shown(), true);
+        await tab.click(".picture-next");
+        assert.equal(await frame(), 1);
+        await tab.choose(".picture-slider", "3");
+        assert.equal(await frame(), 3);
+        const wide = await places();
+        await tab.resize(800, 900);
+        await tab.settle();
+        assert.notDeepEqual(await places(), wide, "its boxes move with the window");
+        await tab.press("w");
+        assert.equal(await is_shown(), false);
+    },
+
     async "it fits a narrow window"(tab) {
         const lanes = () => tab.value(`document.querySelector("#diagram .head.lane").offsetWidth`);
         const wide = await lanes();
@@ -694,9 +713,12 @@ export async function complaint(browser, address, name, options = {}) {
 
 const most_seconds = 60;
 
+/** The complaint about a test that took too long, which may be due to the machine and not to the page. */
+export const timed_out = `no end after ${most_seconds} s`;
+
 const too_late = () =>
     new Promise((_, reject) => {
-        setTimeout(() => reject(new Error(`no end after ${most_seconds} s`)), 1000 * most_seconds).unref();
+        setTimeout(() => reject(new Error(timed_out)), 1000 * most_seconds).unref();
     });
 
 async function until(tab, expression) {
