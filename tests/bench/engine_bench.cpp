@@ -85,7 +85,8 @@ void engine_event(benchmark::State& state) {
     StackPool stacks;
     for (auto _ : state) {
         state.PauseTiming();
-        World::Configuration configuration{.operations = {"none"}, .series = {}, .network = {}};
+        World::Configuration configuration{
+            .operations = {"none"}, .series = {}, .network = {}, .budget = {}};
         auto world = std::make_unique<World>(configuration, stacks);
         const NodeId node = world->add_node({.name = "node"});
         for (std::uint32_t process = 0; process < processes; ++process)
@@ -118,7 +119,8 @@ void memory_per_sleeping_process(benchmark::State& state) {
     for (auto _ : state) {
         StackPool stacks;
         const std::size_t before = resident_bytes();
-        World::Configuration configuration{.operations = {"none"}, .series = {}, .network = {}};
+        World::Configuration configuration{
+            .operations = {"none"}, .series = {}, .network = {}, .budget = {}};
         World world(configuration, stacks);
         const NodeId node = world.add_node({.name = "node"});
         for (std::uint32_t process = 0; process < processes; ++process)

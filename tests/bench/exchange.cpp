@@ -54,7 +54,8 @@ void run_engine(std::uint32_t requests) {
     WhenAllAreAnswered supervisor;
     World world({.operations = {"ask"},
                  .series = {{.prefix = "message-"}},
-                 .network = {.latency = fixed(1ms)}},
+                 .network = {.latency = fixed(1ms)},
+                 .budget = {}},
                 stacks);
     Echo echo(world);
     const NodeId server = world.add_node({.name = "server", .service = &echo});

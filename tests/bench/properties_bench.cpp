@@ -192,7 +192,7 @@ History trial(std::uint32_t runs) {
 /// Hands each step to a sink that wants its kind, as a recorder does.
 void show(const History& steps, sim::StepSink& sink, sim::KindMask kinds) {
     for (const Step& step : steps)
-        if (((kinds >> step.kind) & 1) != 0) sink.observe(step);
+        if (contains(kinds, step.kind)) sink.observe(step);
 }
 
 void report(benchmark::State& state, const History& steps) {

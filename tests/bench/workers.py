@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-"""How long `redeliver test` takes with two builds. Run it on an idle machine.
+"""How long `redeliver test` takes. Run it on an idle machine.
 
-    tests/bench/workers.py BEFORE AFTER [CASE...]
+    tests/bench/workers.py [--before PROGRAM] PROGRAM [CASE...]
 
 The cases are sleep, quickstart, celery, dramatiq, bullmq and spring. It installs their libraries in
 build/bench. spring runs only if DATABASE_URL names a database with examples/orders/schema.sql.
+--before also times another build, and prints the ratio.
 """
 
 from __future__ import annotations
 
+import argparse
 import os
 import shutil
 import statistics
@@ -88,12 +90,20 @@ def measure(name: str, program: Path) -> tuple[float, str]:
 
 
 def main() -> None:
-    names = sys.argv[3:] or [name for name in CASES if name != "spring" or "DATABASE_URL" in os.environ]
-    if len(sys.argv) < 3 or not set(names) <= set(CASES):
-        sys.exit(f"usage: workers.py BEFORE AFTER [{' | '.join(CASES)}]...")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--before", type=Path)
+    parser.add_argument("program", type=Path)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    names = options.cases or [name for name in CASES if name != "spring" or "DATABASE_URL" in os.environ]
+    for name in set(names) - set(CASES):
+        parser.error(f"there is no case '{name}'; the cases are {', '.join(CASES)}")
     for name in names:
-        before, after = (measure(name, Path(program).resolve()) for program in sys.argv[1:3])
-        print(f"{name}: before {before[1]}; after {after[1]}; ratio {after[0] / before[0]:.2f}", flush=True)
+        figure, text = measure(name, options.program.resolve())
+        if options.before:
+            old_figure, old_text = measure(name, options.before.resolve())
+            text += f"; before {old_text}; ratio {figure / old_figure:.2f}"
+        print(f"{name}: {text}", flush=True)
 
 
 if __name__ == "__main__":
