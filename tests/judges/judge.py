@@ -68,6 +68,9 @@ class Run:
     def is_reliable(self, part: Part) -> bool:
         return part.reliable and all(self.table.needs[name].reliable for name in part.needs)
 
+    def is_due(self, part: Part) -> bool:
+        return not part.release or part.name in self.options.names
+
     def estimate(self, part: Part, paid: set[str]) -> float:
         """Minutes for the part, and for those of its builds that no earlier part has paid for."""
         return part.minutes + sum(self.table.needs[name].minutes for name in set(part.needs) - paid)
@@ -79,6 +82,7 @@ class Run:
         if self.options.reliable:
             parts = [part for part in parts if self.last_pass(part) and self.is_reliable(part)]
         if self.options.changed or self.options.within is not None:
+            parts = [part for part in parts if self.is_due(part)]
             parts.sort(key=lambda part: (self.is_fresh(part), self.last_pass(part)))
         chosen = []
         paid: set[str] = set()
@@ -112,6 +116,8 @@ class Run:
             date = self.last_pass(part)[:10] or ("never" if part.inputs else "")
             minutes = "" if part.short else f"{part.minutes:7g}  {self.estimate(part, set()):11g}"
             note = "" if part.short or self.is_reliable(part) else "not reliable"
+            if part.release and not part.short:
+                note = "only for a release"
             say(f"{part.name:{width}}  {state:6}  {date:10}  {minutes}  {note}".rstrip())
 
     def call(self, *command: str) -> int:
@@ -164,10 +170,12 @@ class Run:
 
     def print_summary(self) -> None:
         self.record = read_record(self.root)
-        stale = [part.name for part in self.selected if not part.short and not self.is_fresh(part)]
+        stale = [part for part in self.selected if not part.short and not self.is_fresh(part)]
         lists = {title: self.outcomes[title] for title in ("passed", "failed", "skipped")}
+        lists["still stale"] = [part.name for part in stale if self.is_due(part)]
+        lists["due for a release"] = [part.name for part in stale if not self.is_due(part)]
         say("")
-        for title, names in (lists | {"still stale": stale}).items():
+        for title, names in lists.items():
             line = f"{title}: {' '.join(names) or 'none'}"
             say(textwrap.fill(line, 110, subsequent_indent="  ", break_on_hyphens=False))
 

@@ -35,6 +35,7 @@ class Part:
     inputs: tuple[str, ...] = ()
     minutes: float = 0
     reliable: bool = True
+    release: bool = False
     short: bool = False
 
     @property

@@ -92,6 +92,13 @@ class Driver(unittest.TestCase):
         self.assertEqual(self.ran("a --within 5 --changed"), "need-tool a/one a/short")
         self.assertEqual(self.ran("--changed a"), "a/short")
 
+    def test_a_part_for_releases_runs_by_name_or_with_everything(self) -> None:
+        self.write(TABLE, SMALL_TABLE.replace("reliable = false", "release = true"))
+        self.assertEqual(self.ran("--changed a"), "need-tool a/one a/two a/short")
+        self.assertIn("still stale: none\ndue for a release: a/three\n", self.output)
+        self.assertEqual(self.ran("--changed a/three"), "a/three")
+        self.assertEqual(self.ran("a"), "need-tool a/one a/two a/three")
+
     def test_a_build_counts_once(self) -> None:
         self.assertEqual(self.ran("--within 10 b"), "b/short")
         self.assertEqual(self.ran("--within 12 b"), "need-big b/one b/two")
@@ -193,6 +200,16 @@ class RealTable(unittest.TestCase):
         inputs = Files(ROOT, self.table).expand("@kafka-scripts", "tests/kafka/model")
         text = "".join((ROOT / name).read_text() for name in inputs)
         self.assertEqual(set(re.findall(r'^#include "(.+)"', text, re.MULTILINE)) - inputs, set())
+
+    @unittest.skipUnless((ROOT / ".git").exists(), "only a clone can list its files")
+    def test_a_local_change_needs_some_parts_and_at_most_half_an_hour(self) -> None:
+        files = Files(ROOT, self.table)
+        inputs = {part: files.expand(*part.inputs) for part in self.table.parts if not part.release}
+        for name in files.expand("tester/stores", "tester/servers", "reports", "@systems"):
+            minutes = sum(part.minutes for part in inputs if name in inputs[part])
+            self.assertTrue(0 < minutes <= 30, f"{name} needs {minutes} minutes")
+        suites = {part.suite for part in inputs if "sim/network.cpp" in inputs[part]}
+        self.assertEqual(suites & {"workers", "backend", "advice"}, {"advice"})
 
     def test_every_worker_test_is_in_a_long_part(self) -> None:
         left = {
