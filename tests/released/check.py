@@ -9,7 +9,7 @@ This folder is frozen: what is in it never changes, but more can come.
     payments/       the same, with a system of its own and GoogleTest
     systems/        the same, with a system on each simulated broker, and a broker that is written with part.h
     helpers/        programs that use the Python and npm packages; they run with the sources in packaging/
-    workers/        workers, and the worker files, worker cases and --accept files that `test` wrote for them
+    workers/        workers and an application, with their worker files, cases, --accept and --answers files
     stories/        every story of the chat back end and some of each other system, as a user's own files
     cases/          cases that `run`, `explore` and `explain` wrote with --out
     traces/         traces that `report` wrote, in versions 2 to 4
@@ -23,7 +23,10 @@ This folder is frozen: what is in it never changes, but more can come.
 To let it grow, put a file into a folder, or a command line with `null` into surface.json, and run the
 program that is being released with --add: it writes down what is not there yet, and changes nothing else.
 In a command line under "answers", CASES stands for cases/ and RELEASED for this folder, and `&&` separates
-commands of which the last one is measured.
+commands of which the last one is measured. An entry never gains fields or names: to record new ones, add
+the command line again with its options in another order.
+
+The entries for the Procfile's application and for --host need user and network namespaces.
 
 A result that was wrong is no promise. corrected.json says so, by name of the story, case or command line:
 
@@ -54,6 +57,8 @@ HERE = Path(__file__).resolve().parent
 SEEDS = 5
 # Stands in command lines for what cannot be found, so that the program ends once it has read them.
 NOWHERE = "no-such-thing"
+# surface.json lists findings in this order, so add new ones at the end.
+FINDINGS = ("LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF", "LATE", "HALF DONE", "DIFFERENT")
 
 # What was measured, by field: "exit", "verdicts.no_run_lost", "fields.stories[].name".
 Answer = dict[str, Any]
@@ -175,10 +180,9 @@ def worker_test(program: Program, line: str) -> Answer:
     with tempfile.TemporaryDirectory() as folder:
         copy = shutil.copytree(HERE / "workers", Path(folder, "workers"))
         said = program.run(*shlex.split(line), folder=copy)
-    findings = ("LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF")
-    printed = {each.split(" ")[0] for each in said.out.splitlines()}
+    printed = {each for each in FINDINGS if f"\n{each} " in f"\n{said.out}"}
     printed |= {each["what"] for each in said.json().get("findings", [])}
-    answer: Answer = {"exit": said.exit, "findings": [each for each in findings if each in printed]}
+    answer: Answer = {"exit": said.exit, "findings": [each for each in FINDINGS if each in printed]}
     return answer | {f"fields.{path}": kind for path, kind in fields(said.json())}
 
 
@@ -378,6 +382,9 @@ def main() -> int:
     helpers: dict[str, Callable[[], Answer]] = {
         "python": partial(helper, program, sys.executable, "use.py", "python/redeliver", "redeliver", "bin"),
         "npm": partial(helper, program, "node", "use.mjs", "npm/package", module, f"{module}/bin"),
+        "npm async": partial(
+            helper, program, "node", "use_async.mjs", "npm/package", module, f"{module}/bin"
+        ),
     }
     check(expected, "helpers", helpers)
     if options.prefix:
