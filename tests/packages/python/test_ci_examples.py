@@ -21,7 +21,12 @@ def load(name):
 
 
 @pytest.mark.parametrize(
-    ("name", "schema"), [("github.yml", "github-workflows"), ("gitlab.yml", "gitlab-ci")]
+    ("name", "schema"),
+    [
+        ("github.yml", "github-workflows"),
+        ("github-application.yml", "github-workflows"),
+        ("gitlab.yml", "gitlab-ci"),
+    ],
 )
 def test_the_job_matches_the_public_schema(name, schema):
     checker = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.{schema}"]
@@ -50,10 +55,10 @@ def run_shell(script):
     return subprocess.run(["bash", "-e", "-c", script]).returncode
 
 
-def check_results(folder, junit, is_faulty):
+def check_results(folder, junit, is_faulty, finding="twice-*"):
     assert ("<failure" in Path(junit).read_text()) == is_faulty
     assert Path(folder, "report.html").is_file()
-    assert any(Path(folder).glob("twice-*/report.html")) == is_faulty
+    assert any(Path(folder).glob(f"{finding}/report.html")) == is_faulty
 
 
 def test_the_github_job(is_faulty):
@@ -62,6 +67,18 @@ def test_the_github_job(is_faulty):
     assert ("TWICE" in Path("step-summary.md").read_text()) == is_faulty
     folder = steps[-1]["with"]["path"]
     check_results(folder, Path(folder, "junit.xml"), is_faulty)
+
+
+def test_the_github_job_for_an_application(is_faulty):
+    Path("Procfile").write_text("billing: python3 worker.py\n")
+    steps = load("github-application.yml")["jobs"]["application"]["steps"]
+    scripts = [step["run"] for step in steps if "run" in step]
+    # A test must not change the settings of this machine.
+    scripts.remove("sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0")
+    assert [run_shell(script) for script in scripts] == [0, int(is_faulty), 0]
+    assert ("DIFFERENT" in Path("step-summary.md").read_text()) == is_faulty
+    folder = steps[-1]["with"]["path"]
+    check_results(folder, Path(folder, "junit.xml"), is_faulty, "different*")
 
 
 def test_the_gitlab_job(is_faulty):
