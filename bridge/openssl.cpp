@@ -151,6 +151,10 @@ private:
                 fmt::format("does not trust redeliver's certificate ({}): it needs redeliver's CA "
                             "in its own CA file",
                             reason_of(error)));
+        if (ERR_GET_REASON(error) == SSL_R_NO_APPLICATION_PROTOCOL)
+            throw model::ProtocolViolation(
+                "needs HTTP/2 over TLS, as gRPC does, but redeliver's own servers speak only "
+                "HTTP/1.1: run a fake of that server as a service");
         if (std::ranges::count(mismatch, ERR_GET_REASON(error)) > 0)
             throw model::ProtocolViolation(
                 fmt::format("failed the TLS handshake ({}): allow TLS 1.2 or 1.3 with ECDSA",
@@ -162,6 +166,15 @@ private:
     bool has_ended_ = false;
     bool is_broken_ = false;
 };
+
+/// A client that offers nothing else than HTTP/2 would hang up without a word.
+int refuse_only_http2(SSL* /*session*/, const unsigned char** /*chosen*/, unsigned char* /*size*/,
+                      const unsigned char* offered, unsigned length, void* /*data*/) {
+    const std::string_view protocols(reinterpret_cast<const char*>(offered), length);
+    return protocols.ends_with("\2h2") && protocols.find("http/1.") == std::string_view::npos
+               ? SSL_TLSEXT_ERR_ALERT_FATAL
+               : SSL_TLSEXT_ERR_NOACK;
+}
 
 class OpensslAuthority final : public CertificateAuthority {
 public:
@@ -187,6 +200,7 @@ public:
         SSL_CTX* const context = context_.get();
         require(context != nullptr && SSL_CTX_use_certificate(context, server.get()) == 1 &&
                 SSL_CTX_use_PrivateKey(context, key.get()) == 1);
+        SSL_CTX_set_alpn_select_cb(context, refuse_only_http2, nullptr);
         // Every connection then takes the same turns.
         SSL_CTX_set_num_tickets(context, 0);
         SSL_CTX_set_options(context, SSL_OP_NO_TICKET);

@@ -19,6 +19,7 @@
 #include "scenarios/json/printable.h"
 #include "tester/campaign/run.h"
 #include "tester/servers/database_address.h"
+#include "tester/topology/application.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/worker_file.h"
 
@@ -35,6 +36,8 @@ public:
         if (Interruption::has_come()) throw tester::Interrupted();
         progress_.show(waiting_for);
     }
+
+    void on_refusal(const std::string& text) override { warn("refused", text); }
 
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
         setup_ = so_far.setup;
@@ -75,6 +78,11 @@ public:
         progress_.erase();
         streams_.err.print(lines);
         streams_.err.flush();
+    }
+
+    /// On one line, because it holds paths and options to copy.
+    void warn(std::string_view label, const std::string& text) {
+        complain(fmt::format("{:11}{}\n", label, scenarios::printable(text)));
     }
 
     double seconds() const { return progress_.seconds(); }
@@ -257,6 +265,8 @@ ExitCode test(const TestOptions& options, Streams& streams) {
     const Interruption interruption(Interruption::Hangup::handled);
     const WorkerFiles files(options);
     TestDisplay display(options, streams);
+    if (const std::string risks = isolation_warning(options.setup); !risks.empty())
+        display.warn("warning", risks);
     const tester::Result result = tester::run(options, topology_of(options), display);
     return TestReport(options, result, files, streams, display).write();
 }

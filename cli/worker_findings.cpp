@@ -92,6 +92,14 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
     reports::ToldFinding told =
         keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
+    if (const auto& application = finding.record.application) {
+        const fs::path copies = folder / "changed-files";
+        std::error_code ignored;
+        fs::remove_all(copies, ignored);
+        for (const auto& [path, bytes] : application->files)
+            write_file(fs::absolute(copies) += path, bytes);
+        if (!application->files.empty()) told.files = copies;
+    }
     return told;
 }
 

@@ -5,6 +5,7 @@ add_folder_library(tester
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/coverage.cpp
+        campaign/effects_command.cpp
         campaign/findings.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
@@ -40,13 +41,17 @@ add_folder_library(tester
         messages/message_tracker.cpp
         messages/request_history.cpp
         messages/statements.cpp
+        process/access_watch.cpp
         process/child.cpp
         process/go_clock.cpp
         process/keeper.cpp
         process/memory_file.cpp
+        process/namespace_advice.cpp
         process/network_fence.cpp
         process/outside_network.cpp
         process/peers.cpp
+        process/port_forwarder.cpp
+        process/private_folder.cpp
         process/process_tree.cpp
         process/server_socket.cpp
         process/shared_time.cpp
@@ -55,6 +60,13 @@ add_folder_library(tester
         process/thread_watch.cpp
         process/worker_clock.cpp
         process/worker_log.cpp
+        sandbox/namespaces.cpp
+        sandbox/open_files.cpp
+        sandbox/private_files.cpp
+        sandbox/restore_files.cpp
+        sandbox/sandbox.cpp
+        sandbox/view_mounts.cpp
+        sandbox/view_plan.cpp
         servers/bson.cpp
         servers/database_address.cpp
         servers/dns.cpp
@@ -72,10 +84,12 @@ add_folder_library(tester
         servers/server_clock.cpp
         servers/smtp_stub.cpp
         servers/stub_answers.cpp
+        stores/mongodb_connection.cpp
+        stores/mongodb_sessions.cpp
         stores/mongodb_store.cpp
         stores/mysql_store.cpp
+        stores/postgres_server.cpp
         stores/postgres_store.cpp
-        stores/private_folder.cpp
         stores/programs.cpp
         stores/sql_store.cpp
         stores/sqlite_store.cpp
@@ -85,6 +99,7 @@ add_folder_library(tester
         topology/application.cpp
         topology/built_in.cpp
         topology/case.cpp
+        topology/env_file.cpp
         topology/fault_choice.cpp
         topology/hosts.cpp
         topology/option_table.cpp

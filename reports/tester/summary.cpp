@@ -113,6 +113,7 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
         lines += whole_line("replay", told.replay) + whole_line("page", told.page);
     if ((log || !finding.is_confirmed()) && !told.logs.empty())
         lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
+    if (!told.files.empty()) lines += whole_line("files", told.files);
     return lines + labelled("advice", fmt::format("(not tested) {}", advice_for(finding)), look);
 }
 

@@ -24,6 +24,8 @@ struct ToldFinding {
     std::string page = {};
     std::string replay = {};
     std::vector<std::string> logs = {};
+    /// The folder with the files that the trial has written, if there are any.
+    std::string files = {};
 };
 
 /// A paragraph with a label in the margin.

@@ -81,6 +81,7 @@ Json json_of(const ToldFinding& told) {
         json.add("page", told.page);
         json.add("replay", told.replay);
         json.add("logs", told.logs);
+        if (!told.files.empty()) json.add("files", told.files);
     }
     return json;
 }

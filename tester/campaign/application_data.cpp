@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "tester/messages/request_history.h"
+#include "tester/sandbox/restore_files.h"
 
 namespace redeliver::tester {
 namespace {
@@ -51,17 +52,20 @@ std::shared_ptr<const ApplicationData::Seed> ApplicationData::make_seed(
     std::vector<Gate::Input> requests) {
     Seed seed = {.requests = std::move(requests)};
     for (Store* const store : servers_.stores()) seed.dumps.push_back(store->dump());
+    if (files_) seed.files = files_->save();
     return seed_ = std::make_shared<const Seed>(std::move(seed));
 }
 
 void ApplicationData::use_seed(std::shared_ptr<const Seed> seed) {
     seed_ = std::move(seed);
+    if (files_) reset_files(*files_, seed_->files);
     for (std::size_t i = 0; i < seed_->dumps.size(); ++i)
         servers_.stores()[i]->load(seed_->dumps[i]);
 }
 
 bool ApplicationData::restore_store(std::size_t index, const Contents& wanted) {
     Store& store = *servers_.stores()[index];
+    store.drop_leftovers();
     const Contents found = current_.empty() ? store.read() : std::move(current_[index]);
     Contents tables;
     for (const std::string& name : names_in(wanted, found))
@@ -72,8 +76,9 @@ bool ApplicationData::restore_store(std::size_t index, const Contents& wanted) {
 
 void ApplicationData::reset() {
     current_.clear();
+    if (first_files_) reset_files(*files_, *first_files_);
     for (std::size_t i = 0; i < first_.size(); ++i)
-        if (!restore_store(i, first_[i])) servers_.stores()[i]->load(seed_->dumps[i]);
+        if (!restore_store(i, first_[i])) servers_.stores()[i]->reload(seed_->dumps[i]);
     replay(seed_->requests);
 }
 
@@ -99,6 +104,10 @@ void ApplicationData::begin() {
     begun_.clear();
     for (Store* const store : servers_.stores()) begun_.push_back(store->read());
     if (first_.empty()) first_ = begun_;
+    if (files_) {
+        begun_files_ = files_->save(first_files_ ? *first_files_ : seed_->files);
+        if (!first_files_) first_files_ = begun_files_;
+    }
     for (model::Server* const server : servers_.all()) {
         server->next_trial();
         server->keep_start_state();
@@ -106,8 +115,9 @@ void ApplicationData::begin() {
     begun_in_servers_ = tables_of_servers();
 }
 
-bool ApplicationData::restore(const std::set<std::string>& used_servers) {
-    bool is_restored = true;
+bool ApplicationData::restore(const std::set<std::string>& used_servers,
+                              const std::vector<pid_t>& processes) {
+    bool is_restored = !files_ || restore_files(*files_, begun_files_, processes);
     for (std::size_t i = 0; i < begun_.size() && is_restored; ++i)
         is_restored = restore_store(i, begun_[i]);
     current_.clear();
@@ -172,6 +182,15 @@ Changes ApplicationData::changes() {
         std::ranges::set_difference(before, now[name], std::back_inserter(all[name].removed));
     }
     return all;
+}
+
+std::map<std::string, std::string> ApplicationData::written_files() const {
+    if (!files_) return {};
+    return files_->written_since(begun_files_);
+}
+
+bool ApplicationData::has_left_files(const std::vector<pid_t>& processes) const {
+    return files_ && have_left_files(*files_, begun_files_, processes);
 }
 
 std::vector<ApplicationData::Leftover> ApplicationData::leftovers() const {

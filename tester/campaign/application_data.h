@@ -6,14 +6,15 @@
 #include <string>
 #include <vector>
 
+#include "tester/sandbox/sandbox.h"
 #include "tester/stores/store.h"
 #include "tester/trial/gate.h"
 #include "tester/trial/server_set.h"
 
 namespace redeliver::tester {
 
-/// The data of an application in one job: in its private stores, and in redeliver's own servers.
-/// Every member may throw NotTestable.
+/// The data of an application in one job: in its private stores and files, and in redeliver's own
+/// servers. Every member may throw NotTestable.
 class ApplicationData {
 public:
     /// The data that every job starts from.
@@ -22,9 +23,12 @@ public:
         std::vector<std::string> dumps = {};
         /// What the set-up command has sent to the brokers.
         std::vector<Gate::Input> requests = {};
+        FileState files = {};
     };
 
-    explicit ApplicationData(const ServerSet& servers) : servers_(servers) {}
+    /// Without a sandbox, files are real and are left alone.
+    ApplicationData(const ServerSet& servers, const Sandbox* sandbox)
+        : servers_(servers), files_(sandbox ? &sandbox->files() : nullptr) {}
 
     void copy_originals();
     /// Takes the stores as they are now for the seed.
@@ -37,9 +41,11 @@ public:
     /// Call it when the services have started.
     void begin();
     /// Goes back to the data of `begin` while the services run. False if they must start again.
-    bool restore(const std::set<std::string>& used_servers);
+    bool restore(const std::set<std::string>& used_servers, const std::vector<pid_t>& processes);
     /// Since `begin`.
     Changes changes();
+    std::map<std::string, std::string> written_files() const;
+    bool has_left_files(const std::vector<pid_t>& processes) const;
 
     /// A place from which services consume, and that holds a message which they have not finished.
     struct Leftover {
@@ -57,10 +63,13 @@ private:
     Tables tables_of_servers() const;
 
     const ServerSet& servers_;
+    const PrivateFiles* files_;
     std::shared_ptr<const Seed> seed_;
     /// For each store: after the first start, and after the last one.
     std::vector<Contents> first_;
     std::vector<Contents> begun_;
+    std::optional<FileState> first_files_;
+    FileState begun_files_;
     /// What `changes` has read last, unless the stores may have changed since.
     std::vector<Contents> current_;
     Tables begun_in_servers_;

@@ -10,6 +10,7 @@
 #include "tester/campaign/set_up_command.h"
 #include "tester/checks/checks.h"
 #include "tester/process/not_testable.h"
+#include "tester/sandbox/restore_files.h"
 
 namespace redeliver::tester {
 namespace {
@@ -58,6 +59,32 @@ void ProcessRunner::copy_data() {
                               : std::vector<Gate::Input>());
 }
 
+void ProcessRunner::begin_data() {
+    data_.begin();
+    starts_at_begin_ = pool_.starts();
+}
+
+bool ProcessRunner::restore_data() {
+    if (application_.has_files_per_process && pool_.starts() != starts_at_begin_) return false;
+    return data_.restore(seen_.servers, pool_.processes());
+}
+
+void ProcessRunner::report_refusals() {
+    constexpr std::size_t most_refusals = 10;
+    const auto is_served = [&](std::uint16_t port) {
+        return gate_.has_listened_on(port) ||
+               std::ranges::count(network_.ports(), port, &PrivateNetwork::Route::port) > 0;
+    };
+    std::vector<Sandbox::Refusal> refusals = sandbox_->take_refusals(is_served);
+    for (const std::string& host : network_.take_unserved())
+        refusals.push_back({host, PrivateNetwork::refusal_of(host)});
+    for (const auto& [server, text] : refusals) {
+        if (!server.empty()) seen_.other_servers.insert(server);
+        if (other_refusals_.size() < most_refusals && other_refusals_.insert(text).second)
+            options_.on_refusal(text);
+    }
+}
+
 Record ProcessRunner::run_baseline() {
     Record record = run_trial({}, 1);
     if (must_repeat_) return record;
@@ -78,8 +105,11 @@ std::vector<Changes> ProcessRunner::watch_background() {
     refuse_broken_baseline(idle);
     std::vector<Changes> background = {data_.changes()};
     stop();
+    const FileState files = sandbox_ ? sandbox_->files().list() : FileState();
     start_missing();
     refuse_broken_baseline(run_trial({}, 0));
+    application_.has_files_per_process =
+        sandbox_ && have_left_files(sandbox_->files(), files, pool_.processes());
     background.push_back(data_.changes());
     return background;
 }
@@ -92,9 +122,23 @@ Record ProcessRunner::learn_application() {
                                          .ignored = options_.setup.ignored,
                                          .recent_days = recent_days()};
     if (must_repeat_) return {};
-    data_.begin();
+    begin_data();
     Record record = run_baseline();
-    if (!options_.setup.compares_data()) return record;
+    if (!options_.setup.compares_data()) {
+        // A service may rely on a file that its first request has made, such as a folder for
+        // uploads.
+        if (must_repeat_ || !data_.has_left_files(pool_.processes())) return record;
+        const bool had_effect = record.effects.contains(1);
+        if (restore_data()) {
+            record = run_trial({}, 1);
+            if (record.application.value().request_failure.empty() && record.ended.empty() &&
+                record.effects.contains(1) == had_effect)
+                return record;
+        }
+        application_.needs_fresh_processes = true;
+        prepare(Processes::fresh);
+        return run_baseline();
+    }
     for (int i = 1; !must_repeat_; ++i) {
         evidence.baselines.push_back(record.application.value().changes);
         if (i == baseline_count) break;
@@ -118,7 +162,7 @@ Record ProcessRunner::learn_application() {
     record.application.value().changes = comparison->baseline();
 
     // A service may remember in its own memory what restoring the data has taken back.
-    application_.needs_fresh_processes = !data_.restore(seen_.servers);
+    application_.needs_fresh_processes = !restore_data();
     if (application_.needs_fresh_processes) return record;
     const ApplicationResult again = run_trial({}, 1).application.value();
     application_.needs_fresh_processes =
@@ -181,7 +225,8 @@ void ProcessRunner::probe_application(Record& record) {
             }
     Record probe;
     for (int i = 0; i < attempts; ++i) {
-        if (!data_.restore(seen_.servers)) {
+        if (!restore_data()) {
+            application_.has_skipped_probe = true;
             can_keep_ = false;
             return;
         }

@@ -285,11 +285,14 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (!usage.other_servers.empty())
         gaps.push_back(
             {Gap::Kind::servers,
-             fmt::format("{}: {} (use --host NAME:PORT or --relay PORT)",
-                         setup.wants_private_network() && setup.is_isolated == true
-                             ? "servers that the services try to reach outside the test"
-                             : "failures of servers that the workers reach without redeliver",
-                         listed(usage.other_servers))});
+             setup.has_sandbox()
+                 ? "servers that the services try to reach outside the test: " +
+                       listed(usage.other_servers)
+                 : fmt::format("{}: {} (use --host NAME:PORT or --relay PORT)",
+                               setup.wants_private_network() && setup.is_isolated == true
+                                   ? "servers that the services try to reach outside the test"
+                                   : "failures of servers that the workers reach without redeliver",
+                               listed(usage.other_servers))});
     list_requests(result, plan, usage, gaps);
     list_faults(result, plan, left_out, gaps);
     list_options(result, plan, setup, usage, gaps);

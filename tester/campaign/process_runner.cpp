@@ -5,26 +5,14 @@
 
 #include <fmt/format.h>
 
-#include "tester/messages/statements.h"
+#include "sim/ensure.h"
+#include "tester/campaign/effects_command.h"
 #include "tester/process/not_testable.h"
-#include "tester/servers/postgres_proxy.h"
+#include "tester/servers/database_address.h"
 #include "tester/trial/trial.h"
 
 namespace redeliver::tester {
 namespace {
-
-std::optional<ShellCommand> effects_command(const Setup& setup, const ServerSet& servers) {
-    if (!setup.effects) return {};
-    ShellCommand command = {.text = *setup.effects};
-    for (const Store* const store : servers.stores()) command = store->directed(std::move(command));
-    if (setup.postgres && !setup.is_application()) {
-        const DatabaseAddress database(*setup.postgres);
-        command.environment = database.environment();
-        if (is_query(command.text)) command = command_of_query(command.text, database);
-    }
-    command.name = "the --effects command";
-    return command;
-}
 
 /// Nothing if the workers share the machine's network.
 std::optional<std::vector<std::uint16_t>> allowed_ports(const Setup& setup) {
@@ -37,6 +25,15 @@ std::optional<std::vector<std::uint16_t>> allowed_ports(const Setup& setup) {
     if (setup.postgres && setup.is_producer)
         ports.push_back(DatabaseAddress(*setup.postgres).port());
     return ports;
+}
+
+std::unique_ptr<Sandbox> make_sandbox(const ProcessRunner::Options& options) {
+    if (!options.setup.has_sandbox()) return {};
+    sim::ensure(options.view != nullptr, "an isolated application has a plan for its sandbox");
+    std::vector<std::uint16_t> ports = allowed_ports(options.setup).value();
+    for (const std::string& port : options.setup.relays)
+        ports.push_back(static_cast<std::uint16_t>(std::stoul(port)));
+    return std::make_unique<Sandbox>(*options.view, ports, [&] { options.attend("the sandbox"); });
 }
 
 }  // namespace
@@ -53,10 +50,14 @@ ProcessRunner::ProcessRunner(Options options)
     : options_(std::move(options)),
       message_(options_.setup.message, options_.setup.key),
       poison_(options_.setup.poison),
+      sandbox_(make_sandbox(options_)),
       servers_(
-          options_.topology, options_.setup, [this] { options_.attend("the servers"); },
+          options_.topology, options_.setup, sandbox_.get(),
+          [this] { options_.attend("the servers"); },
           [this](std::uint16_t route) { return pool_.connect_to_service(route); }),
-      effects_(options_.setup, effects_command(options_.setup, servers_), servers_.all()),
+      effects_(options_.setup,
+               effects_command(options_.setup, options_.topology, servers_, sandbox_.get()),
+               servers_.all()),
       pool_(time_, gate_, options_.topology, servers_, network_,
             {.on_line = options_.setup.effects_output
                             ? [this](std::string_view line) { effects_.add_output_line(line); }
@@ -65,6 +66,11 @@ ProcessRunner::ProcessRunner(Options options)
              .allowed_ports = allowed_ports(options_.setup),
              .is_application = options_.setup.is_application()}),
       numbers_(message_, options_.folder) {
+    if (sandbox_)
+        options_.attend = [this, attend = options_.attend](std::string_view waiting_for) {
+            report_refusals();
+            attend(waiting_for);
+        };
     for (model::Server* const broker : servers_.brokers()) {
         if (broker->has_own_clock()) continue;
         const std::string description = broker->inbox()->description();
@@ -106,6 +112,7 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
         auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
         shortest = std::min(shortest, delay);
     }
+    application_.has_skipped_probe |= other.application_.has_skipped_probe;
     seen_.has_resent |= theirs.has_resent;
     seen_.was_restarted |= theirs.was_restarted;
     seen_.polls_database |= theirs.polls_database;
@@ -289,11 +296,15 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (matches_batches) trial.match_batches();
     Record record = trial.run();
     must_repeat_ |= trial.must_be_repeated();
+    if (sandbox_) report_refusals();
     describe_servers(record);
     if (!message_.is_ordered()) record.order.clear();
     if (messages == 0) return record;
     record.start = start_;
-    if (record.application) conclude_application(record);
+    if (record.application) {
+        conclude_application(record);
+        if (plan.confirms) record.application->files = data_.written_files();
+    }
     if (has_outrun_a_timer(record, messages)) {
         must_repeat_ = true;
         can_keep_ = false;
@@ -362,7 +373,7 @@ void ProcessRunner::prepare(Processes which) {
     if (which == Processes::kept && can_keep_ && is_application) {
         const auto has_ended = [](const Worker& each) { return !each.child && !each.is_spare; };
         if (!application_.needs_fresh_processes &&
-            std::ranges::none_of(pool_.workers(), has_ended) && data_.restore(seen_.servers))
+            std::ranges::none_of(pool_.workers(), has_ended) && restore_data())
             return;
     } else if (which == Processes::kept && can_keep_) {
         for (model::Server* const broker : servers_.brokers()) {
@@ -400,7 +411,7 @@ void ProcessRunner::prepare(Processes which) {
     }
     if (is_application) {
         choose_entry(record);
-        data_.begin();
+        begin_data();
     }
     start_ = record.steps;
     start_places_.clear();
@@ -474,7 +485,7 @@ Usage ProcessRunner::usage() const {
         if (!service.is_request && !pool_.called_services().contains(service.name) &&
             std::ranges::count(application_.steps, service.name, &Step::service) == 0)
             usage.idle_services.insert(service.name.empty() ? "the worker" : service.name);
-    usage.is_probed = !application_.needs_fresh_processes;
+    usage.is_probed = !application_.needs_fresh_processes && !application_.has_skipped_probe;
     usage.polls_database = seen_.polls_database;
     usage.background_statements = seen_.background_statements;
     if (const auto& comparison = application_.comparison) {
@@ -488,6 +499,8 @@ std::vector<std::string> ProcessRunner::notes() const {
     std::vector<std::string> notes = refusals();
     for (const model::Server* const server : servers_.all())
         for (std::string& note : server->notes()) notes.push_back(std::move(note));
+    for (const Store* const store : servers_.stores())
+        for (std::string& note : store->notes()) notes.push_back(std::move(note));
     if (calibration_.needs_single_messages)
         notes.emplace_back(
             "the keys of the messages are hidden from redeliver, so every trial has a single "
@@ -510,10 +523,13 @@ std::vector<std::string> ProcessRunner::notes() const {
     for (const std::string& port : options_.setup.relays)
         notes.push_back(
             fmt::format("the server at port {} has no private copy, and gets real writes", port));
+    for (const std::string& path : options_.setup.allowed_paths)
+        notes.push_back(
+            fmt::format("{} gets real writes, and is not restored between trials", path));
     if (options_.setup.is_application() && options_.setup.is_isolated == false)
         notes.emplace_back(
-            "the services share this machine's network, so they can reach real servers, and calls "
-            "between them are no steps");
+            "the services share this machine's files and network, so they can reach real servers, "
+            "files are not restored, and calls between them are no steps");
     if (shortcuts_.ignores_sigterm)
         notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
     return notes;
@@ -523,12 +539,16 @@ std::vector<std::string> ProcessRunner::refusals() const {
     std::set<std::string> refusals = other_refusals_;
     for (const model::Server* const server : servers_.all())
         for (std::string& refusal : server->refusals()) refusals.insert(std::move(refusal));
+    for (const Store* const store : servers_.stores()) refusals.merge(store->refusals());
+    if (const auto& names = network_.service_lookups(); !names.empty())
+        refusals.insert(
+            fmt::format("the SRV record {} was not found, because only addresses are served: name "
+                        "a host and a port, as with mongodb:// in place of mongodb+srv://",
+                        *names.begin()));
     constexpr std::size_t most_hosts = 5;
     std::size_t count = 0;
     for (const std::string& host : network_.unserved())
-        if (++count <= most_hosts)
-            refusals.insert(
-                fmt::format("a connection to {0} was refused: serve it with --host {0}", host));
+        if (++count <= most_hosts) refusals.insert(PrivateNetwork::refusal_of(host));
     return {refusals.begin(), refusals.end()};
 }
 

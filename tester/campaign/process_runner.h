@@ -26,6 +26,10 @@ public:
         std::filesystem::path folder = {};
         /// Called all the time, with what the runner is waiting for. It may throw.
         std::function<void(std::string_view waiting_for)> attend = [](std::string_view) {};
+        /// Null unless the test has a sandbox.
+        std::shared_ptr<const ViewPlan> view = {};
+        /// Hears at once what the sandbox refuses, in the runner's thread.
+        std::function<void(const std::string& text)> on_refusal = [](const std::string&) {};
     };
 
     explicit ProcessRunner(Options options);
@@ -84,6 +88,10 @@ private:
 
     // application_trials.cpp
     void copy_data();
+    void begin_data();
+    /// False if the services must start again.
+    bool restore_data();
+    void report_refusals();
     Record learn_application();
     std::vector<Changes> watch_background();
     Record run_baseline();
@@ -93,10 +101,11 @@ private:
     Options options_;
     MessageTemplate message_;
     std::optional<MessageTemplate> poison_;
+    std::unique_ptr<Sandbox> sandbox_;
     ServerSet servers_;
     SharedTime time_;
     Gate gate_{time_};
-    PrivateNetwork network_{gate_, options_.topology, servers_, options_.setup};
+    PrivateNetwork network_{gate_, options_.topology, servers_, options_.setup, sandbox_.get()};
     EffectCounter effects_;
     WorkerPool pool_;
     MessageNumbers numbers_;
@@ -112,15 +121,19 @@ private:
     };
     std::optional<Knowledge> before_faults_;
 
-    ApplicationData data_{servers_};
+    ApplicationData data_{servers_, sandbox_.get()};
     /// What the baselines have shown about an application.
     struct Application {
         std::shared_ptr<const ApplicationData::Seed> seed;
         std::shared_ptr<const DataComparison> comparison;
         std::vector<Step> steps;
         bool needs_fresh_processes = false;
+        /// A new process leaves files of its own, such as a token, which a restore would take away.
+        bool has_files_per_process = false;
+        bool has_skipped_probe = false;
     } application_;
     bool has_loaded_seed_ = false;
+    std::uint64_t starts_at_begin_ = 0;
 
     std::set<std::string> other_refusals_;
     bool has_checked_clock_ = false;

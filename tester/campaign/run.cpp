@@ -4,6 +4,7 @@
 #include <array>
 #include <cctype>
 #include <filesystem>
+#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -25,11 +26,19 @@ std::uint32_t jobs_for(const Options& options) {
     const Setup& setup = options.setup;
     const bool shares_servers =
         setup.is_application() ? setup.is_isolated == false : setup.postgres.has_value();
-    if (shares_servers || setup.effects || !setup.relays.empty()) return 1;
+    if (shares_servers || setup.effects || !setup.relays.empty() || !setup.allowed_paths.empty())
+        return 1;
     // Trials mostly wait, but starting their workers takes a core.
     constexpr std::uint32_t most = 8;
     if (setup.is_application()) return std::clamp(std::thread::hardware_concurrency(), 1U, most);
     return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
+}
+
+std::shared_ptr<const ViewPlan> view_for(const Setup& setup) {
+    if (!setup.has_sandbox()) return {};
+    std::vector<std::string> data_folders;
+    if (setup.sqlite) data_folders.push_back(parent_of(canonical_path(*setup.sqlite)));
+    return std::make_shared<ViewPlan>(plan_view(data_folders, setup.allowed_paths));
 }
 
 /// How clients word the error UNKNOWN_TOPIC_OR_PARTITION.
@@ -46,10 +55,13 @@ public:
 
     Result finish() && {
         try {
-            runner_.emplace(ProcessRunner::Options{.topology = topology_,
-                                                   .setup = options_.setup,
-                                                   .folder = options_.folder,
-                                                   .attend = [this](auto what) { attend(what); }},
+            runner_.emplace(ProcessRunner::Options{
+                                .topology = topology_,
+                                .setup = options_.setup,
+                                .folder = options_.folder,
+                                .attend = [this](auto what) { attend(what); },
+                                .view = view_for(options_.setup),
+                                .on_refusal = [this](const auto& text) { add_refusal(text); }},
                             jobs_for(options_));
             if (!options_.jobs) runner_->adapt_to_load();
             runner_->accept(options_.known);
@@ -74,7 +86,15 @@ private:
                                        std::chrono::seconds(*options_.seconds) + grace;
     }
 
+    /// Any job calls this, but only the main thread may call the listener.
+    void add_refusal(const std::string& text) {
+        const std::scoped_lock lock(refusals_mutex_);
+        if (std::ranges::count(refusals_, text) == 0) refusals_.push_back(text);
+    }
+
     void attend(std::string_view waiting_for) {
+        for (const std::scoped_lock lock(refusals_mutex_); shown_refusals_ < refusals_.size();)
+            listener_.on_refusal(refusals_[shown_refusals_++]);
         listener_.attend(waiting_for);
         if (is_past_deadline(timing::deadline_grace)) throw OutOfTime();
         if (!waiting_for.empty()) last_wait_ = waiting_for;
@@ -88,6 +108,11 @@ private:
             why +=
                 "; if it produces to a topic that it does not ask for by name, create all its "
                 "topics with --topic";
+        if (options_.setup.postgres && error.log() &&
+            error.log()->text().find("channel binding required") != std::string::npos)
+            why +=
+                "; channel_binding=require cannot work through redeliver's proxy, so use prefer "
+                "for the test";
         result_.failure.emplace(why, error.log());
     }
 
@@ -221,6 +246,9 @@ private:
     Result result_ = {.setup = options_.setup};
     Summary& summary_ = result_.summary;
     std::string last_wait_;
+    std::mutex refusals_mutex_;
+    std::vector<std::string> refusals_;
+    std::size_t shown_refusals_ = 0;
     std::optional<ParallelRunner> runner_;
 };
 

@@ -70,6 +70,8 @@ public:
 
     /// Called all the time.
     virtual void attend(std::string_view /*waiting_for*/) {}
+    /// The sandbox has just refused a connection or a write.
+    virtual void on_refusal(const std::string& /*text*/) {}
     /// After the first trial. The result has its setup, its broker and the source of effects.
     virtual void on_first_trial(const Record& /*first*/, const Result& /*so_far*/) {}
     virtual void on_planned(const CampaignResult& /*campaign*/) {}

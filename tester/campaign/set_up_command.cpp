@@ -37,6 +37,7 @@ std::vector<Gate::Input> run_set_up(const Setup& setup, const ServerSet& servers
     Child::Command shell = pool.command_for({"/bin/sh", "-c", setup.set_up.value()}, client,
                                             fence.get(), servers.entry(), {});
     pool.network().admit(client, shell);
+    add_unset_variables(pool.topology().variables, shell.environment);
     Child command(shell);
     const auto timeout =
         std::max(timing::set_up_timeout, setup.start_timeout.value_or(timing::set_up_timeout));
@@ -57,6 +58,8 @@ std::vector<Gate::Input> run_set_up(const Setup& setup, const ServerSet& servers
                                           timeout.count()),
                               log);
     }
+    // The command's last refusal may be the reason for its failure.
+    attend();
     if (end->code != 0 || end->signal != 0)
         throw NotTestable("the --set-up command failed with " + text(*end), log);
     std::vector<Gate::Input> input = gate.take_input(client);

@@ -64,7 +64,9 @@ std::string EffectCounter::existing_effects(const std::function<void()>& attend)
 
 void EffectCounter::copy_choice(const EffectCounter& other) {
     std::vector<model::Server*> own = std::move(servers_);
+    std::optional<ShellCommand> own_command = std::move(command_);
     *this = other;
+    command_ = std::move(own_command);
     servers_ = std::move(own);
 }
 

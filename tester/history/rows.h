@@ -54,6 +54,8 @@ struct ApplicationResult {
     /// Without what is ignored. Empty if the user names the effects.
     Changes changes = {};
     std::vector<TableDifference> differences = {};
+    /// What the trial has written, by absolute path. Only a trial that confirms a finding has them.
+    std::map<std::string, std::string> files = {};
 };
 
 /// Whether the rows are the calls of the HTTP stub, as in `POST api.payments.test/charges`.

@@ -41,24 +41,6 @@ std::optional<char> hex_byte(std::string_view digits) {
     return static_cast<char>(value);
 }
 
-/// Accepts both alphabets of RFC 4648.
-std::string base64_decoded(std::string_view text) {
-    constexpr std::string_view alphabet =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    std::string bytes;
-    std::uint32_t bits = 0;
-    std::uint32_t count = 0;
-    for (const char c : text) {
-        const auto digit = alphabet.find(c == '-' ? '+' : c == '_' ? '/' : c);
-        bits = bits << 6U | static_cast<std::uint32_t>(digit);
-        count += 6;
-        if (count < 8) continue;
-        count -= 8;
-        bytes += static_cast<char>(bits >> count & 0xFFU);
-    }
-    return bytes;
-}
-
 /// Undoes the escapes of JSON, and `\xNN` as Python prints bytes.
 std::string unescaped(std::string_view text) {
     std::string plain;
@@ -165,6 +147,23 @@ bool has_word(std::string_view bytes, std::string_view key) {
 }
 
 }  // namespace
+
+std::string base64_decoded(std::string_view text) {
+    constexpr std::string_view alphabet =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    std::string bytes;
+    std::uint32_t bits = 0;
+    std::uint32_t count = 0;
+    for (const char c : text) {
+        const auto digit = alphabet.find(c == '-' ? '+' : c == '_' ? '/' : c);
+        bits = bits << 6U | static_cast<std::uint32_t>(digit);
+        count += 6;
+        if (count < 8) continue;
+        count -= 8;
+        bytes += static_cast<char>(bits >> count & 0xFFU);
+    }
+    return bytes;
+}
 
 std::string hex_decoded(std::string_view text) {
     std::string bytes;

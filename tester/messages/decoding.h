@@ -26,6 +26,9 @@ private:
 /// `%23` becomes `#`.
 std::string percent_decoded(std::string_view text);
 
+/// Accepts both alphabets of RFC 4648, without padding.
+std::string base64_decoded(std::string_view text);
+
 /// Empty unless the whole text is hexadecimal.
 std::string hex_decoded(std::string_view text);
 

@@ -17,6 +17,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/ensure.h"
 #include "tester/process/keeper.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/process_tree.h"
@@ -90,6 +91,8 @@ Child::Channel Child::open_terminal() {
 Child::Child(const Command& command)
     : output_(command.output == Output::terminal ? open_terminal() : open_pipe()),
       errors_(command.output == Output::two_pipes ? open_pipe() : Channel()) {
+    sim::ensure(!command.confinement || command.fence,
+                "a program in a sandbox has no real network");
     std::vector<std::string> words = command.words;
     std::vector<std::string> variables =
         environment_with(command.environment, command.without_variables);

@@ -21,6 +21,18 @@ class NetworkFence;
 struct Mount {
     std::string source;
     std::string target;
+    /// A missing target is created. This is only for a private path in a sandbox.
+    bool is_socket = false;
+};
+
+/// The descriptors by which a program enters a sandbox.
+struct Confinement {
+    /// -1 if there is none.
+    int user_namespace = -1;
+    int mount_namespace = -1;
+    int ipc_namespace = -1;
+    /// A pipe for `report_access`.
+    int reports = -1;
 };
 
 /// A program with every process that it starts. None of them outlives this object or redeliver,
@@ -47,6 +59,9 @@ public:
         std::vector<Mount> mounts = {};
         /// Only root can choose another user.
         std::optional<uid_t> user = {};
+        /// `Sandbox::admit` sets these two.
+        const Confinement* confinement = nullptr;
+        std::string name = {};
     };
 
     /// The exit code or the signal.

@@ -23,6 +23,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "tester/process/access_watch.h"
 #include "tester/process/memory_file.h"
 #include "tester/process/network_fence.h"
 
@@ -41,10 +42,10 @@ void close_between(int first, int last) {
 using LentFiles = std::array<int, 2>;
 
 /// Sockets of other workers must close when redeliver closes them.
-void close_others(LentFiles lent) {
-    std::ranges::sort(lent);
+void close_others(std::array<int, 4> kept) {
+    std::ranges::sort(kept);
     int first = control_socket + 1;
-    for (const int file : lent) {
+    for (const int file : kept) {
         close_between(first, file - 1);
         first = std::max(first, file + 1);
     }
@@ -57,8 +58,8 @@ void close_others(LentFiles lent) {
     return status.st_ino;
 }
 
-/// A program in another user namespace may not open redeliver's memory files. It may open the
-/// keeper's copies, if the keeper has no more capabilities than the program.
+/// A program in a sandbox or another user namespace may not open redeliver's memory files. It may
+/// open the keeper's copies, if the keeper has no more capabilities than the program.
 LentFiles lend_memory_files(char* const* variables) {
     const auto theirs = descriptor_folder(::getppid());
     const auto ours = descriptor_folder(::getpid());
@@ -71,21 +72,35 @@ LentFiles lend_memory_files(char* const* variables) {
     }
     ::__user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
     std::array<::__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> none{};
-    ::syscall(SYS_capset, &header, none.data());
+    // Root gets them all back when it starts a program.
+    if (::geteuid() != 0) ::syscall(SYS_capset, &header, none.data());
     return lent;
 }
 
-bool mount_all(const std::vector<Mount>& mounts) {
-    if (mounts.empty()) return true;
+bool enter_namespaces(const Child::Command& command) {
+    const Confinement* const sandbox = command.confinement;
+    if (sandbox && sandbox->user_namespace >= 0 &&
+        ::setns(sandbox->user_namespace, CLONE_NEWUSER) != 0)
+        return false;
+    if (command.fence && !command.fence->enter()) return false;
+    if (!sandbox && command.mounts.empty()) return true;
     std::array<char, PATH_MAX> folder{};
-    if (::syscall(SYS_getcwd, folder.data(), folder.size()) < 0 || ::unshare(CLONE_NEWNS) != 0 ||
+    if (::syscall(SYS_getcwd, folder.data(), folder.size()) < 0) return false;
+    if (sandbox &&
+        (::setns(sandbox->ipc_namespace, CLONE_NEWIPC) != 0 ||
+         ::setns(sandbox->mount_namespace, CLONE_NEWNS) != 0 || ::chdir(folder.data()) != 0))
+        return false;
+    if (command.mounts.empty()) return true;
+    if (::unshare(CLONE_NEWNS) != 0 ||
         ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
         return false;
-    // A file may have been removed since it was listed.
-    for (const auto& [source, target] : mounts)
+    for (const auto& [source, target, is_socket] : command.mounts) {
+        if (sandbox && is_socket) ::mknod(target.c_str(), S_IFSOCK | S_IRWXU, 0);
+        // A file may have been removed since it was listed, and a socket's folder may be closed.
         if (::mount(source.c_str(), target.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0 &&
-            errno != ENOENT)
+            errno != ENOENT && !is_socket)
             return false;
+    }
     // The working folder may be one that is now covered.
     return ::chdir(folder.data()) == 0;
 }
@@ -150,8 +165,16 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::prctl(PR_SET_NAME, "worker-keeper");
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
     const ::ino_t home = user_namespace();
-    if ((command.fence && !command.fence->enter()) || !mount_all(command.mounts) ||
-        (command.user && !become_user(*command.user))) {
+    const bool has_entered = enter_namespaces(command);
+    int watch = -1;
+    int reports = -1;
+    if (has_entered && command.confinement) {
+        confine_signals();
+        // From here on, the keeper would wait for itself if it opened a file for writing.
+        watch = ::fcntl(watch_accesses(), F_DUPFD_CLOEXEC, control_socket + 1);
+        reports = ::fcntl(command.confinement->reports, F_DUPFD_CLOEXEC, control_socket + 1);
+    }
+    if (!has_entered || (command.user && !become_user(*command.user))) {
         const KeeperReport failure = {.status = errno};
         ::send(control, &failure, sizeof failure, MSG_NOSIGNAL);
         ::_exit(1);
@@ -161,7 +184,9 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::dup2(errors, STDERR_FILENO);
     ::dup2(control, control_socket);
     ::fcntl(control_socket, F_SETFD, FD_CLOEXEC);
-    close_others(user_namespace() == home ? LentFiles() : lend_memory_files(variables));
+    const bool is_at_home = !command.confinement && user_namespace() == home;
+    const LentFiles lent = is_at_home ? LentFiles() : lend_memory_files(variables);
+    close_others({lent[0], lent[1], watch, reports});
 
     std::array<int, 2> failure{};
     const int program = ::pipe2(failure.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
@@ -175,11 +200,13 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::sigemptyset(&signals);
     ::sigaddset(&signals, SIGCHLD);
     const int child_ended = ::signalfd(-1, &signals, SFD_NONBLOCK);
-    std::array<::pollfd, 2> events = {{{child_ended, POLLIN, 0}, {control_socket, POLLIN, 0}}};
+    std::array<::pollfd, 3> events = {
+        {{child_ended, POLLIN, 0}, {control_socket, POLLIN, 0}, {watch, POLLIN, 0}}};
     ::signalfd_siginfo ignored{};
     bool has_ended = false;
     while (reap(program, has_ended) && !has_ended && events[1].revents == 0) {
         ::poll(events.data(), events.size(), -1);
+        if ((events[2].revents & POLLIN) != 0) report_access(watch, reports, command.name);
         while (::read(child_ended, &ignored, sizeof ignored) > 0) {}
     }
     // Each round orphans the next generation. A process of another user cannot be killed at all.

@@ -7,7 +7,6 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sched.h>
-#include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -16,7 +15,6 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <list>
 #include <map>
 #include <mutex>
 #include <set>
@@ -26,7 +24,9 @@
 
 #include "sim/ensure.h"
 #include "tester/process/child.h"
+#include "tester/process/namespace_advice.h"
 #include "tester/process/not_testable.h"
+#include "tester/process/server_socket.h"
 
 namespace redeliver::tester {
 namespace {
@@ -78,11 +78,13 @@ bool write_file(const char* path, std::string_view text) {
     return file.is_open() && ::write(file.get(), text.data(), text.size()) >= 0;
 }
 
-Descriptor create_namespace(const NetworkFence* neighbour) {
+Descriptor create_namespace(int user_namespace) {
     const std::string users = fmt::format("{0} {0} 1", ::geteuid());
     const std::string groups = fmt::format("{0} {0} 1", ::getegid());
     return open_in_child([&] {
-        if (neighbour != nullptr && !neighbour->enter()) return -1;
+        // EINVAL means that the process is in that namespace already.
+        if (user_namespace >= 0 && ::setns(user_namespace, CLONE_NEWUSER) != 0 && errno != EINVAL)
+            return -1;
         const bool is_inside =
             ::unshare(CLONE_NEWNET) == 0 ||
             (::unshare(CLONE_NEWUSER | CLONE_NEWNET) == 0 &&
@@ -133,73 +135,42 @@ bool listen_on(const Descriptor& socket, int family, std::uint16_t port,
     return ::fstat(descriptor, &status) == 0 ? status.st_ino : 0;
 }
 
-/// One end of a forwarded connection.
-struct End {
-    Descriptor socket;
-    /// Read from the other end, and not yet sent to this one.
-    std::string unsent = {};
-    bool has_ended = false;
-};
-
-bool must_wait() { return errno == EAGAIN || errno == EINTR; }
-
-/// Moves one block. Returns false if the connection is broken.
-bool pump(End& from, End& to) {
-    if (to.unsent.empty() && !from.has_ended) {
-        std::array<char, 65'536> block;
-        const ::ssize_t size = ::recv(from.socket.get(), block.data(), block.size(), 0);
-        if (size < 0) return must_wait();
-        to.unsent.assign(block.data(), static_cast<std::size_t>(size));
-        from.has_ended = size == 0;
-        if (from.has_ended) ::shutdown(to.socket.get(), SHUT_WR);
-    }
-    if (to.unsent.empty()) return true;
-    const ::ssize_t size =
-        ::send(to.socket.get(), to.unsent.data(), to.unsent.size(), MSG_NOSIGNAL);
-    if (size < 0) return must_wait();
-    to.unsent.erase(0, static_cast<std::size_t>(size));
-    return true;
-}
-
-::pollfd awaited(const End& end, const End& other) {
-    const int events =
-        (!end.has_ended && other.unsent.empty() ? POLLIN : 0) | (end.unsent.empty() ? 0 : POLLOUT);
-    // poll reports a hang-up even if nothing is asked for.
-    return {events == 0 ? -1 : end.socket.get(), static_cast<short>(events), 0};
-}
-
 }  // namespace
 
-NetworkFence::NetworkFence(const std::vector<std::uint16_t>& forwarded,
-                           const NetworkFence* neighbour)
-    : namespace_(create_namespace(neighbour)) {
-    if (!namespace_.is_open() || !open_socket(AF_INET).is_open())
-        throw NotTestable("this system allows no network namespace: " + system_error_text());
-    for (const std::uint16_t port : std::set(forwarded.begin(), forwarded.end()))
-        // Some clients resolve localhost to ::1, but not every system has IPv6.
-        for (const int family : {AF_INET, AF_INET6}) {
-            Descriptor listener = open_socket(family);
-            if (listen_on(listener, family, port))
-                forwarded_.push_back({std::move(listener), port});
-            else if (family == AF_INET)
-                throw NotTestable(
-                    fmt::format("cannot forward port {}: {}", port, system_error_text()));
-        }
-    if (forwarded_.empty()) return;
-    stop_ = Descriptor(::eventfd(0, EFD_CLOEXEC));
-    if (!stop_.is_open()) throw NotTestable("cannot forward ports: " + system_error_text());
-    forwarder_ = std::thread([this] { forward(); });
+NetworkFence::NetworkFence(const std::vector<std::uint16_t>& forwarded, int user_namespace)
+    : namespace_(create_namespace(user_namespace)) {
+    if (!namespace_.is_open() || !open_socket(AF_INET).is_open()) {
+        const std::string why = system_error_text();
+        throw NotTestable(fmt::format("this system allows no network namespace ({}): {}", why,
+                                      namespace_advice()));
+    }
+    for (const std::uint16_t port : std::set(forwarded.begin(), forwarded.end())) forward(port);
 }
 
-NetworkFence::~NetworkFence() {
-    if (!forwarder_.joinable()) return;
-    ::eventfd_write(stop_.get(), 1);
-    forwarder_.join();
+void NetworkFence::forward(std::uint16_t port, const std::string& path) {
+    std::vector<Descriptor> listeners;
+    // Some clients resolve localhost to ::1, but not every system has IPv6.
+    for (const int family : {AF_INET, AF_INET6}) {
+        if (Descriptor listener = open_socket(family); listen_on(listener, family, port))
+            listeners.push_back(std::move(listener));
+        else if (family == AF_INET)
+            throw NotTestable(fmt::format("cannot forward port {}: {}", port, system_error_text()));
+    }
+    forwarders_.emplace_back(std::move(listeners), [port, path] {
+        Descriptor server(::socket(path.empty() ? AF_INET : AF_UNIX, stream_type, 0));
+        const bool is_connected = path.empty() ? on_loopback(::connect, server, AF_INET, port)
+                                               : at_path(::connect, server, path);
+        return is_connected || errno == EINPROGRESS ? std::move(server) : Descriptor();
+    });
+}
+
+Descriptor NetworkFence::user_namespace() const {
+    return Descriptor(::ioctl(namespace_.get(), NS_GET_USERNS));
 }
 
 bool NetworkFence::enter() const {
     if (::setns(namespace_.get(), CLONE_NEWNET) == 0) return true;
-    const Descriptor owner(::ioctl(namespace_.get(), NS_GET_USERNS));
+    const Descriptor owner = user_namespace();
     return owner.is_open() && ::setns(owner.get(), CLONE_NEWUSER) == 0 &&
            ::setns(namespace_.get(), CLONE_NEWNET) == 0;
 }
@@ -267,36 +238,6 @@ Descriptor NetworkFence::connect(std::uint16_t port) const {
         return socket;
     }
     return Descriptor();
-}
-
-void NetworkFence::forward() const {
-    std::list<std::pair<End, End>> connections;
-    while (true) {
-        std::vector<::pollfd> events = {{stop_.get(), POLLIN, 0}};
-        for (const ForwardedPort& each : forwarded_)
-            events.push_back({each.listener.get(), POLLIN, 0});
-        for (const auto& [client, server] : connections) {
-            events.push_back(awaited(client, server));
-            events.push_back(awaited(server, client));
-        }
-        ::poll(events.data(), events.size(), -1);
-        if (events.front().revents != 0) return;
-        for (const auto& [listener, port] : forwarded_) {
-            Descriptor client(
-                ::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
-            if (!client.is_open()) continue;
-            Descriptor server(::socket(AF_INET, stream_type, 0));
-            if (!on_loopback(::connect, server, AF_INET, port) && errno != EINPROGRESS) continue;
-            turn_on(client, IPPROTO_TCP, TCP_NODELAY);
-            turn_on(server, IPPROTO_TCP, TCP_NODELAY);
-            connections.emplace_back(End{std::move(client)}, End{std::move(server)});
-        }
-        connections.remove_if([](std::pair<End, End>& connection) {
-            auto& [client, server] = connection;
-            return !pump(server, client) || !pump(client, server) ||
-                   (client.has_ended && server.has_ended);
-        });
-    }
 }
 
 }  // namespace redeliver::tester

@@ -3,27 +3,30 @@
 #include <netinet/in.h>
 
 #include <cstdint>
-#include <thread>
+#include <list>
+#include <string>
 #include <vector>
 
 #include "tester/process/descriptor.h"
+#include "tester/process/port_forwarder.h"
 
 namespace redeliver::tester {
 
 /// A network namespace with only a loopback interface. A program inside can connect to the ports of
 /// `listen`, to the forwarded ports, and to other programs inside.
 ///
-/// It guards against a worker's wrong configuration and is no sandbox: Unix sockets in the file
-/// system stay reachable. Without root it needs a user namespace, in which the user keeps their id.
+/// Unix sockets in the file system stay reachable, unless the program is also in a `Sandbox`.
+/// Without root it needs a user namespace, in which the user keeps their id.
 class NetworkFence {
 public:
     /// Connections to a forwarded port go on to the same port of the machine's 127.0.0.1. Throws
-    /// NotTestable if the system allows no namespace. It can be linked only to its `neighbour`.
-    explicit NetworkFence(const std::vector<std::uint16_t>& forwarded,
-                          const NetworkFence* neighbour = nullptr);
-    ~NetworkFence();
-    NetworkFence(const NetworkFence&) = delete;
-    NetworkFence& operator=(const NetworkFence&) = delete;
+    /// NotTestable if the system allows no namespace. It can be linked only to fences with the same
+    /// `user_namespace`.
+    explicit NetworkFence(const std::vector<std::uint16_t>& forwarded, int user_namespace = -1);
+
+    /// Forwards one more port, to this Unix socket if one is given. Throws NotTestable.
+    void forward(std::uint16_t port, const std::string& path = {});
+    Descriptor user_namespace() const;
 
     /// Like `listen_on_loopback`, but inside. No other open listener of this process has the port.
     /// Throws NotTestable.
@@ -43,18 +46,8 @@ public:
     bool enter() const;
 
 private:
-    struct ForwardedPort {
-        Descriptor listener;
-        std::uint16_t port = 0;
-    };
-
-    void forward() const;
-
     Descriptor namespace_;
-    std::vector<ForwardedPort> forwarded_;
-    /// An eventfd that ends the forwarder.
-    Descriptor stop_;
-    std::thread forwarder_;
+    std::list<PortForwarder> forwarders_;
 };
 
 }  // namespace redeliver::tester

@@ -23,10 +23,11 @@
 namespace redeliver::tester {
 namespace {
 
-// RFC 2544 reserves 198.18.0.0/15 for tests. The link is in its first half.
+// RFC 2544 reserves 198.18.0.0/15 for tests.
 constexpr std::uint32_t inner_end = 0xC612'0001;
 constexpr std::uint32_t outer_end = 0xC612'0002;
-constexpr std::uint32_t host_block = 0xC613'0000;
+// Senders of webhooks refuse reserved addresses, so hosts get public ones. No packet can leave.
+constexpr std::uint32_t host_block = 0x0B13'0000;
 constexpr std::uint32_t first_host = host_block + 2;
 constexpr std::uint32_t block_mask = 0xFFFF'0000;
 constexpr std::string_view link_name = "eth0";
@@ -146,7 +147,8 @@ void accept_only_syn(const Descriptor& socket) {
 std::uint32_t OutsideNetwork::address_of(std::uint32_t host) { return first_host + host; }
 
 OutsideNetwork::OutsideNetwork(const NetworkFence& inside)
-    : fence_({}, &inside), attempts_(fence_.open_socket(AF_INET, SOCK_RAW, IPPROTO_TCP)) {
+    : fence_({}, inside.user_namespace().get()),
+      attempts_(fence_.open_socket(AF_INET, SOCK_RAW, IPPROTO_TCP)) {
     accept_only_syn(attempts_);
     create_link(inside, fence_);
     const Descriptor inner = inside.open_socket(AF_INET, SOCK_DGRAM);

@@ -14,12 +14,13 @@ namespace redeliver::tester {
 /// call another one's port 80.
 class OutsideNetwork {
 public:
-    /// Hosts are numbered from 0 and have an address each, in a block that the internet does not
-    /// use.
+    /// Hosts are numbered from 0 and have an address each.
     static constexpr std::uint32_t most_hosts = 60'000;
     static std::uint32_t address_of(std::uint32_t host);
-    /// `198.19.0.2`
-    static bool has_address(const std::string& text) { return text.starts_with("198.19."); }
+    /// True for a host, such as `11.19.0.2`, and for the program's own end of the link.
+    static bool has_address(const std::string& text) {
+        return text.starts_with("11.19.") || text == "198.18.0.1";
+    }
 
     /// Throws NotTestable.
     explicit OutsideNetwork(const NetworkFence& inside);

@@ -16,6 +16,8 @@
 namespace redeliver::tester {
 namespace {
 
+constexpr std::string_view listening = "0A";
+
 /// `bytes` holds 4 or 16 bytes in network order.
 Peer internet_peer(const void* bytes, bool is_version_6, std::uint16_t port) {
     std::array<char, INET6_ADDRSTRLEN> text{};
@@ -40,9 +42,9 @@ Peer peer_in_table(const std::string& cell) {
     return internet_peer(words.data(), colon > digits, port);
 }
 
-/// The first cells of each row whose cell `inode` is one of the sockets.
+/// The first cells of each row whose cell `inode` is one of the sockets, or of all rows.
 std::vector<std::vector<std::string>> rows_of(const std::string& path, std::size_t inode,
-                                              const std::set<std::string>& sockets) {
+                                              const std::set<std::string>* sockets = nullptr) {
     std::vector<std::vector<std::string>> rows;
     std::ifstream file(path);
     for (std::string line; std::getline(file, line);) {
@@ -50,7 +52,7 @@ std::vector<std::vector<std::string>> rows_of(const std::string& path, std::size
         std::vector<std::string> cells(inode + 2);
         for (std::size_t i = 0; i <= inode; ++i) row >> cells[i];
         std::getline(row >> std::ws, cells.back());
-        if (sockets.contains(cells[inode])) rows.push_back(std::move(cells));
+        if (!sockets || sockets->contains(cells[inode])) rows.push_back(std::move(cells));
     }
     return rows;
 }
@@ -85,15 +87,31 @@ std::set<std::string> sockets_of(const std::vector<pid_t>& processes) {
     return inodes;
 }
 
+bool is_port_in_use(pid_t process, std::uint16_t port) {
+    for (const char* const table : {"/net/tcp", "/net/tcp6"})
+        for (const auto& cells : rows_of("/proc/" + std::to_string(process) + table, 9))
+            if (cells[3] == listening && peer_in_table(cells[1]).port == port) return true;
+    return false;
+}
+
+std::set<std::string> bound_socket_paths() {
+    std::set<std::string> paths;
+    for (const auto& cells : rows_of("/proc/thread-self/net/unix", 6))
+        if (constexpr std::string_view connected = "03";
+            cells[5] != connected && cells.back().starts_with('/'))
+            paths.insert(cells.back());
+    return paths;
+}
+
 SocketUse socket_use_of(const std::vector<pid_t>& processes) {
     const std::set<std::string> sockets = sockets_of(processes);
     const std::string network = network_of(processes);
     SocketUse use;
     std::multimap<std::uint16_t, Peer> by_own_port;
     for (const char* const table : {"/tcp", "/tcp6"})
-        for (const auto& cells : rows_of(network + table, 9, sockets)) {
+        for (const auto& cells : rows_of(network + table, 9, &sockets)) {
             const std::uint16_t own_port = peer_in_table(cells[1]).port;
-            if (constexpr std::string_view listening = "0A"; cells[3] == listening)
+            if (cells[3] == listening)
                 use.listening_ports.insert(own_port);
             else
                 by_own_port.emplace(own_port, peer_in_table(cells[2]));
@@ -101,7 +119,7 @@ SocketUse socket_use_of(const std::vector<pid_t>& processes) {
     // The others are connections that the processes have accepted.
     for (const auto& [own_port, peer] : by_own_port)
         if (!use.listening_ports.contains(own_port)) use.connected.insert(peer);
-    for (const auto& cells : rows_of(network + "/unix", 6, sockets))
+    for (const auto& cells : rows_of(network + "/unix", 6, &sockets))
         use.listening_paths.insert(cells.back());
     return use;
 }

@@ -20,6 +20,7 @@ struct Peer {
     std::uint16_t port = 0;
 
     bool is_loopback() const { return host.starts_with("127.") || host == "[::1]"; }
+    bool is_this_machine() const { return is_loopback() || host == "0.0.0.0" || host == "[::]"; }
     /// The C library asks these about users and hosts, whatever the program does.
     bool is_name_service() const {
         return host.ends_with("/nscd/socket") || host.starts_with("/run/systemd/") ||
@@ -47,6 +48,11 @@ struct SocketUse {
                               : peer.is_loopback() && listening_ports.contains(peer.port);
     }
 };
+
+/// Whether anything listens on the TCP port in the network of this process.
+bool is_port_in_use(pid_t process, std::uint16_t port);
+/// The Unix sockets of the machine's servers, as far as those have given an absolute path.
+std::set<std::string> bound_socket_paths();
 
 /// It takes milliseconds, because the tables list the whole network namespace.
 SocketUse socket_use_of(const std::vector<pid_t>& processes);

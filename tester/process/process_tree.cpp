@@ -132,6 +132,8 @@ Doing activity_of(const std::string& thread) {
     const std::string place = text_of(thread + "/wchan");
     // It has woken up between the two reads.
     if (place == "0" && text_of(thread + "/syscall") == "running") return Doing::running;
+    // The keeper is about to let its system call through.
+    if (place.find("seccomp") != std::string::npos) return Doing::running;
     if (place.find("nanosleep") != std::string::npos) return Doing::sleeping;
     if (place == "do_wait") return Doing::awaiting_a_child;
     if (place == "wait_woken" || place == "sk_wait_data") return Doing::awaiting_a_socket;
@@ -195,6 +197,11 @@ std::map<int, std::string> open_files_of(pid_t process) {
     return files;
 }
 
+Descriptor copy_descriptor(pid_t process, int number) {
+    const Descriptor handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0)));
+    return Descriptor(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.get(), number, 0)));
+}
+
 std::vector<pid_t> descendants_of(pid_t pid) {
     std::vector<pid_t> family = {pid};
     for (std::size_t i = 0; i < family.size(); ++i)
@@ -210,6 +217,11 @@ std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
         for (const std::string& thread : entries_of(pid, "task"))
             threads.push_back({id_of(thread), activity_of(thread)});
     return threads;
+}
+
+bool has_ended(pid_t process) {
+    const char state = state_of(fmt::format("/proc/{}", process));
+    return state == '\0' || state == 'Z' || state == 'X';
 }
 
 std::vector<pid_t> children_of(pid_t process, pid_t thread) {

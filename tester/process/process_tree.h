@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tester/process/descriptor.h"
+
 /// What /proc shows of the processes that redeliver has started.
 namespace redeliver::tester {
 
@@ -28,6 +30,8 @@ struct ThreadState {
 };
 
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
+
+bool has_ended(pid_t process);
 
 std::vector<pid_t> children_of(pid_t process, pid_t thread);
 /// Whether a thread with this line in its file `syscall` waits for a timeout, for another machine
@@ -53,6 +57,8 @@ std::optional<Mapping> mapping_of(pid_t process, std::string_view name);
 
 /// What each descriptor leads to: a path, `socket:[1234]` and so on.
 std::map<int, std::string> open_files_of(pid_t process);
+/// The same open file. It is closed if the system does not allow that.
+Descriptor copy_descriptor(pid_t process, int number);
 /// The folder with the socket tables of the processes' network namespace.
 std::string network_of(const std::vector<pid_t>& processes);
 

@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 
 #include <array>
@@ -120,6 +121,22 @@ void listen_again(const Descriptor& socket) {
 void reset_on_close(const Descriptor& socket) {
     const ::linger reset = {.l_onoff = 1, .l_linger = 0};
     ::setsockopt(socket.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+}
+
+bool at_path(decltype(::connect)* call, const Descriptor& socket, const std::string& path) {
+    ::sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    errno = ENAMETOOLONG;
+    return path.copy(address.sun_path, sizeof address.sun_path - 1) == path.size() &&
+           call(socket.get(), reinterpret_cast<::sockaddr*>(&address), sizeof address) == 0;
+}
+
+Descriptor listen_on_path(const std::string& path) {
+    Descriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    if (!at_path(::bind, socket, path) || ::chmod(path.c_str(), ACCESSPERMS) != 0 ||
+        ::listen(socket.get(), SOMAXCONN) != 0)
+        throw NotTestable("cannot listen on " + path + ": " + system_error_text());
+    return socket;
 }
 
 Descriptor listen_on_loopback(std::uint16_t& port) {

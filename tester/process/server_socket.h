@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/socket.h>
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -50,6 +52,10 @@ private:
 
 /// Listens on a free loopback port, and says which. Throws NotTestable.
 Descriptor listen_on_loopback(std::uint16_t& port);
+/// Listens on a new Unix socket that any user may connect to. Throws NotTestable.
+Descriptor listen_on_path(const std::string& path);
+/// Calls bind or connect with the path of a Unix socket.
+bool at_path(decltype(::connect)* call, const Descriptor& socket, const std::string& path);
 /// The socket refuses connections, and keeps its port for `listen_again`. Both throw NotTestable.
 void stop_listening(const Descriptor& socket, std::uint16_t port);
 void listen_again(const Descriptor& socket);

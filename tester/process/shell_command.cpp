@@ -12,9 +12,10 @@ namespace redeliver::tester {
 
 Printed run_shell(const ShellCommand& command, std::chrono::seconds timeout,
                   const std::function<void()>& attend) {
-    return run_program(
-        {.words = {"/bin/sh", "-c", command.text}, .environment = command.environment},
-        command.name, timeout, attend);
+    Child::Command shell = {.words = {"/bin/sh", "-c", command.text},
+                            .environment = command.environment};
+    if (command.prepare) command.prepare(shell);
+    return run_program(std::move(shell), command.name, timeout, attend);
 }
 
 Printed run_program(Child::Command command, const std::string& name, std::chrono::seconds timeout,

@@ -15,6 +15,8 @@ struct ShellCommand {
     std::map<std::string, std::string> environment = {};
     /// What error messages call it: `the --effects command`.
     std::string name = {};
+    /// Has the last word before the shell starts.
+    std::function<void(Child::Command&)> prepare = {};
 };
 
 /// What a shell command printed, and how it ended.

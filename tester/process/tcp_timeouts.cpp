@@ -3,7 +3,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,11 +15,6 @@ namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
-
-Descriptor copy_of(pid_t process, int file) {
-    const Descriptor handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0)));
-    return Descriptor(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.get(), file, 0)));
-}
 
 TcpTimeouts timeouts_of(const Descriptor& socket) {
     const auto option = [&](int level, int name) {
@@ -51,7 +45,7 @@ TcpTimeouts tcp_timeouts_of(const std::vector<pid_t>& processes, std::uint16_t c
     for (const pid_t process : processes)
         for (const auto& [file, name] : open_files_of(process))
             if (name == socket->name)
-                if (const Descriptor copy = copy_of(process, file); copy.is_open())
+                if (const Descriptor copy = copy_descriptor(process, file); copy.is_open())
                     return timeouts_of(copy);
     constexpr seconds default_probes = 9 * seconds{75};
     if (!socket->next_keepalive) return {};

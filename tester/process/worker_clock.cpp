@@ -20,6 +20,20 @@ namespace {
 
 constexpr const char* page_name = "redeliver-worker-clock";
 
+/// A process that is just starting or ending lacks the page too, so only one that waits counts.
+bool runs_without_page(pid_t process) {
+    constexpr int most_looks = 500;
+    constexpr int enough_waits = 3;
+    for (int look = 0, waits = 0; look < most_looks && waits < enough_waits; ++look) {
+        if (mapping_of(process, page_name) || has_ended(process)) return false;
+        const bool runs = std::ranges::count(threads_of({process}), ThreadState::Doing::running,
+                                             &ThreadState::doing) > 0;
+        waits = runs ? 0 : waits + 1;
+        std::this_thread::sleep_for(std::chrono::milliseconds{2});
+    }
+    return true;
+}
+
 }  // namespace
 
 WorkerClock::WorkerClock(SharedTime& time, Duration lead)
@@ -65,7 +79,7 @@ std::string WorkerClock::why_ignored_by(pid_t process) const {
     if (is_go_program(process))
         return "the clock of a Go program can be set only on x86-64, and only if the system lets "
                "redeliver write to the memory of its own child";
-    if (!mapping_of(process, page_name))
+    if (runs_without_page(process))
         return "the worker ignores the preloaded clock, as statically linked programs do";
     if (has_kernel_timers()) return "the worker's timers run in the kernel (timerfd)";
     // A thread may be between two waits, so one look proves nothing.

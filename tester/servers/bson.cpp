@@ -22,9 +22,13 @@ std::string four_bytes(std::size_t number) {
     return bytes;
 }
 
-/// More than the bytes have for a type that is unknown or obsolete.
+/// More than the bytes have for a type that is unknown.
 std::size_t value_size(Type type, std::string_view bytes) {
+    constexpr Type undefined{0x06};
+    constexpr Type pointer{0x0C};
     constexpr Type code{0x0D};
+    constexpr Type symbol{0x0E};
+    constexpr Type code_with_scope{0x0F};
     constexpr Type timestamp{0x11};
     constexpr Type decimal{0x13};
     constexpr Type greatest{0x7F};
@@ -43,8 +47,10 @@ std::size_t value_size(Type type, std::string_view bytes) {
     case Type::list: return length_at(bytes);
     case Type::pattern: return std::min(bytes.find('\0', bytes.find('\0') + 1), bytes.size()) + 1;
     }
-    if (type == greatest || type == least) return 0;
-    if (type == code) return 4 + length_at(bytes);
+    if (type == greatest || type == least || type == undefined) return 0;
+    if (type == code || type == symbol) return 4 + length_at(bytes);
+    if (type == pointer) return 16 + length_at(bytes);
+    if (type == code_with_scope) return length_at(bytes);
     return type == timestamp ? 8 : type == decimal ? 16 : bytes.size() + 1;
 }
 
@@ -111,6 +117,14 @@ std::string text_field(std::string_view name, std::string_view text) {
 
 std::string number_field(std::string_view name, std::uint32_t number) {
     return encoded({Type::int32, name, four_bytes(number)});
+}
+
+std::string binary_field(std::string_view name, std::string_view bytes) {
+    return encoded({Type::binary, name, four_bytes(bytes.size()) + '\0' + std::string(bytes)});
+}
+
+std::string_view bytes_of(const Field& field) {
+    return field.type == Type::binary ? field.value.substr(5) : std::string_view();
 }
 
 std::string list_field(std::string_view name, const std::vector<std::string>& documents) {

@@ -36,11 +36,14 @@ std::vector<Field> fields_of(std::string_view document);
 Field field_of(std::string_view document, std::string_view name);
 /// A value for people. A date reads `2026-12-28 08:00:00.000`, and a document is in hexadecimal.
 std::string text_of(const Field& field);
+/// Empty unless the field is binary.
+std::string_view bytes_of(const Field& field);
 
 /// The bytes of a field, for `document`.
 std::string encoded(const Field& field);
 std::string text_field(std::string_view name, std::string_view text);
 std::string number_field(std::string_view name, std::uint32_t number);
+std::string binary_field(std::string_view name, std::string_view bytes);
 std::string list_field(std::string_view name, const std::vector<std::string>& documents);
 std::string document(std::string_view fields);
 

@@ -4,7 +4,7 @@
 
 namespace redeliver::tester {
 
-std::string answer_dns_query(std::string_view query, const FindHost& find) {
+DnsAnswer answer_dns_query(std::string_view query, const FindHost& find) {
     using namespace std::string_view_literals;
     constexpr std::size_t head_size = 12;
     constexpr std::size_t longest_label = 63;
@@ -31,12 +31,13 @@ std::string answer_dns_query(std::string_view query, const FindHost& find) {
     answer += is_unknown ? "\x85\x83" : "\x85\x80";
     answer += address ? "\0\1\0\1\0\0\0\0"sv : "\0\1\0\0\0\0\0\0"sv;
     answer += query.substr(head_size, end - head_size);
-    if (!address) return answer;
+    constexpr std::string_view service_in_internet = "\0\x21\0\1"sv;
+    if (!address) return {answer, answer.ends_with(service_in_internet) ? name : ""};
     constexpr std::string_view name_of_question = "\xC0\x0C";
     constexpr std::string_view for_an_hour_four_bytes = "\0\0\x0E\x10\0\4"sv;
     answer.append(name_of_question).append(address_in_internet).append(for_an_hour_four_bytes);
     for (const unsigned shift : {24U, 16U, 8U, 0U}) answer += static_cast<char>(*address >> shift);
-    return answer;
+    return {answer};
 }
 
 }  // namespace redeliver::tester

@@ -1,10 +1,13 @@
 // Source: the "Client/Server Protocol" chapters of the MySQL and MariaDB manuals.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
+#include <sstream>
 #include <utility>
 
 #include "model/protocol.h"
+#include "model/redis/wire/frames.h"
 #include "tester/messages/statements.h"
 #include "tester/servers/namers.h"
 
@@ -46,26 +49,32 @@ std::size_t take_number(std::string_view& bytes) {
     return more == 0 ? first : little_endian(whole.substr(1));
 }
 
-/// Takes out of the greeting what would hide the requests, or change the form of the replies.
+// These capabilities would hide the requests, or change the form of the replies.
+constexpr std::uint16_t compression_and_tls = 0x0820;
+/// No EOF packets, optional metadata, zstd and query attributes.
+constexpr std::uint16_t newer_forms = 0x0F00;
+
+void clear_flags(std::string& packet, std::size_t at, unsigned flags) {
+    for (const unsigned i : {0U, 1U})
+        packet[at + i] =
+            static_cast<char>(static_cast<unsigned char>(packet[at + i]) & ~(flags >> 8U * i));
+}
+
+/// MySQL's own client asks for capabilities that it was not offered, and then does not use them.
+std::string plain_login(std::string login) {
+    if (login.size() >= packet_head + 4) clear_flags(login, packet_head + 2, newer_forms);
+    return login;
+}
+
 void offer_plain_protocol(std::string& greeting) {
-    constexpr std::uint16_t compression_and_tls = 0x0820;
-    // No EOF packets, optional metadata, zstd and query attributes.
-    constexpr std::uint16_t newer_forms = 0x0F00;
     const std::size_t version_end = greeting.find('\0', packet_head);
     constexpr std::size_t low_flags = 14;
     constexpr std::size_t high_flags = 19;
     constexpr std::size_t mariadb_flags = 28;
     if (version_end == std::string::npos || greeting.size() < version_end + mariadb_flags + 4)
         return;
-    const auto clear = [&](std::size_t offset, std::uint16_t flags) {
-        for (const unsigned i : {0U, 1U}) {
-            char& byte = greeting[version_end + offset + i];
-            byte = static_cast<char>(static_cast<unsigned char>(byte) &
-                                     ~(static_cast<unsigned>(flags) >> 8U * i));
-        }
-    };
-    clear(low_flags, compression_and_tls);
-    clear(high_flags, newer_forms);
+    clear_flags(greeting, version_end + low_flags, compression_and_tls);
+    clear_flags(greeting, version_end + high_flags, newer_forms);
     greeting.replace(version_end + mariadb_flags, 4, 4, '\0');
 }
 
@@ -79,6 +88,8 @@ public:
         // The packets of a login or of a file go on counting from the server's.
         const bool is_command = bytes[3] == 0 && request.size > packet_head;
         if (!is_command) {
+            if (!std::exchange(has_login_, true))
+                request.replacement = plain_login(std::string(bytes.substr(0, request.size)));
             request.has_reply = !is_sending_file_ || request.size == packet_head;
             is_sending_file_ &= !request.has_reply;
             return request;
@@ -169,6 +180,7 @@ private:
     std::string preparing_;
     std::map<std::size_t, std::string> statements_;
     bool has_greeting_ = false;
+    bool has_login_ = false;
     bool is_in_transaction_ = false;
     bool has_uncommitted_writes_ = false;
     bool is_sending_file_ = false;
@@ -177,6 +189,34 @@ private:
 }  // namespace
 
 std::unique_ptr<Namer> mysql_namer() { return std::make_unique<MysqlNamer>(); }
+
+void skip_mysql_account_statement(std::string& packet) {
+    if (packet.size() <= packet_head || packet[3] != 0 ||
+        (packet[packet_head] != query && packet[packet_head] != prepare))
+        return;
+    std::string_view text = std::string_view(packet).substr(packet_head + 1);
+    // Clients pass on the comments of a migration.
+    while (true) {
+        text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+        if (!text.starts_with("--") && !text.starts_with('#') && !text.starts_with("/* ")) break;
+        const std::string_view end = text.front() == '/' ? "*/" : "\n";
+        if (text.find(end) == std::string_view::npos) return;
+        text.remove_prefix(text.find(end) + end.size());
+    }
+    if (text.find(';') < text.find_last_not_of("; \t\r\n")) return;
+    std::string verb;
+    std::string object;
+    constexpr std::size_t longest_start = 64;
+    std::istringstream(model::redis::wire::upper_case(text.substr(0, longest_start))) >> verb >>
+        object;
+    const bool is_about_account = (verb == "CREATE" || verb == "ALTER" || verb == "DROP") &&
+                                  (object == "USER" || object == "ROLE");
+    using namespace std::string_view_literals;
+    // Each of these statements also commits.
+    if (is_about_account || verb == "GRANT" || verb == "REVOKE" ||
+        (verb == "FLUSH" && object.starts_with("PRIVILEGES")))
+        packet = std::string("\7\0\0\0"sv) + packet[packet_head] + "COMMIT";
+}
 
 bool is_mysql_greeting(std::string_view bytes) {
     return bytes.size() > packet_head && message_size(bytes) == bytes.size() && bytes[3] == 0 &&

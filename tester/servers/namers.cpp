@@ -73,17 +73,21 @@ public:
         const std::size_t size = frame_size(bytes);
         if (size == 0) return {};
         if (!ends_stream(bytes)) return Request{.size = size, .has_reply = false};
+        stream_ = stream_of(bytes);
         return Request{.size = size, .name = "HTTP/2 call", .line = "HTTP/2 call"};
     }
 
+    /// As in HTTP/1, the start of the reply counts. The server sends no more than its window allows
+    /// until the client has read that, so the end may never come while the reply is held.
     std::optional<Reply> hear(std::string& bytes) override {
         input_ += bytes;
-        bool has_ended = false;
+        bool is_answered = false;
         while (const std::size_t size = frame_size(input_)) {
-            has_ended |= ends_stream(input_) || input_[3] == reset_stream;
+            is_answered |= ends_stream(input_) || input_[3] == reset_stream ||
+                           (has_content(input_) && stream_of(input_) == stream_);
             input_.erase(0, size);
         }
-        return has_ended ? std::optional(Reply{"answered"}) : std::nullopt;
+        return is_answered ? std::optional(Reply{"answered"}) : std::nullopt;
     }
 
     /// A call may stream its replies for ever.
@@ -100,13 +104,18 @@ private:
             head_size + little_endian(std::string(bytes.rend() - 3, bytes.rend()));
         return bytes.size() < size ? 0 : size;
     }
-    /// DATA or HEADERS with END_STREAM.
+    static std::string_view stream_of(std::string_view frame) { return frame.substr(5, 4); }
+    /// DATA or HEADERS.
+    static bool has_content(std::string_view frame) {
+        return static_cast<unsigned char>(frame[3]) <= last_data_type;
+    }
     static bool ends_stream(std::string_view frame) {
-        return frame[3] >= 0 && frame[3] <= last_data_type &&
-               (static_cast<unsigned char>(frame[4]) & 1U) != 0;
+        return has_content(frame) && (static_cast<unsigned char>(frame[4]) & 1U) != 0;
     }
 
     std::string input_;
+    /// The id of the stream of the last call.
+    std::string stream_;
     bool has_preface_ = false;
 };
 

@@ -19,6 +19,8 @@ public:
         std::string line = {};
         bool has_reply = true;
         bool continues_transaction = false;
+        /// What the server gets in place of the request, unless this is empty.
+        std::string replacement = {};
     };
     struct Reply {
         /// Equal for two replies of the same kind: `no rows`, `200`.
@@ -41,6 +43,10 @@ public:
 /// Also for MariaDB. It must hear the server's greeting.
 std::unique_ptr<Namer> mysql_namer();
 std::unique_ptr<Namer> mongodb_namer();
+
+/// Makes a statement about users or privileges do nothing. A server without grant tables, where
+/// every user may do everything, would refuse it.
+void skip_mysql_account_statement(std::string& packet);
 
 /// Whether a server's first bytes are MySQL's greeting.
 bool is_mysql_greeting(std::string_view bytes);

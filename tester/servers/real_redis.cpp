@@ -11,6 +11,7 @@
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/server_socket.h"
+#include "tester/sandbox/sandbox.h"
 #include "tester/servers/real_redis_snapshot.h"
 #include "tester/servers/server_clock.h"
 
@@ -49,8 +50,12 @@ end)";
 
 class RealBackend final : public wire::Backend {
 public:
-    explicit RealBackend(std::function<void()> attend) : attend_(std::move(attend)) {
+    RealBackend(std::function<void()> attend, Sandbox* sandbox)
+        : attend_(std::move(attend)), sandbox_(sandbox) {
         start();
+        constexpr std::uint16_t usual_port = 6379;
+        if (sandbox)
+            sandbox->add_server({.name = "Redis", .socket = socket_path(), .port = usual_port});
         // A server that is linked statically ignores the preloaded clock.
         const auto seconds = [&] {
             const std::vector<std::string> time = wire::strings_in(ask(0, {"TIME"}));
@@ -182,13 +187,18 @@ private:
 
     bool starts_on_free_port() {
         port_ = 0;
-        listen_on_loopback(port_);
+        if (!sandbox_) listen_on_loopback(port_);
         // Nothing can be written to /proc, and there is no dump.rdb to load.
         Child::Command command = {
             .words = {"redis-server", "--bind", "127.0.0.1", "--port", std::to_string(port_),
                       "--save", "", "--appendonly", "no", "--dir", "/proc", "--loglevel", "warning",
                       "--databases", std::to_string(wire::database_count)},
             .environment = clock_.environment()};
+        if (sandbox_) {
+            command.words.insert(command.words.end(),
+                                 {"--unixsocket", socket_path(), "--unixsocketperm", "700"});
+            sandbox_->admit(command, "the private Redis");
+        }
         for (const char* const program : {"redis-server", "valkey-server"}) {
             command.words.front() = program;
             try {
@@ -204,7 +214,7 @@ private:
                 "package redis-server");
         const auto deadline = std::chrono::steady_clock::now() + command_timeout;
         std::optional<ServerSocket> socket;
-        while (!(socket = ServerSocket::to_loopback("127.0.0.1", port_))) {
+        while (!(socket = try_to_connect())) {
             if (process_->end()) return false;
             if (std::chrono::steady_clock::now() > deadline) fail("did not start");
             attend_();
@@ -218,8 +228,15 @@ private:
         });
     }
 
+    std::string socket_path() const { return sandbox_->folder() / "redis"; }
+
+    std::optional<ServerSocket> try_to_connect() const {
+        return sandbox_ ? ServerSocket::to_path(socket_path())
+                        : ServerSocket::to_loopback("127.0.0.1", port_);
+    }
+
     Link connect() {
-        auto socket = ServerSocket::to_loopback("127.0.0.1", port_);
+        auto socket = try_to_connect();
         if (!socket) fail("cannot be reached: " + system_error_text());
         return {std::move(*socket)};
     }
@@ -264,6 +281,7 @@ private:
     }
 
     std::function<void()> attend_;
+    const Sandbox* sandbox_;
     ServerClock clock_;
     sim::WallTime now_{};
     bool is_valkey_ = false;
@@ -279,8 +297,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<wire::Backend> real_redis_backend(std::function<void()> attend) {
-    return std::make_unique<RealBackend>(std::move(attend));
+std::unique_ptr<wire::Backend> real_redis_backend(std::function<void()> attend, Sandbox* sandbox) {
+    return std::make_unique<RealBackend>(std::move(attend), sandbox);
 }
 
 }  // namespace redeliver::tester

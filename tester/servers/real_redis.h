@@ -7,8 +7,12 @@
 
 namespace redeliver::tester {
 
-/// Starts redis-server or valkey-server on a free loopback port, without files. It ends with the
-/// backend. `attend` is called while a command takes long, and may throw. Throws NotTestable.
-std::unique_ptr<model::redis::wire::Backend> real_redis_backend(std::function<void()> attend);
+class Sandbox;
+
+/// Starts redis-server or valkey-server without files, in the sandbox or else on a free loopback
+/// port. It ends with the backend. `attend` is called while a command takes long, and may throw.
+/// Throws NotTestable.
+std::unique_ptr<model::redis::wire::Backend> real_redis_backend(std::function<void()> attend,
+                                                                Sandbox* sandbox = nullptr);
 
 }  // namespace redeliver::tester

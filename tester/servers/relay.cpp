@@ -85,7 +85,10 @@ public:
     void execute(ConnectionId connection) override {
         Client& client = clients_.at(connection);
         const Namer::Request next = std::exchange(client.next, std::nullopt).value();
-        client.server.value().send(std::string_view(client.input).substr(0, next.size));
+        std::string bytes =
+            next.replacement.empty() ? client.input.substr(0, next.size) : next.replacement;
+        if (options_.before_send) options_.before_send(bytes);
+        client.server.value().send(bytes);
         client.input.erase(0, next.size);
         client.is_running = next.has_reply;
         client.result.reset();

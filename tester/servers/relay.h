@@ -30,6 +30,8 @@ struct RelayOptions {
     std::vector<std::uint16_t> usual_ports = {};
     Texts environment = {};
     Texts placeholders = {};
+    /// Sees each request just before the server does, and may change it.
+    std::function<void(std::string& request)> before_send = {};
 };
 
 /// Stands in front of any TCP server, and makes a step of each request. namers.h has the protocols

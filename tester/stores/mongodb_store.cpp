@@ -1,16 +1,14 @@
-// A MongoDB server of its own. Redeliver talks to it directly, because MongoDB's shell is a
-// separate download that takes a second to start. A dump is the list of commands that rebuild the
-// data.
+// A MongoDB server of its own. A dump is the list of commands that rebuild the data.
 
-#include <algorithm>
 #include <chrono>
+#include <thread>
 
 #include <fmt/format.h>
 
 #include "tester/servers/bson.h"
 #include "tester/servers/namers.h"
 #include "tester/servers/relay.h"
-#include "tester/stores/private_folder.h"
+#include "tester/stores/mongodb_sessions.h"
 #include "tester/stores/programs.h"
 #include "tester/stores/store.h"
 #include "tester/stores/store_address.h"
@@ -22,34 +20,9 @@ using namespace std::chrono_literals;
 using bson::field_of;
 using bson::number_field;
 using bson::text_field;
-using Documents = std::vector<std::string>;
-
-std::string command(const std::string& database, const std::string& fields) {
-    return bson::document(fields + text_field("$db", database));
-}
-
-std::string name_in(std::string_view document) { return text_of(field_of(document, "name")); }
-
-/// Commands that insert the documents, each well below the server's limit of 16 MiB.
-Documents inserts(const std::string& database, const std::string& collection,
-                  const auto& documents) {
-    constexpr std::size_t batch_bytes = std::size_t{1} << 20U;
-    Documents commands;
-    Documents batch;
-    std::size_t bytes = 0;
-    const auto flush = [&] {
-        commands.push_back(
-            command(database, text_field("insert", collection) +
-                                  bson::list_field("documents", std::exchange(batch, {}))));
-        bytes = 0;
-    };
-    for (const std::string& document : documents) {
-        if (bytes > 0 && bytes + document.size() > batch_bytes) flush();
-        bytes += batch.emplace_back(document).size();
-    }
-    if (!batch.empty()) flush();
-    return commands;
-}
+using mongodb::command;
+using mongodb::Documents;
+using mongodb::name_in;
 
 void add_fields(Row& row, const std::string& prefix, std::string_view document, int depth) {
     constexpr int deepest = 8;
@@ -64,123 +37,39 @@ void add_fields(Row& row, const std::string& prefix, std::string_view document, 
     }
 }
 
-class Connection {
-public:
-    Connection(std::optional<ServerSocket> socket, const StorePrograms& programs, std::string what)
-        : socket_(std::move(socket)), programs_(programs), what_(std::move(what)) {
-        if (!socket_) fail(system_error_text());
-    }
-
-    std::string ask(const std::string& request) {
-        ServerSocket& socket = socket_.value();
-        socket.send(bson::message(request));
-        const auto deadline = std::chrono::steady_clock::now() + 60s;
-        std::string input;
-        while (bson::message_size(input) == 0) {
-            if (socket.has_ended() || std::chrono::steady_clock::now() > deadline)
-                fail("the server does not answer");
-            socket.wait(100ms);
-            input += socket.receive();
-            programs_.attend();
-        }
-        const std::string_view reply = bson::body_of(input);
-        if (text_of(field_of(reply, "ok")) != "1") fail(text_of(field_of(reply, "errmsg")));
-        for (const bson::Field& error : bson::fields_of(field_of(reply, "writeErrors").value))
-            fail(text_of(field_of(error.value, "errmsg")));
-        return std::string(reply);
-    }
-
-    /// All results of a command that returns a cursor.
-    Documents list(const std::string& database, const std::string& fields) {
-        Documents documents;
-        std::size_t bytes = 0;
-        for (std::string reply = ask(command(database, fields));;) {
-            const std::string_view cursor = field_of(reply, "cursor").value;
-            for (const char* const batch : {"firstBatch", "nextBatch"})
-                for (const bson::Field& each : bson::fields_of(field_of(cursor, batch).value))
-                    bytes += documents.emplace_back(each.value).size();
-            programs_.check_size(bytes);
-            const bson::Field id = field_of(cursor, "id");
-            if (little_endian(id.value) == 0) return documents;
-            const std::string collection =
-                text_of(field_of(cursor, "ns")).substr(database.size() + 1);
-            reply = ask(command(database, bson::encoded({id.type, "getMore", id.value}) +
-                                              text_field("collection", collection)));
-        }
-    }
-
-    std::vector<std::string> databases() {
-        const std::string reply =
-            ask(command("admin", number_field("listDatabases", 1) + number_field("nameOnly", 1)));
-        std::vector<std::string> names;
-        for (const bson::Field& each : bson::fields_of(field_of(reply, "databases").value))
-            names.push_back(name_in(each.value));
-        std::erase_if(names, [](const std::string& name) {
-            return name == "admin" || name == "config" || name == "local";
-        });
-        return names;
-    }
-
-    Documents collections(const std::string& database) {
-        Documents all = list(database, number_field("listCollections", 1));
-        std::erase_if(all, [](const auto& each) { return name_in(each).starts_with("system."); });
-        return all;
-    }
-
-    std::string dump(const std::string& database) {
-        std::string commands;
-        for (const std::string& collection : collections(database)) {
-            const std::string name = name_in(collection);
-            std::string create = text_field("create", name);
-            for (const bson::Field& option : bson::fields_of(field_of(collection, "options").value))
-                create += bson::encoded(option);
-            commands += command(database, create);
-            if (text_of(field_of(collection, "type")) == "view") continue;
-            commands += command(
-                database,
-                text_field("createIndexes", name) +
-                    bson::list_field("indexes", list(database, text_field("listIndexes", name))));
-            for (const std::string& each :
-                 inserts(database, name, list(database, text_field("find", name))))
-                commands += each;
-            programs_.check_size(commands.size());
-        }
-        return commands;
-    }
-
-private:
-    [[noreturn]] void fail(const std::string& why) const {
-        programs_.fail(fmt::format("cannot use {}: {}", what_, why));
-    }
-
-    std::optional<ServerSocket> socket_;
-    const StorePrograms& programs_;
-    std::string what_;
-};
-
 class MongodbStore final : public Store {
 public:
-    MongodbStore(const std::string& url, const Attend& attend)
-        : programs_("--mongodb", "a MongoDB server, such as conda-forge's package mongodb", attend),
+    MongodbStore(const std::string& url, const StoreContext& context)
+        : programs_("--mongodb", "a MongoDB server, such as conda-forge's package mongodb",
+                    context),
           has_original_(url != empty_store),
           original_(StoreAddress::of_mongodb(url)),
-          server_(
-              programs_.start({.words = {programs_.find({"mongod"}), "--dbpath", folder_.path(),
-                                         "--bind_ip", socket_, "--nounixsocket", "--logpath",
-                                         folder_ / "log", "--wiredTigerCacheSizeGB=0.25",
-                                         "--setParameter=diagnosticDataCollectionEnabled=false"}},
-                              [&] { return ServerSocket::to_path(socket_).has_value(); })),
-          own_(ServerSocket::to_path(socket_), programs_, "the private copy") {}
+          settings_(with_first(url, context.settings)),
+          folder_(folder_in(context.sandbox, "mongodb")),
+          server_(start()),
+          own_(ServerSocket::to_path(socket_), programs_, "the private copy") {
+        if (!context.sandbox) return;
+        become_primary();
+        context.sandbox->add_server(
+            {.name = "MongoDB",
+             .socket = socket_,
+             .usual_sockets =
+                 socket_paths(fmt::format("mongodb-{}.sock", original_.port), {"/tmp"})});
+    }
 
     std::string dump_original() override {
         if (!has_original_) return {};
-        return Connection(ServerSocket::to_loopback(original_.host, original_.port), programs_,
-                          original_.url_at(original_.port))
-            .dump(original_.database);
+        mongodb::Connection server = connect_to_original();
+        if (const std::string& user = original_.user; !user.empty()) {
+            mongodb::ClientSettings typed({original_.url_at(original_.port)});
+            typed.options.emplace("authSource", original_.database);
+            server.log_in(typed.options["authSource"], user, settings_.password_of(user));
+        }
+        return server.dump(original_.database) + server.dump_users();
     }
 
     std::string dump() override {
-        std::string commands;
+        std::string commands = own_.dump_users();
         for (const std::string& database : own_.databases()) commands += own_.dump(database);
         return commands;
     }
@@ -188,6 +77,7 @@ public:
     void load(const std::string& dump) override {
         for (const std::string& database : own_.databases())
             own_.ask(command(database, number_field("dropDatabase", 1)));
+        empty("admin", "system.users");
         for (std::size_t at = 0, size = 0; at < dump.size(); at += size) {
             size = little_endian(std::string_view(dump).substr(at, 4));
             own_.ask(dump.substr(at, size));
@@ -214,16 +104,19 @@ public:
         return row;
     }
 
+    void drop_leftovers() override { sessions_.abort_transactions(); }
+
+    void set_time(std::optional<std::chrono::system_clock::time_point> now) override {
+        if (now) sessions_.set_time(*now);
+    }
+
     bool restore(const Contents& tables) override {
-        const std::string everything =
-            bson::document(bson::encoded({bson::Type::document, "q", bson::document("")}) +
-                           number_field("limit", 0));
         for (const auto& [name, table] : tables) {
             const std::string database = name.substr(0, name.find('.'));
             const std::string collection = name.substr(database.size() + 1);
-            own_.ask(command(database, text_field("delete", collection) +
-                                           bson::list_field("deletes", {everything})));
-            for (const std::string& each : inserts(database, collection, table.rows))
+            empty(database, collection);
+            for (const std::string& each :
+                 mongodb::inserts(database, collection, {table.rows.begin(), table.rows.end()}))
                 own_.ask(each);
         }
         return true;
@@ -231,7 +124,9 @@ public:
 
     std::unique_ptr<model::Server> server() override {
         using Texts = std::map<std::string, std::string>;
-        const StoreAddress address = original_;
+        StoreAddress address = original_;
+        // The copy needs no login.
+        address.user = address.options = "";
         return relay(
             {.name = "MongoDB",
              .connect = [path = socket_](auto) { return ServerSocket::to_path(path); },
@@ -245,27 +140,102 @@ public:
              .placeholders =
                  [=](std::uint16_t port) {
                      return Texts{{"{mongodb}", address.url_at(port)}};
-                 }});
+                 },
+             .before_send = [this](const std::string& message) { sessions_.watch(message); }});
     }
 
-    std::vector<Mount> mounts() const override {
-        return hiding_sockets({fmt::format("/tmp/mongodb-{}.sock", original_.port)});
+    std::vector<std::string> notes() const override {
+        if (programs_.sandbox()) return {};
+        return {
+            "without isolation, the private MongoDB is no replica set, so drivers do not retry "
+            "writes"};
     }
+    std::set<std::string> refusals() const override { return sessions_.refusals(); }
 
 private:
+    static std::vector<std::string> with_first(const std::string& first,
+                                               std::vector<std::string> texts) {
+        texts.insert(texts.begin(), first);
+        return texts;
+    }
+
+    mongodb::Connection connect_to_original() const {
+        return {ServerSocket::to_loopback(original_.host, original_.port), programs_,
+                original_.url_at(original_.port)};
+    }
+
+    /// A driver refuses a replica set with another name than it was told.
+    std::string replica_set_name() const {
+        if (settings_.options.contains("replicaSet")) return settings_.options.at("replicaSet");
+        const std::string hello =
+            has_original_ ? connect_to_original().ask(command("admin", number_field("isMaster", 1)))
+                          : "";
+        const bson::Field name = field_of(hello, "setName");
+        return name.name.empty() ? "rs0" : text_of(name);
+    }
+
+    std::unique_ptr<Child> start() const {
+        std::vector<std::string> words = {programs_.find({"mongod"}),
+                                          "--dbpath",
+                                          folder_.path(),
+                                          "--nounixsocket",
+                                          "--logpath",
+                                          folder_ / "log",
+                                          "--wiredTigerCacheSizeGB=0.25",
+                                          "--setParameter=diagnosticDataCollectionEnabled=false",
+                                          "--bind_ip",
+                                          socket_};
+        // Drivers move to the address that a replica set announces. Without the sandbox, that would
+        // be the original.
+        if (programs_.sandbox()) {
+            words.back() += ",127.0.0.1";
+            words.insert(words.end(), {"--port", std::to_string(original_.port), "--replSet",
+                                       replica_set_name(), "--oplogSize=100"});
+        }
+        return programs_.start(programs_.confined({.words = words}),
+                               [&] { return ServerSocket::to_path(socket_).has_value(); });
+    }
+
+    void become_primary() {
+        const std::string member =
+            bson::document(number_field("_id", 0) +
+                           text_field("host", fmt::format("127.0.0.1:{}", original_.port)));
+        const std::string settings = bson::document(text_field("_id", replica_set_name()) +
+                                                    bson::list_field("members", {member}));
+        own_.ask(
+            command("admin", bson::encoded({bson::Type::document, "replSetInitiate", settings})));
+        const auto deadline = std::chrono::steady_clock::now() + 60s;
+        const std::string hello = command("admin", number_field("isMaster", 1));
+        while (text_of(field_of(own_.ask(hello), "ismaster")) != "true") {
+            if (std::chrono::steady_clock::now() > deadline)
+                programs_.fail("the private server did not become the primary within 60 s");
+            std::this_thread::sleep_for(10ms);
+        }
+    }
+
+    void empty(const std::string& database, const std::string& collection) {
+        const std::string everything =
+            bson::document(bson::encoded({bson::Type::document, "q", bson::document("")}) +
+                           number_field("limit", 0));
+        own_.ask(command(database, text_field("delete", collection) +
+                                       bson::list_field("deletes", {everything})));
+    }
+
     StorePrograms programs_;
     bool has_original_;
     StoreAddress original_;
+    mongodb::ClientSettings settings_;
     PrivateFolder folder_;
     std::string socket_ = folder_ / "mongodb.sock";
     std::unique_ptr<Child> server_;
-    Connection own_;
+    mongodb::Connection own_;
+    mongodb::Sessions sessions_{own_, settings_};
 };
 
 }  // namespace
 
-std::unique_ptr<Store> mongodb_store(const std::string& url, const Attend& attend) {
-    return std::make_unique<MongodbStore>(url, attend);
+std::unique_ptr<Store> mongodb_store(const std::string& url, const StoreContext& context) {
+    return std::make_unique<MongodbStore>(url, context);
 }
 
 }  // namespace redeliver::tester

@@ -1,41 +1,32 @@
 // A PostgreSQL server of its own, with the same database and roles as the user's.
 
-#include <csignal>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
-#include <thread>
-
 #include <fmt/format.h>
 
 #include "tester/messages/statements.h"
 #include "tester/servers/postgres_proxy.h"
-#include "tester/stores/private_folder.h"
-#include "tester/stores/programs.h"
+#include "tester/stores/postgres_server.h"
 #include "tester/stores/sql_store.h"
-#include "tester/stores/store_clock.h"
 
 namespace redeliver::tester {
 namespace {
 
 constexpr const char* default_url = "postgresql://postgres@localhost/app?sslmode=disable";
-constexpr const char* administrator = "redeliver";
 
 constexpr const char* postgres_columns = R"(
 select concat_ws(',',
-    encode(convert_to(case nspname when 'public' then relname::text else nspname || '.' || relname end, 'UTF8'), 'hex'),
+    encode(convert_to(case when nspname in ('public', 'pg_catalog') then relname::text else nspname || '.' || relname end, 'UTF8'), 'hex'),
     encode(convert_to(format('%I.%I', nspname, relname), 'UTF8'), 'hex'),
     encode(convert_to(attname, 'UTF8'), 'hex'),
     encode(convert_to(quote_ident(attname), 'UTF8'), 'hex'))
 from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
-where relkind = 'r' and relpersistence <> 't' and attnum > 0 and not attisdropped and attgenerated = ''
-    and nspname not in ('pg_catalog', 'information_schema')
+where relkind in ('r', 'm') and relispopulated and relpersistence <> 't' and attnum > 0 and not attisdropped and attgenerated = ''
+    and (nspname not in ('pg_catalog', 'information_schema') or relname ~ '^pg_largeobject')
 order by c.oid, attnum;)";
 
 constexpr const char* postgres_size = R"(
 select coalesce(sum(pg_table_size(c.oid)) filter (where pg_table_size(c.oid) > 65536), 0)
 from pg_class c join pg_namespace n on n.oid = relnamespace
-where relkind = 'r' and nspname not in ('pg_catalog', 'information_schema');)";
+where relkind in ('r', 'm') and (nspname not in ('pg_catalog', 'information_schema') or relname = 'pg_largeobject');)";
 
 /// Statements that create the roles and the database, and connect to it. Any user may read these
 /// tables, which hold no password. `database` is a variable of psql.
@@ -59,28 +50,17 @@ where setdatabase in (0, (select oid from pg_database where datname = current_da
     and (setrole, setdatabase) <> (0, 0);
 select '\connect :"database"';)";
 
-/// Debian keeps the server's programs out of PATH. The newest version comes first.
-std::vector<std::string> program_folders() {
-    std::map<int, std::string, std::greater<>> versions;
-    std::error_code error;
-    for (const auto& entry : std::filesystem::directory_iterator("/usr/lib/postgresql", error))
-        if (int version = 0; std::istringstream(entry.path().filename()) >> version)
-            versions[version] = entry.path() / "bin";
-    std::vector<std::string> folders;
-    folders.reserve(versions.size());
-    for (const auto& [version, folder] : versions) folders.push_back(folder);
-    return folders;
-}
+constexpr const char* roll_back_prepared = R"(
+select format('rollback prepared %L', gid) from pg_prepared_xacts where database = current_database() \gexec
+)";
 
-/// PostgreSQL refuses to run as root.
-std::optional<uid_t> server_user() {
-    constexpr uid_t nobody = 65'534;
-    return ::geteuid() == 0 ? std::optional(nobody) : std::nullopt;
-}
+constexpr const char* set_sequences = R"(
+select format('select setval(to_regclass(%L), %s);', format('%I.%I', schemaname, sequencename), last_value)
+from pg_sequences where last_value is not null;)";
 
 class PostgresStore final : public SqlStore {
 public:
-    PostgresStore(const std::string& url, const Attend& attend)
+    PostgresStore(const std::string& url, const StoreContext& context)
         : SqlStore(
               {.columns = postgres_columns,
                .cell = "encode(convert_to(quote_nullable({0}::text), 'UTF8'), 'hex')",
@@ -92,38 +72,23 @@ public:
                .source = "only {0}",
                .insert = "insert into {0} ({1}) overriding system value"}),
           programs_("--postgres", "a PostgreSQL server, such as Debian's package postgresql",
-                    attend),
+                    context),
           has_original_(url != empty_store),
-          original_(has_original_ ? url : default_url),
-          bin_(std::filesystem::canonical(programs_.find({"initdb"}, program_folders()))
-                   .parent_path()) {
-        const std::string data = folder_ / "data";
-        programs_.run({.words = {bin_ / "initdb", "--no-sync", "--auth=trust", "--encoding=UTF8",
-                                 "--no-locale", "--username", administrator, data},
-                       .user = server_user()},
-                      "create a private server");
-        std::ofstream(data + "/postgresql.conf", std::ios::app)
-            << "listen_addresses = ''\nfsync = off\nautovacuum = off\njit = off\n"
-               "max_connections = 500\nshared_buffers = 32MB\ndynamic_shared_memory_type = mmap\n"
-               "logging_collector = on\n";
-        const std::string port = std::to_string(original_.port());
-        server_ = programs_.start(
-            {.words = {bin_ / "postgres", "-D", data, "-k", folder_.path(), "-p", port},
-             .environment = clock_.environment(),
-             .user = server_user()},
-            [&] {
-                std::ifstream file(data + "/postmaster.pid");
-                return std::string(std::istreambuf_iterator<char>(file), {}).find("\nready") !=
-                       std::string::npos;
-            });
+          original_(has_original_ ? url : default_url) {
+        const auto ask_original = [&](const std::string& statements) {
+            return psql(original_.environment_for_psql(), statements,
+                        "read " + original_.url_without_password());
+        };
+        server_.start(original_.port(), has_original_ ? ask_original : PostgresServer::Query());
         follows_clock_ = does_server_follow_clock();
-    }
-
-    /// After SIGKILL, the server would leave its shared memory behind.
-    ~PostgresStore() override {
-        server_->signal(SIGQUIT);
-        for (int i = 0; i < 1000 && !server_->end(); ++i)
-            std::this_thread::sleep_for(std::chrono::milliseconds{2});
+        const std::string socket = fmt::format(".s.PGSQL.{}", original_.port());
+        if (context.sandbox)
+            context.sandbox->add_server(
+                {.name = "PostgreSQL",
+                 .socket = folder_ / socket,
+                 .port = original_.port(),
+                 .usual_sockets =
+                     socket_paths(socket, {original_.host(), "/run/postgresql", "/tmp"})});
     }
 
     std::string dump_original() override {
@@ -144,6 +109,8 @@ select format('drop role %I;', rolname) from pg_roles where rolname !~ '^pg_' an
         psql(environment, empty_server + dump, "fill the private copy");
     }
 
+    void reload(const std::string& dump) override { load(dump + query(set_sequences)); }
+
     std::unique_ptr<model::Server> server() override {
         return postgres_proxy(original_.copy_in(folder_.path()), follows_clock_
                                                                      ? DatabaseClock::skipped
@@ -154,6 +121,10 @@ select format('drop role %I;', rolname) from pg_roles where rolname !~ '^pg_' an
         clock_.set(time_ = now);
     }
 
+    void drop_leftovers() override {
+        if (server_.allows_prepared_transactions()) query(roll_back_prepared);
+    }
+
     /// The limit on waiting for a worker's lock needs a clock that runs.
     bool restore(const Contents& tables) override {
         clock_.set({});
@@ -162,13 +133,7 @@ select format('drop role %I;', rolname) from pg_roles where rolname !~ '^pg_' an
         return is_restored;
     }
 
-    std::vector<Mount> mounts() const override {
-        std::vector<std::string> sockets;
-        for (const std::string& folder :
-             {original_.host(), std::string("/var/run/postgresql"), std::string("/tmp")})
-            sockets.push_back(fmt::format("{}/.s.PGSQL.{}", folder, original_.port()));
-        return hiding_sockets(sockets);
-    }
+    std::vector<std::string> notes() const override { return server_.notes(); }
 
     ShellCommand directed(ShellCommand command) const override {
         const DatabaseAddress copy = original_.copy_in(folder_.path());
@@ -199,15 +164,15 @@ private:
         return {{"REDELIVER_DATABASE", original_.database()},
                 {"PGHOST", folder_.path()},
                 {"PGPORT", std::to_string(original_.port())},
-                {"PGUSER", administrator},
+                {"PGUSER", PostgresServer::administrator},
                 {"PGSSLMODE", "disable"},
-                {"PGOPTIONS", "-cstatement_timeout=0"},
+                {"PGOPTIONS", "-cstatement_timeout=0 -cDateStyle=ISO -cextra_float_digits=3"},
                 {"PGCLIENTENCODING", "UTF8"}};
     }
 
     std::string psql(const Environment& environment, const std::string& statements,
                      std::string_view task) const {
-        return programs_.run({.words = {bin_ / "psql", "-XAtqw", "--set=ON_ERROR_STOP=1",
+        return programs_.run({.words = {server_.program("psql"), "-XAtqw", "--set=ON_ERROR_STOP=1",
                                         "--set=database=" + original_.database(), "--file",
                                         folder_.write("statements.sql", statements), "--dbname",
                                         environment.at("REDELIVER_DATABASE")},
@@ -218,8 +183,8 @@ private:
     std::string dump_of(const Environment& environment, const std::string& task) const {
         programs_.check_size(std::stoull(psql(environment, postgres_size, task)));
         return psql(environment, roles_query, task) +
-               programs_.run({.words = {bin_ / "pg_dump", "--no-password", "--no-tablespaces",
-                                        "--no-subscriptions", "--dbname",
+               programs_.run({.words = {server_.program("pg_dump"), "--no-password",
+                                        "--no-tablespaces", "--no-subscriptions", "--dbname",
                                         environment.at("REDELIVER_DATABASE")},
                               .environment = environment},
                              task);
@@ -228,18 +193,17 @@ private:
     StorePrograms programs_;
     bool has_original_;
     DatabaseAddress original_;
-    std::filesystem::path bin_;
-    PrivateFolder folder_{server_user()};
-    StoreClock clock_{folder_, server_user()};
+    PostgresServer server_{programs_};
+    const PrivateFolder& folder_ = server_.folder();
+    StoreClock& clock_ = server_.clock();
     std::optional<std::chrono::system_clock::time_point> time_;
     bool follows_clock_ = false;
-    std::unique_ptr<Child> server_;
 };
 
 }  // namespace
 
-std::unique_ptr<Store> postgres_store(const std::string& url, const Attend& attend) {
-    return std::make_unique<PostgresStore>(url, attend);
+std::unique_ptr<Store> postgres_store(const std::string& url, const StoreContext& context) {
+    return std::make_unique<PostgresStore>(url, context);
 }
 
 }  // namespace redeliver::tester

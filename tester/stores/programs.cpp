@@ -31,15 +31,23 @@ std::string telling_line(const std::string& errors) {
     return last;
 }
 
+std::vector<Mount> hiding_sockets(const std::vector<std::string>& paths) {
+    std::vector<Mount> mounts;
+    for (const std::string& path : paths)
+        if (std::error_code error; std::filesystem::is_socket(path, error))
+            mounts.push_back({"/dev/null", path});
+    return mounts;
+}
+
 }  // namespace
 
 std::string StorePrograms::find(const std::vector<std::string>& names,
-                                std::vector<std::string> folders) const {
+                                const std::vector<std::string>& folders) const {
     const char* const path = std::getenv("PATH");
-    std::istringstream list(fmt::format("{}:/usr/sbin", path == nullptr ? "" : path));
-    for (std::string folder; std::getline(list, folder, ':');) folders.push_back(folder);
-    for (const std::string& name : names)
-        for (const std::string& folder : folders)
+    std::istringstream list(
+        fmt::format("{}:/usr/sbin:{}", path == nullptr ? "" : path, fmt::join(folders, ":")));
+    for (std::string folder; std::getline(list, folder, ':');)
+        for (const std::string& name : names)
             if (std::string file = fmt::format("{}/{}", folder, name);
                 !folder.empty() && ::access(file.c_str(), X_OK) == 0)
                 return file;
@@ -53,6 +61,18 @@ std::string StorePrograms::run(Child::Command command, std::string_view task) co
         fail(fmt::format("cannot {}: {}", task,
                          telling_line(printed.errors + printed.text.substr(0, 4096))));
     return std::move(printed.text);
+}
+
+bool StorePrograms::succeeds(Child::Command command) const try {
+    run(std::move(command), "");
+    return true;
+} catch (const NotTestable&) {
+    return false;
+}
+
+Child::Command StorePrograms::confined(Child::Command command) const {
+    if (sandbox_) sandbox_->admit(command, "the private server of " + option_);
+    return command;
 }
 
 std::unique_ptr<Child> StorePrograms::start(const Child::Command& command,
@@ -83,12 +103,22 @@ void StorePrograms::fail(const std::string& why) const {
     throw NotTestable(fmt::format("{}: {}", option_, why));
 }
 
-std::vector<Mount> hiding_sockets(const std::vector<std::string>& paths) {
-    std::vector<Mount> mounts;
-    for (const std::string& path : paths)
-        if (std::error_code error; std::filesystem::is_socket(path, error))
-            mounts.push_back({"/dev/null", path});
-    return mounts;
+std::map<std::string, std::string> settings_in(const std::string& lines, char separator) {
+    std::map<std::string, std::string> settings;
+    std::istringstream text(lines);
+    for (std::string line; std::getline(text, line);)
+        if (const std::size_t at = line.find(separator); at != std::string::npos)
+            settings[line.substr(0, at)] = line.substr(at + 1);
+    return settings;
+}
+
+std::set<std::string> socket_paths(const std::string& name,
+                                   const std::vector<std::string>& folders) {
+    std::set<std::string> paths = bound_socket_paths();
+    std::erase_if(paths, [&](const std::string& path) { return !path.ends_with("/" + name); });
+    for (const std::string& folder : folders)
+        if (folder.starts_with('/')) paths.insert(fmt::format("{}/{}", folder, name));
+    return paths;
 }
 
 std::vector<Mount> hiding_server_sockets(const std::string& empty, bool hides_stores) {

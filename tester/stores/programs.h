@@ -7,7 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "tester/process/child.h"
+#include "tester/sandbox/sandbox.h"
+#include "tester/stores/store.h"
 
 /// The servers and client programs of databases. Every function may throw NotTestable.
 namespace redeliver::tester {
@@ -16,14 +17,24 @@ namespace redeliver::tester {
 class StorePrograms {
 public:
     /// `option` starts each error, and `packages` says what to install.
-    StorePrograms(std::string option, std::string packages, std::function<void()> attend)
-        : option_(std::move(option)), packages_(std::move(packages)), attend_(std::move(attend)) {}
+    StorePrograms(std::string option, std::string packages, const StoreContext& context)
+        : option_(std::move(option)),
+          packages_(std::move(packages)),
+          attend_(context.attend),
+          sandbox_(context.sandbox) {}
 
-    /// The path of the first of these programs in the folders, in PATH or in /usr/sbin.
+    /// Null with --no-isolation.
+    Sandbox* sandbox() const { return sandbox_; }
+    /// The command, inside the sandbox if there is one.
+    Child::Command confined(Child::Command command) const;
+
+    /// The path of one of these programs, in the first of PATH, /usr/sbin and `folders` to have
+    /// any.
     std::string find(const std::vector<std::string>& names,
-                     std::vector<std::string> folders = {}) const;
+                     const std::vector<std::string>& folders = {}) const;
     /// Returns what it has printed. If it fails, the error says that redeliver cannot do `task`.
     std::string run(Child::Command command, std::string_view task) const;
+    bool succeeds(Child::Command command) const;
     /// Returns when `is_ready` does.
     std::unique_ptr<Child> start(const Child::Command& command,
                                  const std::function<bool()>& is_ready) const;
@@ -36,12 +47,18 @@ private:
     std::string option_;
     std::string packages_;
     std::function<void()> attend_;
+    Sandbox* sandbox_;
 };
 
-/// Covers those of the paths that are sockets, so that nothing can connect to them.
-std::vector<Mount> hiding_sockets(const std::vector<std::string>& paths);
-/// The same for the usual sockets of name services, of Docker and, if asked, of all kinds of store.
-/// `empty` is a folder that this creates, to cover theirs.
+/// Splits each line into a name and a value.
+std::map<std::string, std::string> settings_in(const std::string& lines, char separator);
+
+/// The paths of a socket of this name: in these folders, and wherever the machine has one.
+std::set<std::string> socket_paths(const std::string& name,
+                                   const std::vector<std::string>& folders);
+
+/// For a single worker, which has no sandbox. Covers the usual sockets of name services, of Docker
+/// and, if asked, of all kinds of store. `empty` is a folder that this creates, to cover theirs.
 std::vector<Mount> hiding_server_sockets(const std::string& empty, bool hides_stores);
 
 }  // namespace redeliver::tester

@@ -30,6 +30,8 @@ std::vector<std::string> cells_of(std::string_view line) {
 /// `it's` of `'it''s'`. Numbers and NULL stay as they are.
 std::string value_of(std::string_view literal, bool has_backslash_escapes) {
     if (literal.starts_with("E'")) return value_of(literal.substr(1), true);
+    if (has_backslash_escapes && literal.starts_with("X'"))
+        return cells_of(literal.substr(2)).front();
     if (literal.size() < 2 || !literal.starts_with('\'')) return std::string(literal);
     std::string value;
     for (std::size_t at = 1; at + 1 < literal.size(); ++at) {
@@ -47,17 +49,19 @@ Contents SqlStore::read() {
     std::istringstream columns(query(dialect_.columns));
     for (std::string line; std::getline(columns, line);) {
         const std::vector<std::string> cells = cells_of(line);
-        if (cells.size() != 4) continue;
+        if (cells.size() < 4) continue;
         contents[cells[0]].columns.push_back(cells[2]);
-        names_.try_emplace(cells[0], SqlNames{cells[1]}).first->second.columns.push_back(cells[3]);
+        SqlNames& names = names_.try_emplace(cells[0], SqlNames{cells[1]}).first->second;
+        names.columns.push_back(cells[3]);
+        const std::string& cell = cells.size() > 4 && !cells[4].empty() ? cells[4] : dialect_.cell;
+        names.cells.push_back(fmt::format(fmt::runtime(cell), cells[3]));
     }
     std::string statements;
     std::vector<StoredTable*> tables;
     for (const auto& [table, names] : names_) {
         std::string cells = fmt::format("'{}:'", tables.size());
-        for (const std::string& column : names.columns)
-            cells += fmt::format("{0}{1}{0}','", dialect_.separator,
-                                 fmt::format(fmt::runtime(dialect_.cell), column));
+        for (const std::string& cell : names.cells)
+            cells += fmt::format("{0}{1}{0}','", dialect_.separator, cell);
         statements += fmt::format("select {} from {};\n",
                                   fmt::format(fmt::runtime(dialect_.concatenation), cells),
                                   fmt::format(fmt::runtime(dialect_.source), names.table));
@@ -89,7 +93,7 @@ bool SqlStore::restore(const Contents& tables) {
         if (names == names_.end() ||
             (!table.rows.empty() && table.columns.size() != names->second.columns.size()))
             return false;
-        const auto& [sql_name, columns] = names->second;
+        const auto& [sql_name, columns, cells] = names->second;
         statements +=
             fmt::format("delete from {};\n", fmt::format(fmt::runtime(dialect_.source), sql_name));
         const std::string insert =

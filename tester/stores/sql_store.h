@@ -19,7 +19,8 @@ public:
 protected:
     struct Dialect {
         /// Selects a line for each column, in order: in hexadecimal and with commas between them,
-        /// the table as people call it, the same in SQL, the column, and that in SQL.
+        /// the table as people call it, the same in SQL, the column, and that in SQL. A fifth
+        /// part, unless it is empty, takes the place of `cell` for this column.
         std::string columns;
         /// The hexadecimal literal of the column `{0}`, and the concatenation of the list `{0}`.
         std::string cell;
@@ -43,6 +44,8 @@ private:
     struct SqlNames {
         std::string table;
         std::vector<std::string> columns = {};
+        /// The expression that reads each column.
+        std::vector<std::string> cells = {};
     };
 
     Dialect dialect_;

@@ -1,14 +1,11 @@
-// SQLite keeps its journal next to the database, so services get a private folder in place of the
-// database's. It holds the copy, and everything else of the real folder is mounted into it.
+// The copy of an SQLite database lies in the sandbox, at the path of the original.
 
-#include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
 
 #include <fmt/format.h>
 
-#include "tester/stores/private_folder.h"
+#include "sim/ensure.h"
 #include "tester/stores/programs.h"
 #include "tester/stores/sql_store.h"
 
@@ -28,7 +25,7 @@ constexpr std::array endings = {"", "-wal", "-shm", "-journal"};
 
 class SqliteStore final : public SqlStore {
 public:
-    SqliteStore(const std::string& path, const Attend& attend)
+    SqliteStore(const std::string& path, const StoreContext& context)
         : SqlStore({.columns = sqlite_columns,
                     .cell = "hex(quote({0}))",
                     .concatenation = "{0}",
@@ -37,103 +34,70 @@ public:
                     .commit = "commit;",
                     .source = "{0}",
                     .insert = "insert into {0} ({1})"}),
-          programs_("--sqlite", "Debian's package sqlite3", attend),
-          client_(programs_.find({"sqlite3"})) {
-        try {
-            original_ = fs::weakly_canonical(fs::absolute(path));
-            copy_ = fs::path(folder_ / "folder") / original_.filename();
-            mirror_folder();
-        } catch (const fs::filesystem_error& error) {
+          programs_("--sqlite", "Debian's package sqlite3", context),
+          client_(programs_.find({"sqlite3"})),
+          files_(context.sandbox->files()),
+          folder_(folder_in(context.sandbox, "sqlite")),
+          path_(canonical_path(path)) {
+        if (std::error_code error;
+            !fs::is_directory(parent_of(path_), error) || fs::is_directory(path_, error))
             programs_.fail(
-                fmt::format("cannot copy the folder of {}: {}", path, error.code().message()));
-        }
+                fmt::format("found '{}', expected a file in a folder that exists", path));
+        for (const char* const ending : endings) files_.leave_out(path_ + ending);
     }
 
     /// Even a reader would write to the original's folder, so its files are copied as they are.
-    std::string dump_original() override try {
-        remove_copy();
-        if (!fs::exists(original_)) return {};
-        programs_.check_size(fs::file_size(original_));
-        for (const std::string ending : endings)
-            if (ending != "-shm" && fs::exists(original_.string() + ending))
-                fs::copy_file(original_.string() + ending, copy_.string() + ending);
+    std::string dump_original() override {
+        load({});
+        for (const std::string ending : endings) {
+            struct ::stat status {};
+            if (ending == "-shm" || ::stat((path_ + ending).c_str(), &status) != 0) continue;
+            if (ending.empty()) programs_.check_size(static_cast<std::size_t>(status.st_size));
+            const auto bytes = content_of(path_ + ending, status);
+            if (!bytes)
+                programs_.fail(
+                    fmt::format("cannot copy {}{}: {}", path_, ending, system_error_text()));
+            files_.replace(path_ + ending, *bytes);
+        }
         return dump();
-    } catch (const fs::filesystem_error& error) {
-        programs_.fail(
-            fmt::format("cannot copy {}: {}", original_.string(), error.code().message()));
     }
 
     std::string dump() override {
         query("pragma wal_checkpoint(truncate); select count(*) from sqlite_master;");
-        std::ifstream file(copy_, std::ios::binary);
-        std::string bytes(std::istreambuf_iterator<char>(file), {});
+        std::string bytes = files_.read(path_);
         programs_.check_size(bytes.size());
         return bytes;
     }
 
     void load(const std::string& dump) override {
-        remove_copy();
-        folder_.write("folder/" + copy_.filename().string(), dump);
+        for (const char* const ending : endings) files_.replace(path_ + ending, std::nullopt);
+        files_.replace(path_, dump);
     }
 
     std::unique_ptr<model::Server> server() override { return nullptr; }
-    std::vector<Mount> mounts() const override { return mounts_; }
 
 private:
-    void mirror_folder() {
-        constexpr std::size_t most_entries = 1000;
-        const fs::path mirror = copy_.parent_path();
-        fs::create_directory(mirror);
-        std::error_code ignored;
-        for (const fs::directory_entry& entry : fs::directory_iterator(original_.parent_path())) {
-            const auto is_this = [&](const char* ending) {
-                return entry.path() == original_.string() + ending;
-            };
-            if (std::ranges::any_of(endings, is_this) ||
-                fs::equivalent(entry.path(), folder_.path(), ignored))
-                continue;
-            const fs::path place = mirror / entry.path().filename();
-            if (entry.is_symlink()) {
-                fs::copy_symlink(entry.path(), place);
-                continue;
-            }
-            if (entry.is_directory())
-                fs::create_directory(place);
-            else
-                std::ofstream(place).flush();
-            mounts_.push_back({entry.path(), place});
-            if (mounts_.size() > most_entries)
-                programs_.fail(fmt::format("found more than {} files next to {}, expected fewer",
-                                           most_entries, original_.string()));
-        }
-        mounts_.push_back({mirror, original_.parent_path()});
-    }
-
-    void remove_copy() const {
-        std::error_code ignored;
-        for (const char* const ending : endings) fs::remove(copy_.string() + ending, ignored);
-    }
-
     std::string query(const std::string& statements) override {
         return programs_.run(
-            {.words = {"/bin/sh", "-c", R"(exec "$@" <"$0")",
-                       folder_.write("statements.sql", ".timeout 1000\n" + statements), client_,
-                       "-init", "/dev/null", "-batch", "-bail", copy_}},
+            programs_.confined(
+                {.words = {"/bin/sh", "-c", R"(exec "$@" <"$0")",
+                           folder_.write("statements.sql", ".timeout 1000\n" + statements), client_,
+                           "-init", "/dev/null", "-batch", "-bail", path_}}),
             "read the private copy");
     }
 
     StorePrograms programs_;
     std::string client_;
+    PrivateFiles& files_;
     PrivateFolder folder_;
-    fs::path original_;
-    fs::path copy_;
-    std::vector<Mount> mounts_;
+    std::string path_;
 };
 
 }  // namespace
 
-std::unique_ptr<Store> sqlite_store(const std::string& path, const Attend& attend) {
-    return std::make_unique<SqliteStore>(path, attend);
+std::unique_ptr<Store> sqlite_store(const std::string& path, const StoreContext& context) {
+    sim::ensure(context.sandbox != nullptr, "an SQLite file is opened only in a sandbox");
+    return std::make_unique<SqliteStore>(path, context);
 }
 
 }  // namespace redeliver::tester

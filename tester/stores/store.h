@@ -39,11 +39,15 @@ public:
     virtual std::string dump() = 0;
     /// No client is connected.
     virtual void load(const std::string& dump) = 0;
+    /// As `load`, but sequences go on counting, as they do after `restore`.
+    virtual void reload(const std::string& dump) { load(dump); }
 
     virtual Contents read() = 0;
     virtual Row row_of(const StoredTable& table, const std::string& stored) const = 0;
+    /// Rolls back the transactions that can outlive their client, before the next trial meets them.
+    virtual void drop_leftovers() {}
     /// Replaces the rows of these tables while clients stay connected. Sequences go on counting, so
-    /// that generated ids differ between baselines. Returns false if only `load` can do it.
+    /// that generated ids differ between baselines. Returns false if only `reload` can do it.
     virtual bool restore(const Contents& tables) = 0;
 
     /// Its clock shows this time from now on, or the machine's if there is none.
@@ -51,8 +55,9 @@ public:
 
     /// What workers connect to. Null if they open the store as a file.
     virtual std::unique_ptr<model::Server> server() = 0;
-    /// What puts the copy in the place of the original, or hides the original.
-    virtual std::vector<Mount> mounts() const = 0;
+    /// How the copy differs from the original, and what it has refused to do.
+    virtual std::vector<std::string> notes() const { return {}; }
+    virtual std::set<std::string> refusals() const { return {}; }
     /// Points a command of the user's, which may be a query, at the copy.
     virtual ShellCommand directed(ShellCommand command) const { return command; }
 };
@@ -60,11 +65,21 @@ public:
 /// The value of an option that asks for a new database in place of a copy.
 inline constexpr std::string_view empty_store = "empty";
 
-// `attend` is called while a server starts or answers.
+class Sandbox;
 using Attend = std::function<void()>;
-std::unique_ptr<Store> postgres_store(const std::string& url, const Attend& attend);
-std::unique_ptr<Store> mysql_store(const std::string& url, const Attend& attend);
-std::unique_ptr<Store> mongodb_store(const std::string& url, const Attend& attend);
-std::unique_ptr<Store> sqlite_store(const std::string& path, const Attend& attend);
+
+struct StoreContext {
+    /// Called while a server starts or answers.
+    Attend attend;
+    /// Null with --no-isolation.
+    Sandbox* sandbox = nullptr;
+    /// The application's commands and variables, which may show how it connects.
+    std::vector<std::string> settings = {};
+};
+
+std::unique_ptr<Store> postgres_store(const std::string& url, const StoreContext& context);
+std::unique_ptr<Store> mysql_store(const std::string& url, const StoreContext& context);
+std::unique_ptr<Store> mongodb_store(const std::string& url, const StoreContext& context);
+std::unique_ptr<Store> sqlite_store(const std::string& path, const StoreContext& context);
 
 }  // namespace redeliver::tester

@@ -48,13 +48,8 @@ StoreAddress StoreAddress::of_mysql(std::string_view url) {
 
 StoreAddress StoreAddress::of_mongodb(std::string_view url) {
     constexpr std::uint16_t usual_port = 27'017;
-    StoreAddress address = parse(url == empty_store ? "mongodb://localhost/app" : url, "mongodb",
-                                 "mongodb://localhost/database", usual_port);
-    if (!address.user.empty() || !address.options.empty())
-        throw std::invalid_argument(
-            "found a user or options in the URL, expected neither: redeliver cannot log in to "
-            "MongoDB, so use the word empty, and fill the database with --set-up");
-    return address;
+    return parse(url == empty_store ? "mongodb://localhost/app" : url, "mongodb",
+                 "mongodb://localhost/database", usual_port);
 }
 
 std::string StoreAddress::url_at(std::uint16_t other_port) const {

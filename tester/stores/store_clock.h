@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "tester/stores/private_folder.h"
+#include "tester/process/private_folder.h"
 
 namespace redeliver::tester {
 

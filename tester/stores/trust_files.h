@@ -5,7 +5,7 @@
 
 #include "bridge/cryptography.h"
 #include "tester/process/child.h"
-#include "tester/stores/private_folder.h"
+#include "tester/process/private_folder.h"
 
 namespace redeliver::tester {
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <stdexcept>
 
@@ -11,6 +13,7 @@
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/json/units.h"
+#include "tester/sandbox/view_plan.h"
 #include "tester/servers/database_address.h"
 #include "tester/servers/relay.h"
 #include "tester/servers/smtp_stub.h"
@@ -104,8 +107,9 @@ void refuse_combinations(const Options& options) {
     refuse(setup.within.has_value(), "--within", "its data is read only at the end of a trial");
     refuse(options.has_starts, "--at-start",
            "redeliver cannot tell where a service's start-up ends");
-    refuse(setup.effects && (setup.mysql || setup.mongodb || setup.sqlite), "--effects",
-           "it would read the original database, and not the private copy");
+    refuse(setup.effects && (setup.mysql || setup.mongodb) && setup.is_isolated == false,
+           "--no-isolation",
+           "--effects would read the original database, and not the private copy");
     refuse(setup.sqlite && setup.is_isolated == false, "--no-isolation",
            "the services would write to the original SQLite file");
     for (const auto* const faults : {&options.only, &options.with})
@@ -113,19 +117,52 @@ void refuse_combinations(const Options& options) {
             refuse(!fits_application(fault, setup), fault.name, "it needs several messages");
 }
 
-}  // namespace
+void check_allowed_paths(const Setup& setup) {
+    for (const std::string& path : setup.allowed_paths) {
+        const auto refuse_if = [&](bool is_wrong, std::string_view expected) {
+            if (is_wrong)
+                throw std::invalid_argument(
+                    fmt::format("--allow-path: found '{}', expected {}", path, expected));
+        };
+        std::error_code error;
+        refuse_if(!std::filesystem::exists(path, error), "a file, folder or socket that exists");
+        const std::string real = canonical_path(path);
+        refuse_if(real == "/", "less than the whole file system");
+        refuse_if(setup.sqlite && is_within(canonical_path(*setup.sqlite), real),
+                  "a path that does not include the original SQLite file");
+        // Its journal would be private, and would be lost with the sandbox.
+        std::string header;
+        if (std::filesystem::is_regular_file(real, error)) {
+            header.resize(std::string_view("SQLite format 3").size());
+            std::ifstream(real).read(header.data(), std::ssize(header));
+        }
+        refuse_if(header == "SQLite format 3",
+                  "its folder, because a kill corrupts an SQLite file without its journal");
+    }
+}
 
-void read_procfile(Setup& setup, const ReadFile& read_file) {
-    if (!setup.procfile) return;
-    const std::string file = *std::exchange(setup.procfile, std::nullopt);
+/// The text of a file as any editor saves it.
+std::string read_lines(const std::string& file, const ReadFile& read_file) {
     std::string text = read_file(file);
     if (scenarios::json::is_utf16(text))
         throw scenarios::BadInput({file, 1, 0},
                                   scenarios::json::unreadable_as_a_whole(text).value());
     if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
     if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
+    return text;
+}
+
+}  // namespace
+
+void read_procfile(Setup& setup, const ReadFile& read_file) {
+    if (!setup.procfile) return;
+    const std::string file = *std::exchange(setup.procfile, std::nullopt);
+    // A folder of that name is a virtual environment.
+    const auto beside = std::filesystem::path(file).replace_filename(".env");
+    if (std::error_code error; !setup.env_file && std::filesystem::is_regular_file(beside, error))
+        setup.env_file = beside;
     std::vector<std::string> services;
-    std::istringstream lines(text);
+    std::istringstream lines(read_lines(file, read_file));
     std::uint32_t number = 0;
     for (std::string line; std::getline(lines, line);) try {
             ++number;
@@ -134,10 +171,10 @@ void read_procfile(Setup& setup, const ReadFile& read_file) {
             const Service service = service_of(line);
             if (service.name != "release")
                 services.push_back(line);
-            else
-                setup.set_up =
-                    setup.set_up ? fmt::format("({}) && {}", service.command.back(), *setup.set_up)
-                                 : service.command.back();
+            else  // The line break ends a comment.
+                setup.set_up = setup.set_up ? fmt::format("({}\n) || exit\n{}",
+                                                          service.command.back(), *setup.set_up)
+                                            : service.command.back();
         } catch (const std::invalid_argument& error) {
             throw scenarios::BadInput({file, number, 0}, error.what());
         }
@@ -147,6 +184,24 @@ void read_procfile(Setup& setup, const ReadFile& read_file) {
     setup.services.insert(setup.services.begin(), services.begin(), services.end());
 }
 
+void read_env_file(Options& options, const ReadFile& read_file) {
+    if (const auto& file = options.setup.env_file)
+        options.variables = parse_env_file(read_lines(*file, read_file));
+}
+
+std::string isolation_warning(const Setup& setup) {
+    if (!setup.is_application() || setup.is_isolated != false) return {};
+    std::string risks;
+    for (const std::optional<std::string>& url : {setup.postgres, setup.mysql, setup.mongodb})
+        if (url && url != empty_store)
+            risks += fmt::format("the original database {}, ", without_password(*url));
+    return fmt::format(
+        "with --no-isolation, the application and its set-up can change or delete {}every server "
+        "that {} name, the files in {}, and any other file that you may write",
+        risks, setup.env_file ? *setup.env_file + " or its settings" : "its settings",
+        canonical_path("."));
+}
+
 void check_application(Options& options) {
     Setup& setup = options.setup;
     if (!setup.relays.empty() && setup.is_isolated == false)
@@ -154,13 +209,18 @@ void check_application(Options& options) {
             "--relay: this option cannot be combined with --no-isolation, because the relay takes "
             "the server's own port in the workers' network");
     if (!setup.is_application()) {
-        if (!setup.ignored.empty() || !setup.replicas.empty())
-            throw std::invalid_argument(
-                fmt::format("{}: this option needs --service or --procfile",
-                            setup.ignored.empty() ? "--replicas" : "--ignore"));
+        for (const auto& [option, is_given] :
+             {std::pair("--ignore", !setup.ignored.empty()),
+              std::pair("--replicas", !setup.replicas.empty()),
+              std::pair("--env-file", setup.env_file.has_value()),
+              std::pair("--allow-path", !setup.allowed_paths.empty())})
+            if (is_given)
+                throw std::invalid_argument(
+                    fmt::format("{}: this option needs --service or --procfile", option));
         return;
     }
     refuse_combinations(options);
+    check_allowed_paths(setup);
     const std::vector<std::uint16_t> originals = original_ports(setup);
     for (const auto& [option, ports] :
          {std::pair("--relay", &setup.relays), std::pair("--allow-port", &setup.allowed_ports)})
@@ -187,7 +247,7 @@ std::vector<Service> services_of(const Options& options) {
                     "found the name '{}', which is taken, expected another", service.name));
             // Otherwise SIGTERM would end the shell at once, and with it the program's shutdown.
             service.command.back().insert(0, "trap exit TERM; ");
-            // As foreman and honcho number them.
+            // Unlike in foreman, a `release` line takes no port.
             constexpr std::size_t first_port = 5000;
             constexpr std::size_t port_step = 100;
             service.environment["PORT"] = std::to_string(first_port + port_step * services.size());
@@ -212,13 +272,21 @@ std::vector<Service> services_of(const Options& options) {
     return services;
 }
 
-std::vector<ServerSpec> further_servers(const Setup& setup) {
+std::vector<ServerSpec> further_servers(const Options& options) {
+    const Setup& setup = options.setup;
     std::vector<ServerSpec> servers;
+    std::map<std::string, std::string> variables;
+    add_unset_variables(options.variables, variables);
+    std::vector<std::string> settings = setup.services;
+    settings.insert(settings.end(), {setup.set_up.value_or(""), setup.request.value_or("")});
+    for (const auto& [name, value] : variables) settings.push_back(value);
+    for (const char* const* each = environ; *each != nullptr; ++each) settings.emplace_back(*each);
     const auto add_store = [&](const char* name, const std::optional<std::string>& where,
                                auto make) {
         if (where && setup.is_application())
-            servers.push_back(
-                {.name = name, .copy = [=](const Attend& attend) { return make(*where, attend); }});
+            servers.push_back({.name = name, .copy = [=](const Attend& attend, Sandbox* sandbox) {
+                                   return make(*where, StoreContext{attend, sandbox, settings});
+                               }});
     };
     add_store("PostgreSQL", setup.postgres, postgres_store);
     add_store("MySQL", setup.mysql, mysql_store);

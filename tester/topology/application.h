@@ -14,6 +14,12 @@ namespace redeliver::tester {
 /// scenarios::BadInput for a malformed line.
 void read_procfile(Setup& setup, const ReadFile& read_file);
 
+/// Throws scenarios::BadInput unless the file is text.
+void read_env_file(Options& options, const ReadFile& read_file);
+
+/// What an application can damage with --no-isolation. Empty for any other test.
+std::string isolation_warning(const Setup& setup);
+
 /// Checks those options, and fills in what they imply.
 void check_application(Options& options);
 
@@ -21,6 +27,6 @@ void check_application(Options& options);
 std::vector<Service> services_of(const Options& options);
 
 /// The private stores, the mail server and the relays that the options ask for.
-std::vector<ServerSpec> further_servers(const Setup& setup);
+std::vector<ServerSpec> further_servers(const Options& options);
 
 }  // namespace redeliver::tester

@@ -107,14 +107,14 @@ ServerSpec built_in_broker(std::string_view name, const Options& options) {
     if (name != "redis")
         throw std::invalid_argument(
             fmt::format("--broker: found '{}', expected redis, kafka, rabbitmq or sqs", name));
-    const auto start = [=](const Attend& attend) {
+    const auto start = [=](const Attend& attend, Sandbox* sandbox = nullptr) {
         return std::make_unique<redis::RedisProtocol>(
-            setup.redis ? real_redis_backend(attend) : redis::built_in_backend(),
+            setup.redis ? real_redis_backend(attend, sandbox) : redis::built_in_backend(),
             redis::RedisProtocol::Options{
                 .stream = setup.stream,
                 .publishes = !setup.publish && !setup.request && setup.is_redis()});
     };
-    return {"Redis", start, redis::faults::table};
+    return {.name = "Redis", .start = start, .faults = redis::faults::table, .start_inside = start};
 }
 
 void check_servers(Options& options) {
@@ -153,7 +153,7 @@ Topology topology_of(const Options& options) {
                          .is_entry_guessed = !setup.broker && !setup.is_application(),
                          // These could lead a worker to the real service.
                          .hidden_variables = setup.broker == "sqs" ? "AWS_" : ""};
-    std::ranges::move(further_servers(setup), std::back_inserter(topology.servers));
+    std::ranges::move(further_servers(options), std::back_inserter(topology.servers));
     if (setup.is_application()) {
         topology.services = services_of(options);
         for (Service& service : topology.services) service.broker = broker.name;
@@ -165,6 +165,12 @@ Topology topology_of(const Options& options) {
     } else {
         add_servers_of_worker(options, topology.servers);
     }
+    // PGHOSTADDR and PGSERVICE would win over the address of the copy.
+    for (const EnvVariable& each : options.variables)
+        if (each.name != "PGHOSTADDR" && each.name != "PGSERVICE" &&
+            (topology.hidden_variables.empty() ||
+             !each.name.starts_with(topology.hidden_variables)))
+            topology.variables.push_back(each);
     topology.hosts = hosts_of(options, topology);
     std::set<std::string> vendors;
     for (const Host& host : topology.hosts)

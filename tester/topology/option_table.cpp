@@ -110,7 +110,7 @@ const std::vector<OptionInfo>& option_table() {
         {"--no-isolation",
          "",
          "",
-         "let an application or an SQS worker use this machine's network, with its real servers",
+         "unsafe: let an application or an SQS worker change your real files and servers",
          "",
          no_isolation(),
          Scope::setup,
@@ -144,6 +144,13 @@ const std::vector<OptionInfo>& option_table() {
         {"--set-up", "COMMAND", "set_up",
          "a shell command that runs once before the services, to create the data that they need",
          R"("python3 manage.py migrate")", field(&Setup::set_up, Type::text)},
+        {"--env-file", "FILE", "env_file",
+         "variables for the application, unless they are set already (default: .env beside the "
+         "Procfile)",
+         R"(".env.test")", field(&Setup::env_file, Type::text)},
+        {"--allow-path", "PATH", "allow_paths",
+         "let the application use this real file, folder or Unix socket, which gets real writes",
+         R"(["/var/cache/models"])", field(&Setup::allowed_paths, Type::texts)},
         {"--mysql", "URL", "mysql",
          "the application's MySQL or MariaDB database, of which it gets a private copy; as with "
          "--postgres, the word empty gives it a new one",

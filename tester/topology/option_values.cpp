@@ -8,6 +8,7 @@
 
 #include "scenarios/format/reader.h"
 #include "scenarios/json/nearest.h"
+#include "scenarios/json/printable.h"
 #include "scenarios/json/units.h"
 #include "tester/messages/message_template.h"
 #include "tester/topology/option_fields.h"
@@ -112,7 +113,7 @@ std::optional<Value> file_value(scenarios::json::Reader& in, const OptionInfo& o
     }
     return {};
 } catch (const std::invalid_argument& error) {
-    throw scenarios::BadInput(in.place(option.key), error.what());
+    throw scenarios::BadInput(in.place(option.key), scenarios::printable(error.what()));
 }
 
 }  // namespace

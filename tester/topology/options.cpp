@@ -130,6 +130,7 @@ void check_servers_and_faults(Options& options, const ReadFile& read_file) {
     if (setup.definitions && setup.broker.value_or("rabbitmq") == "rabbitmq")
         options.definitions_text = read_file(*setup.definitions);
     read_procfile(options.setup, read_file);
+    read_env_file(options, read_file);
     check_network(options, read_file);
     check_application(options);
     check_servers(options);

@@ -8,6 +8,7 @@
 
 #include "tester/checks/known.h"
 #include "tester/servers/stub_answers.h"
+#include "tester/topology/env_file.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::tester {
@@ -50,6 +51,8 @@ struct Options {
     std::string definitions_text = {};
     /// From the file of --answers.
     std::vector<StubAnswer> answers = {};
+    /// From --env-file.
+    std::vector<EnvVariable> variables = {};
     std::optional<Case> replayed = {};
     /// A file that is older than some kinds of fault leaves them out, and `old_file` says why.
     int fault_generation = model::newest_fault_generation;

@@ -104,11 +104,16 @@ struct Setup {
     std::vector<std::string> replicas = {};
     /// Tables and columns that are not compared.
     std::vector<std::string> ignored = {};
+    /// A file with variables. Cases hold its name and not its values, which may be secret.
+    std::optional<std::string> env_file = {};
+    /// Files, folders and sockets that stay real in the sandbox.
+    std::vector<std::string> allowed_paths = {};
 
     bool is_application() const {
         return procfile || !services.empty() || request || set_up || mysql || mongodb || sqlite ||
                postgres == "empty";
     }
+    bool has_sandbox() const { return is_application() && is_isolated == true; }
     /// Command lines from before these options keep the machine's names, CAs and sockets.
     bool wants_private_network() const {
         return is_application() || has_smtp || !relays.empty() || !hosts.empty() || has_tls ||

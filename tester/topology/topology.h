@@ -10,6 +10,7 @@
 
 #include "model/server.h"
 #include "tester/history/fault.h"
+#include "tester/topology/env_file.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::tester {
@@ -29,6 +30,7 @@ struct Service {
     bool is_request = false;
 };
 
+class Sandbox;
 class Store;
 
 struct ServerSpec {
@@ -38,7 +40,12 @@ struct ServerSpec {
     std::function<std::unique_ptr<model::Server>(const std::function<void()>& attend)> start = {};
     std::span<const WorkerFault> faults = {};
     /// In place of `start`: makes an empty private store, which may have a server.
-    std::function<std::unique_ptr<Store>(const std::function<void()>& attend)> copy = {};
+    std::function<std::unique_ptr<Store>(const std::function<void()>& attend, Sandbox* sandbox)>
+        copy = {};
+    /// In place of `start`, if there is a sandbox: for a server that is a process of its own.
+    std::function<std::unique_ptr<model::Server>(const std::function<void()>& attend,
+                                                 Sandbox* sandbox)>
+        start_inside = {};
     /// It carries messages even if no service names it.
     bool is_broker = false;
 };
@@ -63,6 +70,8 @@ struct Topology {
     /// Workers inherit no variable whose name starts with this, unless it is empty.
     std::string hidden_variables = {};
     std::vector<Host> hosts = {};
+    /// From --env-file.
+    std::vector<EnvVariable> variables = {};
 
     /// Whether it carries messages to a service.
     bool is_broker(const ServerSpec& server) const;

@@ -61,7 +61,7 @@ void Gate::add_listener(ClientId client, model::Server& server, Descriptor socke
     const auto found = std::ranges::find(listeners, &server, &Listener::server);
     if (found == listeners.end()) return;
     const Listener& first = *found;
-    if (first.is_down) stop_listening(socket, port);
+    if (first.is_down && port != 0) stop_listening(socket, port);
     listeners.push_back({.descriptor = std::move(socket),
                          .server = &server,
                          .port = port,
@@ -112,7 +112,8 @@ bool Gate::has_connected(ClientId client, const model::Server& server) const {
 
 void Gate::begin_outage(ClientId client, const model::Server& server) {
     for (Listener& listener : clients_.at(client).listeners)
-        if (listener.server == &server && !std::exchange(listener.is_down, true))
+        if (listener.server == &server && !std::exchange(listener.is_down, true) &&
+            listener.port != 0)
             stop_listening(listener.descriptor, listener.port);
     for (const ConnectionId id : connections_of(client))
         if (sockets_.at(id).server == &server) close(id);
@@ -121,7 +122,8 @@ void Gate::begin_outage(ClientId client, const model::Server& server) {
 void Gate::end_outage() {
     for (auto& [id, client] : clients_)
         for (Listener& listener : client.listeners)
-            if (std::exchange(listener.is_down, false)) listen_again(listener.descriptor);
+            if (std::exchange(listener.is_down, false) && listener.port != 0)
+                listen_again(listener.descriptor);
 }
 
 bool Gate::has_input(ClientId client, const std::vector<int>& others) const {
@@ -132,7 +134,7 @@ bool Gate::has_input(ClientId client, const std::vector<int>& others) const {
                               static_cast<short>(POLLIN | (socket.output.empty() ? 0 : POLLOUT)),
                               0});
     for (const Listener& listener : clients_.at(client).listeners)
-        if (!listener.is_down) events.push_back({listener.descriptor.get(), POLLIN, 0});
+        if (listener.is_listening()) events.push_back({listener.descriptor.get(), POLLIN, 0});
     for (const auto& [descriptor, read] : clients_.at(client).watched)
         events.push_back({descriptor, POLLIN, 0});
     for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
@@ -171,7 +173,7 @@ void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& other
     }
     for (const auto& [id, client] : clients_)
         for (const Listener& listener : client.listeners)
-            events.push_back({listener.is_down ? -1 : listener.descriptor.get(), POLLIN, 0});
+            events.push_back({listener.is_listening() ? listener.descriptor.get() : -1, POLLIN, 0});
     std::vector<const std::function<void()>*> readers;
     for (const auto& [id, client] : clients_)
         for (const auto& [descriptor, read] : client.watched) {
@@ -210,6 +212,7 @@ void Gate::accept(ClientId client, Listener& listener) {
         if (!descriptor.is_open())
             refuse(client,
                    "opened a connection that redeliver cannot accept: " + system_error_text());
+        if (listener.is_down) continue;
         if (connections_of(client).size() >= max_connections)
             refuse(client, fmt::format("has more than {} connections open, which is the limit",
                                        max_connections));

@@ -64,7 +64,7 @@ public:
     std::uint16_t listen(ClientId client, model::Server& server, NetworkFence* fence = nullptr);
     /// One more way to the server, after `listen`. It does nothing if the socket is closed, or the
     /// client has no port for that server. The server is told `route` in place of the client's own
-    /// port.
+    /// port. A Unix socket has the port 0.
     void add_listener(ClientId client, model::Server& server, Descriptor socket, std::uint16_t port,
                       std::optional<std::uint16_t> route = {});
     /// `poll` calls `read` when the descriptor has input, which counts as sent by the client.
@@ -140,6 +140,9 @@ private:
         std::uint16_t known_port = port;
         bool has_connected = false;
         bool is_down = false;
+
+        /// A Unix socket could not listen again, so in an outage it closes each new connection.
+        bool is_listening() const { return !is_down || port == 0; }
     };
     struct Client {
         std::shared_ptr<const WorkerLog> log;

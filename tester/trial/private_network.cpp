@@ -27,13 +27,17 @@ std::string host_name_for(std::string service) {
 }  // namespace
 
 PrivateNetwork::PrivateNetwork(Gate& gate, const Topology& topology, const ServerSet& servers,
-                               const Setup& setup)
+                               const Setup& setup, const Sandbox* sandbox)
     : gate_(gate),
       topology_(topology),
       servers_(servers),
+      sandbox_(sandbox),
       is_private_(setup.wants_private_network() && setup.is_isolated == true) {
     if (!setup.wants_private_network()) return;
-    folder_.emplace();
+    if (sandbox)
+        folder_.emplace(sandbox->folder(), "network", std::nullopt);
+    else
+        folder_.emplace();
     // The --publish command of a producer writes to the database itself.
     if (is_private_) hide_machine(!setup.is_producer || !setup.postgres);
     // Without isolation, the programs may need the real CAs for real servers.
@@ -55,7 +59,7 @@ void PrivateNetwork::hide_machine(bool hides_stores) {
     ::gethostname(own_name.data(), own_name.size() - 1);
     const std::string hosts =
         fmt::format("127.0.0.1 localhost\n::1 localhost\n127.0.0.1 {}\n", own_name.data());
-    mounts_ = hiding_server_sockets(folder / "empty", hides_stores);
+    if (!sandbox_) mounts_ = hiding_server_sockets(folder / "empty", hides_stores);
     mounts_.push_back({folder.write("hosts", hosts), "/etc/hosts"});
     // Without a search list of its own, the resolver would take the machine's domain.
     mounts_.push_back(
@@ -77,6 +81,46 @@ void PrivateNetwork::admit(ClientId client, Child::Command& command,
     std::erase_if(members_, [](const auto& each) { return each.expired(); });
     members_.push_back(member);
     open_listeners(*member);
+    if (!sandbox_) return;
+    const std::string name = member->service.value_or("the --set-up command");
+    sandbox_->admit(command, name.empty()           ? "the worker"
+                             : name == request_name ? "the --request command"
+                                                    : name);
+    open_sockets(*member, command);
+}
+
+/// Each program finds a socket of its own at the same path, so the gate knows whose steps it gets.
+void PrivateNetwork::open_sockets(Member& member, Child::Command& command) {
+    member.sockets = std::make_unique<PrivateFolder>(
+        folder_.value(), std::to_string(static_cast<std::uint32_t>(member.client)), std::nullopt);
+    for (const Sandbox::ServerAddress& server : sandbox_->servers()) {
+        if (server.usual_sockets.empty()) continue;
+        const std::size_t index = servers_.index_of(server.name);
+        const std::string own = *member.sockets / std::to_string(index);
+        gate_.add_listener(member.client, servers_.at(index), listen_on_path(own), 0);
+        // PostgreSQL's clients put the port in the name, and may take it from our variables.
+        const std::string usual = fmt::format(".{}", server.port);
+        const std::string ours =
+            fmt::format(".{}", gate_.port_of(member.client, servers_.at(index)));
+        for (const std::string& path : server.usual_sockets) {
+            command.mounts.push_back({.source = own, .target = path, .is_socket = true});
+            if (path.ends_with(usual) && ours != usual)
+                command.mounts.push_back(
+                    {.source = own,
+                     .target = path.substr(0, path.size() - usual.size()) + ours,
+                     .is_socket = true});
+        }
+    }
+}
+
+std::unique_ptr<NetworkFence> PrivateNetwork::make_fence(
+    const std::vector<std::uint16_t>& allowed_ports) const {
+    return std::make_unique<NetworkFence>(allowed_ports,
+                                          sandbox_ ? sandbox_->user_namespace() : -1);
+}
+
+bool PrivateNetwork::is_private_socket(const std::string& path) const {
+    return sandbox_ && sandbox_->files().kind_of(canonical_path(path)) == Region::Kind::overlay;
 }
 
 void PrivateNetwork::add_ports(ClientId client, const std::set<std::uint16_t>& ports) {
@@ -151,18 +195,27 @@ std::optional<std::uint32_t> PrivateNetwork::number_of(const std::string& name) 
     return static_cast<std::uint32_t>(found - names_.begin());
 }
 
+void PrivateNetwork::note_attempts(const Member& member) {
+    for (const auto& [host, port] : member.outside->take_attempts()) {
+        if (host >= names_.size() || member.served.contains({names_[host], port})) continue;
+        const std::string& name = names_[host];
+        const auto is_its_name = [&](const Service& each) {
+            return host_name_for(each.name) == name;
+        };
+        if (attempts_.emplace(name, port).second &&
+            std::ranges::none_of(topology_.services, is_its_name))
+            new_attempts_.push_back(fmt::format("{}:{}", scenarios::printable(name), port));
+    }
+}
+
 /// Every name has an address, because only the connection shows the port.
 void PrivateNetwork::answer_queries(Member& member) {
-    const auto note_attempts = [this, &member] {
-        for (const auto& [host, port] : member.outside->take_attempts())
-            if (host < names_.size() && !member.served.contains({names_[host], port}))
-                attempts_.emplace(names_[host], port);
-    };
     const auto find = [&](const std::string& name) -> std::optional<std::uint32_t> {
         if (name == local_host) return INADDR_LOOPBACK;
         if (!member.outside) {
             member.outside = std::make_unique<OutsideNetwork>(*member.fence);
-            gate_.watch(member.client, member.outside->descriptor(), note_attempts);
+            gate_.watch(member.client, member.outside->descriptor(),
+                        [this, &member] { note_attempts(member); });
             open_listeners(member);
         }
         const auto number = number_of(name);
@@ -176,8 +229,9 @@ void PrivateNetwork::answer_queries(Member& member) {
         const ::ssize_t size =
             ::recvfrom(member.dns.get(), query.data(), query.size(), 0, sender, &from_size);
         if (size < 0) return;
-        const std::string answer =
+        const auto [answer, service] =
             answer_dns_query({query.data(), static_cast<std::size_t>(size)}, find);
+        if (!service.empty()) service_lookups_.insert(scenarios::printable(service));
         ::sendto(member.dns.get(), answer.data(), answer.size(), 0, sender, from_size);
     }
 }

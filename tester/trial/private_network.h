@@ -11,7 +11,8 @@
 #include "bridge/cryptography.h"
 #include "tester/process/child.h"
 #include "tester/process/outside_network.h"
-#include "tester/stores/private_folder.h"
+#include "tester/process/private_folder.h"
+#include "tester/sandbox/sandbox.h"
 #include "tester/stores/trust_files.h"
 #include "tester/trial/gate.h"
 #include "tester/trial/server_set.h"
@@ -29,12 +30,19 @@ public:
         friend auto operator<=>(const Route&, const Route&) = default;
     };
 
+    /// The sandbox is null unless this is an isolated application.
     PrivateNetwork(Gate& gate, const Topology& topology, const ServerSet& servers,
-                   const Setup& setup);
+                   const Setup& setup, const Sandbox* sandbox);
 
     /// Call it when the client has its ports at the gate, and before the command starts. Commands
     /// that are not a service have no `service`.
     void admit(ClientId client, Child::Command& command, std::optional<std::string> service = {});
+
+    /// A network for one program, from which only these ports of the machine are reachable.
+    std::unique_ptr<NetworkFence> make_fence(const std::vector<std::uint16_t>& allowed_ports) const;
+
+    /// Whether only a service or a private server can answer at this path.
+    bool is_private_socket(const std::string& path) const;
 
     /// A process listens on these ports. From now on, the other programs reach its service there.
     void add_ports(ClientId client, const std::set<std::uint16_t>& ports);
@@ -47,6 +55,13 @@ public:
 
     /// `api.payments.test:443`: what the programs have tried to reach, and nothing serves.
     std::set<std::string> unserved() const;
+    static std::string refusal_of(const std::string& host) {
+        return "a connection to " + host + " was refused: serve it with --host " + host;
+    }
+    /// Those since the last call, without the names of services, which may listen later.
+    std::vector<std::string> take_unserved() { return std::exchange(new_attempts_, {}); }
+    /// Names of which the programs have asked for SRV records, which nothing serves.
+    const std::set<std::string>& service_lookups() const { return service_lookups_; }
 
 private:
     /// It lives as long as its client at the gate.
@@ -60,8 +75,12 @@ private:
         std::unique_ptr<OutsideNetwork> outside = {};
         /// Each name and port at which it has a listener.
         std::set<std::pair<std::string, std::uint16_t>> served = {};
+        /// Its ends of the Unix sockets of databases.
+        std::unique_ptr<PrivateFolder> sockets = {};
     };
 
+    void open_sockets(Member& member, Child::Command& command);
+    void note_attempts(const Member& member);
     void hide_machine(bool hides_stores);
     /// Those of the topology, and each known port under its service's name and under `localhost`.
     std::vector<Host> hosts_for(const Member& member) const;
@@ -72,6 +91,7 @@ private:
     Gate& gate_;
     const Topology& topology_;
     const ServerSet& servers_;
+    const Sandbox* sandbox_;
     bool is_private_;
     std::optional<PrivateFolder> folder_;
     std::optional<TrustFiles> trust_;
@@ -83,6 +103,8 @@ private:
     std::vector<Host> routes_;
     std::vector<std::string> names_;
     std::set<std::pair<std::string, std::uint16_t>> attempts_;
+    std::vector<std::string> new_attempts_;
+    std::set<std::string> service_lookups_;
 };
 
 }  // namespace redeliver::tester

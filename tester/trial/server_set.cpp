@@ -6,13 +6,16 @@
 
 namespace redeliver::tester {
 
-ServerSet::ServerSet(const Topology& topology, const Setup& setup,
+ServerSet::ServerSet(const Topology& topology, const Setup& setup, Sandbox* sandbox,
                      const std::function<void()>& attend,
                      const decltype(RelayOptions::connect)& connect_to_service) {
     for (const ServerSpec& spec : topology.servers) {
-        if (spec.copy) stores_.push_back(owned_stores_.emplace_back(spec.copy(attend)).get());
-        std::unique_ptr<model::Server> started =
-            spec.copy ? stores_.back()->server() : spec.start(attend);
+        if (spec.copy)
+            stores_.push_back(owned_stores_.emplace_back(spec.copy(attend, sandbox)).get());
+        std::unique_ptr<model::Server> started = spec.copy ? stores_.back()->server()
+                                                 : sandbox && spec.start_inside
+                                                     ? spec.start_inside(attend, sandbox)
+                                                     : spec.start(attend);
         if (!started) continue;
         Member& member = members_.emplace_back(Member{std::move(started)});
         model::Server& server = *member.server;

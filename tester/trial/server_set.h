@@ -19,7 +19,8 @@ class ServerSet {
 public:
     /// `attend` is called while a real server starts or answers. Isolated services reach each
     /// other through a relay, which calls `connect_to_service`.
-    ServerSet(const Topology& topology, const Setup& setup, const std::function<void()>& attend,
+    ServerSet(const Topology& topology, const Setup& setup, Sandbox* sandbox,
+              const std::function<void()>& attend,
               const decltype(RelayOptions::connect)& connect_to_service);
 
     /// In the order of the topology.

@@ -86,8 +86,6 @@ Child::Command WorkerPool::command_for(std::vector<std::string> words, ClientId 
                 (options_.is_application || !has_variables))
                 for (const std::uint16_t port : server->usual_ports())
                     gate_.add_listener(client, *server, fence->listen_at(port), port);
-    for (const Store* const store : fence ? servers_.stores() : std::vector<Store*>())
-        std::ranges::copy(store->mounts(), std::back_inserter(command.mounts));
     for (std::string& word : command.words)
         for (const auto& [placeholder, value] : placeholders)
             word = replaced(std::move(word), placeholder, value);
@@ -111,6 +109,8 @@ void WorkerPool::start(Worker& worker, Texts placeholders) {
     const Elapsed lead = time_.stands() ? worker.replica * timing::start_interval : Elapsed();
     worker.clock = make_clock(lead);
     if (worker.clock) command.environment.merge(worker.clock->environment());
+    add_unset_variables(topology_.variables, command.environment);
+    if (!worker.is_request) ++starts_;
     worker.child = std::make_unique<Child>(command);
     worker.state = Worker::State::starting;
     worker.started = worker.heard = time_.now() + lead;
@@ -256,7 +256,9 @@ void WorkerPool::find_other_servers(Worker& worker, bool looks_at_sockets) {
     for (const Peer& peer : peers) {
         const bool is_ours = (peer.is_loopback() && gate_.has_listened_on(peer.port)) ||
                              (worker.fence && OutsideNetwork::has_address(peer.host));
-        if (is_ours || !worker.peers.insert(peer).second) continue;
+        if (is_ours || (peer.port == 0 && network_.is_private_socket(peer.host)) ||
+            !worker.peers.insert(peer).second)
+            continue;
         if (!use) use = socket_use_of(worker.child->processes());
         if (!use->is_own_server(peer) && !peer.is_name_service())
             other_servers_.insert(peer.text());
@@ -277,13 +279,15 @@ void WorkerPool::add_all_to_clock(Worker& worker) {
             worker.clock->add_go_process(process);
 }
 
-std::unique_ptr<NetworkFence> WorkerPool::make_fence() const try {
-    if (!options_.allowed_ports) return {};
-    return std::make_unique<NetworkFence>(*options_.allowed_ports);
-} catch (const NotTestable& error) {
-    throw NotTestable(
-        fmt::format("{}; --no-isolation runs the worker anyway, and it can then reach real servers",
-                    error.what()));
+std::unique_ptr<NetworkFence> WorkerPool::make_fence() const {
+    return options_.allowed_ports ? network_.make_fence(*options_.allowed_ports) : nullptr;
+}
+
+std::vector<pid_t> WorkerPool::processes() const {
+    std::vector<pid_t> all;
+    for (const Worker& worker : workers_)
+        if (worker.child) std::ranges::copy(worker.child->processes(), std::back_inserter(all));
+    return all;
 }
 
 std::unique_ptr<WorkerClock> WorkerPool::make_clock(Elapsed lead) const {

@@ -97,6 +97,10 @@ public:
 
     std::vector<Worker>& workers() { return workers_; }
     PrivateNetwork& network() { return network_; }
+    const Topology& topology() const { return topology_; }
+    std::vector<pid_t> processes() const;
+    /// How many workers it has started, without the request commands.
+    std::uint64_t starts() const { return starts_; }
 
     using Texts = std::map<std::string, std::string>;
     void start(Worker& worker, Texts placeholders = {});
@@ -166,6 +170,7 @@ private:
     std::map<std::string, std::uint32_t> last_names_;
     std::set<std::string> other_servers_;
     std::set<std::string> called_services_;
+    std::uint64_t starts_ = 0;
     bool has_checked_reach_ = false;
 };
 

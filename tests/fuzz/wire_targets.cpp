@@ -7,10 +7,14 @@
 #include "model/redis/wire/built_in_backend.h"
 #include "model/redis/wire/protocol.h"
 #include "model/sqs/wire/protocol.h"
+#include "tester/servers/bson.h"
+#include "tester/servers/dns.h"
 #include "tester/servers/http_stub.h"
+#include "tester/servers/namers.h"
 #include "tester/servers/postgres_answers.h"
 #include "tester/servers/postgres_reader.h"
 #include "tester/servers/schema_registry.h"
+#include "tester/servers/smtp_stub.h"
 #include "tests/fuzz/conversation.h"
 #include "tests/fuzz/target.h"
 
@@ -148,6 +152,83 @@ bool fuzz_postgres(std::string_view input) try {
     return false;
 }
 
+bool fuzz_smtp(std::string_view input) { return converse(*tester::smtp_stub(), input, nullptr); }
+
+bool fuzz_dns(std::string_view input) {
+    const auto find = [](const std::string& name) {
+        return name.ends_with(".test") ? std::optional<std::uint32_t>(1) : std::nullopt;
+    };
+    const std::string answer = tester::answer_dns_query(input, find).bytes;
+    require(answer.empty() || answer.starts_with(input.substr(0, 2)),
+            "an answer has the id of its query");
+    return !answer.empty();
+}
+
+/// Both directions of one relayed connection. Client 1 is the server.
+bool relay_through(tester::Namer& namer, std::string_view input, Repair repair) try {
+    bool has_step = false;
+    std::string pending;
+    for (const Turn& turn : turns_in(input)) {
+        const std::string frame = frame_of(turn, repair);
+        for (std::string part :
+             {frame.substr(0, frame.size() / 2), frame.substr(frame.size() / 2)}) {
+            if (part.empty()) continue;
+            if (turn.client == 1) {
+                const std::size_t size = part.size();
+                namer.hear(part);
+                require(part.size() == size, "a reply keeps its size");
+                continue;
+            }
+            pending += part;
+            while (const auto request = pending.empty() ? std::nullopt : namer.next(pending)) {
+                require(request->size > 0 && request->size <= pending.size(),
+                        "a request lies within the bytes that have arrived");
+                has_step |= !request->name.empty();
+                pending.erase(0, request->size);
+            }
+        }
+    }
+    return has_step;
+} catch (const model::ProtocolViolation&) {
+    return false;
+}
+
+void set_leading_size(std::string& bytes, std::size_t width, std::size_t size) {
+    for (std::size_t index = 0; index < width; ++index)
+        bytes[index] = static_cast<char>(size >> (8 * index));
+}
+
+bool fuzz_mysql(std::string_view input) {
+    return relay_through(*tester::mysql_namer(), input, [](std::string& packet) {
+        if (packet.size() >= 4) set_leading_size(packet, 3, packet.size() - 4);
+        tester::is_mysql_greeting(packet);
+        tester::skip_mysql_account_statement(packet);
+    });
+}
+
+void read_every_field(std::string_view document) {
+    namespace bson = tester::bson;
+    for (const bson::Field& field : bson::fields_of(document)) {
+        bson::text_of(field);
+        bson::bytes_of(field);
+        const std::string alone = bson::document(bson::encoded(field));
+        require(bson::field_of(alone, field.name).value == field.value,
+                "a field keeps its value in another document");
+        if (field.type == bson::Type::document || field.type == bson::Type::list)
+            read_every_field(field.value);
+    }
+}
+
+/// A frame is a document, unless the turn asks for damage: then it is a whole message.
+bool fuzz_bson(std::string_view input) {
+    return relay_through(*tester::mongodb_namer(), input, [](std::string& document) {
+        if (document.size() < 4) return;
+        set_leading_size(document, 4, document.size());
+        read_every_field(document);
+        document = tester::bson::message(document);
+    });
+}
+
 }  // namespace
 
 std::vector<Target> wire_targets() {
@@ -157,7 +238,11 @@ std::vector<Target> wire_targets() {
             {"amqp", Input::binary, fuzz_amqp},
             {"sqs", Input::text, fuzz_sqs},
             {"http", Input::text, fuzz_http},
-            {"postgres", Input::binary, fuzz_postgres}};
+            {"postgres", Input::binary, fuzz_postgres},
+            {"mysql", Input::binary, fuzz_mysql},
+            {"bson", Input::binary, fuzz_bson},
+            {"smtp", Input::text, fuzz_smtp},
+            {"dns", Input::binary, fuzz_dns}};
 }
 
 }  // namespace redeliver::fuzz

@@ -9,10 +9,12 @@ add_layer_tests(tester
         decide_test.cpp
         decoding_test.cpp
         effect_order_test.cpp
+        env_file_test.cpp
         fault_choice_test.cpp
         http_stub_test.cpp
         message_tracker_test.cpp
         namers_test.cpp
+        namespace_advice_test.cpp
         network_fence_test.cpp
         page_recorder_test.cpp
         postgres_reader_test.cpp

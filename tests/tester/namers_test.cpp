@@ -78,5 +78,24 @@ TEST(Namers, FollowAPreparedStatementOfMysqlToTheEndOfItsRows) {
     EXPECT_TRUE(namer->next(packet(0, "\x03"s + "commit"))->continues_transaction);
 }
 
+TEST(Namers, SkipOnlyStatementsAboutMysqlAccounts) {
+    const auto is_skipped = [](const std::string& statement) {
+        std::string bytes = packet(0, "\3" + statement);
+        skip_mysql_account_statement(bytes);
+        return bytes != packet(0, "\3" + statement);
+    };
+    EXPECT_TRUE(is_skipped("-- roles\n/* app */ Create User app;"));
+    EXPECT_TRUE(is_skipped("grant all on shop.* to app"));
+    EXPECT_FALSE(is_skipped("create table user (id int)"));
+    EXPECT_FALSE(is_skipped("grant all on shop.* to app; insert into paid values (1)"));
+}
+
+TEST(Bson, ReadsTheFieldsAfterObsoleteTypes) {
+    const std::string undefined_and_symbol = "\x06u\0\x0Es\0\2\0\0\0x\0"s;
+    const std::string document =
+        bson::document(undefined_and_symbol + bson::text_field("order", "o-1"));
+    EXPECT_EQ(bson::text_of(bson::field_of(document, "order")), "o-1");
+}
+
 }  // namespace namers_test
 }  // namespace redeliver::tester

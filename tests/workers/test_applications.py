@@ -218,6 +218,8 @@ HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()"""
             "empty",
             "--set-up",
             "touch begun; sleep 1000",
+            "--allow-path",
+            ".",
         )
         # A shell's background job ignores SIGINT, and its children would inherit that.
         signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -228,8 +230,8 @@ HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()"""
                 time.sleep(0.05)
             (self.folder / "begun").unlink()
             (self.copies / "redeliver-copy-of-the-user").mkdir(exist_ok=True)
-            # The user's folder, the database and the network's files.
-            self.assertEqual(len(list(self.copies.iterdir())), 3)
+            # The user's folder and the sandbox's.
+            self.assertEqual(len(list(self.copies.iterdir())), 2)
             process.send_signal(ending)
             process.wait()
         self.assertEqual([each.name for each in self.copies.iterdir()], ["redeliver-copy-of-the-user"])

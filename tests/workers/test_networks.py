@@ -75,12 +75,11 @@ class Essentials(WithNetwork):
         request = ("--request", "curl -sf https://api.payments.test")
         self.gives(64, texts, "--service", "web: sleep 100d", *request)
 
-    def test_sockets_of_stores_are_hidden(self):
+    def test_sockets_of_stores_are_hidden_from_a_single_worker(self):
         path = f"/tmp/redis-of-test-{os.getpid()}.sock"
         with socket.create_server(path, family=socket.AF_UNIX):
             self.addCleanup(Path(path).unlink)
-            set_up = ("--set-up", f"test -S {path} || exit 3")
-            self.gives(64, ["failed with exit code 3"], "--service", "web: sleep 100d", *set_up)
+            self.gives(64, ["exited with exit code 3"], "--smtp", "--", "sh", "-c", f"test -S {path} || exit 3")
 
     def test_services_on_the_same_port(self):
         def on_port_80(name):
@@ -194,3 +193,28 @@ class Runtimes(WithNetwork):
     def test_ruby(self):
         call = "ruby -rnet/http -e 'Net::HTTP.post(URI(ARGV[0]), \"\")' https://a.test/charges"
         self.gives(2, ["1 call"], "--service", "web: sleep 100d", "--host", "a.test:443", "--request", call)
+
+
+class OtherClients(WithNetwork):
+    def test_http2_reply_beyond_the_first_window(self):
+        script = HERE / "http2_services.js"
+        services = ("--service", f"stock: node {script} stock", "--service", f"api: node {script} api")
+        request = ("--request", "curl -sf localhost:5100")
+        self.gives(0, ["HTTP/2 call", "POST /charges"], *services, *request, *only("killed-before"))
+
+    def requests_with(self, code, texts, request):
+        options = ("--service", "idle: sleep 1000000", *HTTP[0], *only("answer-lost"))
+        self.gives(code, texts, *options, "--request", request)
+
+    def test_a_webhook_sender_sees_a_public_address(self):
+        address = "ipaddress.ip_address(socket.gethostbyname('api.payments.test'))"
+        check = f'python3 -c "import ipaddress, socket; assert {address}.is_global"'
+        self.requests_with(2, ["adds 1 call of POST"], f"{check} && curl -sf -d one {HTTP[1]}")
+
+    def test_a_client_that_needs_http2_over_tls_is_explained(self):
+        request = "openssl s_client -alpn h2 -connect api.payments.test:443 </dev/null"
+        self.requests_with(64, ["needs HTTP/2 over TLS"], request)
+
+    def test_channel_binding_is_explained(self):
+        request = ("--request", f"psql '{POSTGRES[2]}&channel_binding=require' -c 'table paid'")
+        self.gives(64, ["use prefer for the test"], *WITH_POSTGRES, "--service", "idle: sleep 1000000", *request)

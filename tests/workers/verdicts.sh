@@ -2,14 +2,14 @@
 # Runs tests of this folder with the packages of requirements.txt and a private PostgreSQL. The names select
 # tests, as tests/judges/unittests.py describes.
 #
-#   tests/workers/verdicts.sh REDELIVER [--arq] [--newer-servers] [--mongodb] NAME... [--without NAME...]
+#   tests/workers/verdicts.sh REDELIVER [--arq] [--newer-servers] [--mongodb] [--mysql] NAME... [--without NAME...]
 #
-# --arq also installs arq. --newer-servers installs Redis 8 and Valkey from conda-forge, and --mongodb MongoDB. Both
-# need micromamba.
+# --arq also installs arq. --newer-servers installs Redis 8 and Valkey from conda-forge, --mongodb MongoDB, and
+# --mysql two versions of MySQL. These three need micromamba.
 
 # shellcheck disable=SC1091,SC2154  # The sourced files set installed and postgres.
 set -euo pipefail
-[[ $# -ge 2 ]] || { echo "usage: $0 REDELIVER [--arq] [--newer-servers] [--mongodb] NAME... [--without NAME...]" >&2; exit 64; }
+[[ $# -ge 2 ]] || { echo "usage: $0 REDELIVER [--arq] [--newer-servers] [--mongodb] [--mysql] NAME... [--without NAME...]" >&2; exit 64; }
 
 REDELIVER=$(realpath "$1")
 shift
@@ -22,6 +22,11 @@ readonly arq=arq==0.28.0 redis8='redis-server>=8.4' valkey='valkey-server>=9.1' 
 install_requirements() { python3 -m venv . && bin/pip install --requirement "$here/requirements.txt"; }
 install_arq() { python3 -m venv . && bin/pip install "$arq"; }
 install_mongodb() { micromamba create --quiet --yes --prefix "$PWD/server" --channel conda-forge "$mongodb"; }
+install_mysql() {
+    for version in 8.4 9; do
+        micromamba create --quiet --yes --prefix "$PWD/$version" --channel conda-forge mysql-{server,client}="$version" || return
+    done
+}
 install_servers() {
     micromamba create --quiet --yes --prefix "$PWD/redis8" --channel conda-forge "$redis8" &&
         micromamba create --quiet --yes --prefix "$PWD/valkey" --channel conda-forge "$valkey"
@@ -43,6 +48,11 @@ while true; do
         install_once mongodb "$mongodb" install_mongodb
         ln --symbolic --force "$installed/server/bin/mongod" "$scratch/mongod"
         PATH=$PATH:$scratch
+        ;;
+    --mysql)
+        need micromamba
+        install_once mysql "8.4 9" install_mysql
+        export MYSQL_SERVERS=$installed
         ;;
     *) break ;;
     esac

@@ -1,7 +1,8 @@
-#include "tester/stores/private_folder.h"
+#include "tester/process/private_folder.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include <cstdio>
 #include <cstdlib>
@@ -20,6 +21,18 @@ namespace fs = std::filesystem;
 constexpr std::string_view prefix = "redeliver-copy-";
 constexpr const char* marker_name = "made-by-redeliver";
 
+/// An overlay leaves folders that even their owner may not enter.
+void remove_folder(const fs::path& folder) {
+    std::error_code error;
+    fs::remove_all(folder, error);
+    if (!error) return;
+    for (fs::recursive_directory_iterator entry(folder, error);
+         entry != fs::recursive_directory_iterator(); entry.increment(error))
+        if (fs::is_directory(entry->symlink_status(error)))
+            fs::permissions(*entry, fs::perms::owner_all, error);
+    fs::remove_all(folder, error);
+}
+
 void remove_abandoned(const fs::path& parent) {
     std::error_code error;
     for (fs::directory_iterator entry(parent, error); entry != fs::directory_iterator();
@@ -29,7 +42,7 @@ void remove_abandoned(const fs::path& parent) {
         const Descriptor marker(::open((entry->path() / marker_name).c_str(),
                                        O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
         if (marker.is_open() && ::flock(marker.get(), LOCK_EX | LOCK_NB) == 0)
-            fs::remove_all(entry->path(), error);
+            remove_folder(entry->path());
     }
 }
 
@@ -43,7 +56,7 @@ PrivateFolder::PrivateFolder(std::optional<uid_t> owner) {
     if (::mkdtemp(name.data()) == nullptr)
         throw NotTestable(fmt::format("cannot create a folder for a private copy in {}: {}",
                                       parent.string(), system_error_text()));
-    path_ = name;
+    path_ = fs::canonical(name);
     // Another run must not find the marker before it is locked.
     const std::string draft = *this / "marker";
     marker_ = Descriptor(::open(draft.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, S_IRUSR | S_IWUSR));
@@ -57,10 +70,16 @@ PrivateFolder::PrivateFolder(std::optional<uid_t> owner) {
     throw NotTestable(fmt::format("cannot prepare {}: {}", name, reason));
 }
 
-PrivateFolder::~PrivateFolder() {
-    std::error_code ignored;
-    fs::remove_all(path_, ignored);
+PrivateFolder::PrivateFolder(const PrivateFolder& parent, std::string_view name,
+                             std::optional<uid_t> owner)
+    : path_(parent / name) {
+    if (::mkdir(path_.c_str(), S_IRWXU) != 0 ||
+        (owner && (::chown(path_.c_str(), *owner, *owner) != 0 ||
+                   ::chmod(parent.path_.c_str(), S_IRWXU | S_IXOTH) != 0)))
+        throw NotTestable(fmt::format("cannot prepare {}: {}", path(), system_error_text()));
 }
+
+PrivateFolder::~PrivateFolder() { remove_folder(path_); }
 
 std::string PrivateFolder::write(std::string_view name, std::string_view bytes) const {
     std::ofstream file(path_ / name, std::ios::binary);

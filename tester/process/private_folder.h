@@ -19,6 +19,8 @@ class PrivateFolder {
 public:
     /// Throws NotTestable.
     explicit PrivateFolder(std::optional<uid_t> owner = {});
+    /// A folder in another one, through which `owner` may then pass.
+    PrivateFolder(const PrivateFolder& parent, std::string_view name, std::optional<uid_t> owner);
     ~PrivateFolder();
     PrivateFolder(const PrivateFolder&) = delete;
     PrivateFolder& operator=(const PrivateFolder&) = delete;

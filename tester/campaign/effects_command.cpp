@@ -1,0 +1,32 @@
+#include "tester/campaign/effects_command.h"
+
+#include "tester/messages/statements.h"
+#include "tester/servers/postgres_proxy.h"
+
+namespace redeliver::tester {
+
+std::optional<ShellCommand> effects_command(const Setup& setup, const Topology& topology,
+                                            const ServerSet& servers, const Sandbox* sandbox) {
+    if (!setup.effects) return {};
+    ShellCommand command = {.text = *setup.effects};
+    for (const Store* const store : servers.stores()) command = store->directed(std::move(command));
+    if (setup.postgres && !setup.is_application()) {
+        const DatabaseAddress database(*setup.postgres);
+        command.environment = database.environment();
+        if (is_query(command.text)) command = command_of_query(command.text, database);
+    }
+    command.name = "the --effects command";
+    if (sandbox) {
+        for (const Sandbox::ServerAddress& address : sandbox->servers()) {
+            const model::Server& server = servers.at(servers.index_of(address.name));
+            command.environment.merge(server.environment(server.usual_ports().front()));
+        }
+        command.prepare = [sandbox, name = command.name](Child::Command& shell) {
+            sandbox->admit(shell, name);
+        };
+    }
+    add_unset_variables(topology.variables, command.environment);
+    return command;
+}
+
+}  // namespace redeliver::tester
