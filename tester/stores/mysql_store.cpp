@@ -169,8 +169,8 @@ private:
 
     /// Both may be installed, and the tools of one can fail with the other.
     std::string find_tool(const char* mariadb_name, const char* mysql_name) const {
-        std::string own = program_.parent_path().parent_path() / "bin" /
-                          (is_mariadb() ? mariadb_name : mysql_name);
+        const std::string own = program_.parent_path().parent_path() / "bin" /
+                                (is_mariadb() ? mariadb_name : mysql_name);
         return ::access(own.c_str(), X_OK) == 0 ? own : programs_.find({mariadb_name, mysql_name});
     }
 

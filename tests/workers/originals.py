@@ -1,4 +1,4 @@
-"""Servers that stand for the user's own. Each listens on a free loopback port, and on a socket in its folder."""
+"""Servers that stand for the user's own. Each has a free loopback port, and a socket in its folder."""
 
 import os
 import shutil

@@ -26,4 +26,6 @@ else:
     cursor = database.cursor(prepared=CLIENT == "connector-prepared")
 for line in Path(FILE).read_text().splitlines():
     # MySQL cannot prepare BEGIN.
-    cursor.execute("set autocommit = 0" if (CLIENT, line) == ("connector-prepared", "begin;") else line.rstrip(";"))
+    cursor.execute(
+        "set autocommit = 0" if (CLIENT, line) == ("connector-prepared", "begin;") else line.rstrip(";")
+    )

@@ -79,7 +79,9 @@ class Essentials(WithNetwork):
         path = f"/tmp/redis-of-test-{os.getpid()}.sock"
         with socket.create_server(path, family=socket.AF_UNIX):
             self.addCleanup(Path(path).unlink)
-            self.gives(64, ["exited with exit code 3"], "--smtp", "--", "sh", "-c", f"test -S {path} || exit 3")
+            self.gives(
+                64, ["exited with exit code 3"], "--smtp", "--", "sh", "-c", f"test -S {path} || exit 3"
+            )
 
     def test_services_on_the_same_port(self):
         def on_port_80(name):
@@ -217,4 +219,6 @@ class OtherClients(WithNetwork):
 
     def test_channel_binding_is_explained(self):
         request = ("--request", f"psql '{POSTGRES[2]}&channel_binding=require' -c 'table paid'")
-        self.gives(64, ["use prefer for the test"], *WITH_POSTGRES, "--service", "idle: sleep 1000000", *request)
+        self.gives(
+            64, ["use prefer for the test"], *WITH_POSTGRES, "--service", "idle: sleep 1000000", *request
+        )

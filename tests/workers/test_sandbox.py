@@ -69,7 +69,8 @@ class Careless(InSandbox):
                 postgres.run(f"""create server {name}_{way} foreign data wrapper postgres_fdw
                     options (host '{host}', port '{server.port}', dbname 'shop');
                     create user mapping for postgres server {name}_{way} options (user 'postgres');
-                    create foreign table {name}_by_{way} (way int) server {name}_{way} options (table_name 'hits')""")
+                    create foreign table {name}_by_{way} (way int)
+                    server {name}_{way} options (table_name 'hits')""")
         mysql.run("create table visits (way int)")
         outside, linked, *more = map(self.open_folder, ("/var/tmp", "/tmp", "/tmp", "/run", "/dev/shm"))
         folders = (self.folder, self.home, outside, linked, *more)
@@ -90,7 +91,9 @@ class Careless(InSandbox):
         }
 
         def originals():
-            files = [{path: path.is_file() and path.read_bytes() for path in each.rglob("*")} for each in folders]
+            files = [
+                {path: path.is_file() and path.read_bytes() for path in each.rglob("*")} for each in folders
+            ]
             rows = [postgres.run("table hits"), other.run("table hits"), mysql.run("select * from visits")]
             return [*rows, redis.run("mget by-port by-socket"), *files]
 
@@ -131,13 +134,16 @@ class Careless(InSandbox):
 class Files(InSandbox):
     def test_every_trial_starts_with_the_files_of_the_start_up(self):
         self.prepare("mkdir -p data/tree/deep data/swapped data/gone")
-        self.prepare("cd data; echo old | tee tree/deep/a swapped/a gone/a grows shrinks mode; ln -s mode link")
+        self.prepare(
+            "cd data; echo old | tee tree/deep/a swapped/a gone/a grows shrinks mode; ln -s mode link"
+        )
         self.prepare("echo precious >a", self.home)
         listing = "(find data -printf '%p %M %l\\n' | sort; grep -r . data | sort)"
         set_up = f"cd data; echo seed >seeded; rm -r gone; mkdir gone; touch gone/b; cd ..; {listing} >start"
         script = f"""{listing} | diff - start; cd data
             rm -r tree swapped gone seeded; mkdir tree; ln -s "$HOME" swapped; echo more >>grows; : >shrinks
-            chmod 400 mode; ln -sf grows link; mkdir -p new/locked; touch new/locked/a; chmod -R a-w new; {CHARGE}"""
+            chmod 400 mode; ln -sf grows link; mkdir -p new/locked; touch new/locked/a
+            chmod -R a-w new; {CHARGE}"""
         output = self.passes(*api(script), "--set-up", set_up, "--jobs", "2", *only("answer-lost"))
         self.assertNotIn("go deaf", output)
         self.assertEqual((self.home / "a").read_text(), "precious\n")
@@ -158,9 +164,12 @@ class Files(InSandbox):
 
     def test_an_open_second_database_is_not_changed_under_its_process(self):
         self.prepare("sqlite3 queue.db 'pragma journal_mode = wal; create table jobs (id unique)'")
-        holds = "import signal, sqlite3; d = sqlite3.connect('queue.db'); d.execute('select * from jobs'); signal.pause()"
+        holds = "import signal, sqlite3; d = sqlite3.connect('queue.db'); "
+        holds += "d.execute('select * from jobs'); signal.pause()"
         service = api(f"sqlite3 queue.db 'insert into jobs values (1)'; {CHARGE}")
-        self.passes(*service, "--service", f'reader: python3 -c "{holds}"', texts=["whether services go deaf"])
+        self.passes(
+            *service, "--service", f'reader: python3 -c "{holds}"', texts=["whether services go deaf"]
+        )
 
     def test_allowed_paths_are_real(self):
         redis = Redis(self)
@@ -198,7 +207,9 @@ class Systems(InSandbox):
     def test_root_without_the_capabilities_as_in_a_container(self):
         self.launcher = ("setpriv", "--bounding-set=-sys_admin,-net_admin,-sys_ptrace")
         options = ("--postgres", "empty", "--set-up", "psql -c 'create table paid (cents int)'")
-        output = self.passes(*api("touch new; psql -h /run/postgresql -c 'insert into paid values (1)'"), *options)
+        output = self.passes(
+            *api("touch new; psql -h /run/postgresql -c 'insert into paid values (1)'"), *options
+        )
         self.assertIn("INSERT paid in api", output)
         self.assertNotIn("real time", output)
         self.assertFalse((self.folder / "new").exists())

@@ -16,7 +16,9 @@ BOTH_MYSQL = MARIADB | MYSQL
 ALL = POSTGRES | BOTH_MYSQL
 CLIENTS = {
     **dict.fromkeys(("psql", "psql-socket", "psycopg"), POSTGRES),
-    **dict.fromkeys(("mysql", "mysql-socket", "connector", "connector-prepared", "connector-pure"), BOTH_MYSQL),
+    **dict.fromkeys(
+        ("mysql", "mysql-socket", "connector", "connector-prepared", "connector-pure"), BOTH_MYSQL
+    ),
 }
 
 
@@ -41,14 +43,16 @@ ROWS = [
     Row(
         ALL,
         "texts",
-        "create table texts (id int primary key, t text); insert into texts values (1, 'it''s é😀,\n'), (2, null)",
+        "create table texts (id int primary key, t text); "
+        "insert into texts values (1, 'it''s é😀,\n'), (2, null)",
         "insert into texts select 3, t from texts where t like 'it''s é😀,_'",
     ),
     Row(
         ALL,
         "numbers",
         """create table numbers (id int primary key, d decimal(30, 10), f float4, g float8, j json, day date);
-        insert into numbers values (1, 12345678901234567890.0000000001, 1234.5, 0.1, '{"a": [1]}', '2001-02-03')""",
+        insert into numbers
+        values (1, 12345678901234567890.0000000001, 1234.5, 0.1, '{"a": [1]}', '2001-02-03')""",
         "insert into numbers select 2, d, f, g, j, day from numbers where f = 1234.5 and day = '2001-02-03'",
     ),
     Row(
@@ -60,7 +64,9 @@ ROWS = [
         insert into parents (id) values (1); insert into children values (1)""",
         "insert into parents (id) select id + 1 from kids",
     ),
-    Row(ALL, "counted", "create table counted (id serial, n int unique)", "insert into counted (n) values (1)"),
+    Row(
+        ALL, "counted", "create table counted (id serial, n int unique)", "insert into counted (n) values (1)"
+    ),
     Row(
         POSTGRES,
         "sales.Order Items",
@@ -94,7 +100,8 @@ ROWS = [
     Row(
         BOTH_MYSQL,
         "audit",
-        """create table audit (id int primary key); create table watched (id int); insert into watched values (1);
+        """create table audit (id int primary key); create table watched (id int);
+        insert into watched values (1);
         create trigger watch after insert on watched for each row insert into audit values (new.id)""",
         "insert into watched values (2)",
         restarts=True,
@@ -122,7 +129,9 @@ class Schemas(WithOriginals):
             )
             for client in names:
                 with self.subTest(client=client, restarts=restarts):
-                    api = service("api", "shell_service.py", f"python3 {HERE}/sql_client.py {client} writes.sql")
+                    api = service(
+                        "api", "shell_service.py", f"python3 {HERE}/sql_client.py {client} writes.sql"
+                    )
                     request = ("--request", "curl -sf localhost:5000", "--jobs", "1", *only("killed-after"))
                     texts = ["passed", "COMMIT in api", *(f"1 row to {row.table}" for row in rows)]
                     output = self.gives(0, texts, *original.option, *api, *request, *options)
@@ -142,7 +151,12 @@ class Schemas(WithOriginals):
             self.check_mysql("mysql", f"^{version}")
 
     def test_postgresql(self):
-        settings = ("--timezone=Asia/Tokyo", "--datestyle=iso,dmy", "--wal_level=logical", "--restore_command=false")
+        settings = (
+            "--timezone=Asia/Tokyo",
+            "--datestyle=iso,dmy",
+            "--wal_level=logical",
+            "--restore_command=false",
+        )
         extension = ("--shared_preload_libraries=pg_stat_statements", "--pg_stat_statements.max=123")
         swedish = ("--locale=C.UTF-8", "--locale-provider=icu", "--icu-locale=sv")
         self.check("postgres", Postgres(self, *settings, *extension, locale=swedish))
