@@ -21,11 +21,24 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
 endif()
 
+# If a parent project chooses neither a build type nor an -O flag, our targets get the options of the release
+# preset. The build type belongs to the parent, so it stays empty.
+set(redeliver_is_release $<CONFIG:Release>)
+get_property(multi_config GLOBAL PROPERTY GENERATOR_IS_MULTI_CONFIG)
+get_directory_property(parent_options COMPILE_OPTIONS)
+if(NOT CMAKE_BUILD_TYPE AND NOT multi_config AND NOT " ${CMAKE_CXX_FLAGS}" MATCHES " -O")
+    # This comes before the parent's add_compile_options(), so an -O flag in a generator expression wins too.
+    string(APPEND CMAKE_CXX_FLAGS " -O2")
+    if(NOT parent_options MATCHES "(^|[;:])-O")
+        set(redeliver_is_release 1)
+    endif()
+endif()
+
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 # In a release build, GCC 12 gives false warnings about std::string and small vectors.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options(
-        "$<$<CONFIG:Release>:-Wno-restrict;-Wno-stringop-overread;-Wno-stringop-overflow;-Wno-array-bounds>")
+        "$<${redeliver_is_release}:-Wno-restrict;-Wno-stringop-overread;-Wno-stringop-overflow;-Wno-array-bounds>")
 endif()
 
 # GCC collects its garbage from 128 MB on, which a precompiled header alone exceeds.
@@ -35,7 +48,7 @@ endif()
 
 # GCC clears and copies a struct of a hundred bytes with `rep`, which is slower than plain stores or a call.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-    add_compile_options($<$<CONFIG:Release>:-mstringop-strategy=libcall>)
+    add_compile_options($<${redeliver_is_release}:-mstringop-strategy=libcall>)
 endif()
 
 # On aarch64, char is unsigned and the compiler fuses a multiplication with an addition, which rounds

@@ -40,6 +40,22 @@ foreach(header IN LISTS short_headers)
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/redeliver/${header}
         CONTENT "#pragma once\n#include <redeliver/cli/own/${header}>\n" @ONLY)
 endforeach()
+if(PROJECT_IS_TOP_LEVEL)
+    # Here include/redeliver links to the source folders, so nothing may be written there.
+    set(moved_headers_folder ${PROJECT_BINARY_DIR}/moved_headers)
+else()
+    set(moved_headers_folder ${PROJECT_BINARY_DIR}/include/redeliver)
+endif()
+file(STRINGS ${PROJECT_SOURCE_DIR}/cmake/moved_headers.txt moved_headers)
+set_property(DIRECTORY APPEND PROPERTY
+    CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cmake/moved_headers.txt)
+foreach(moved IN LISTS moved_headers)
+    string(REPLACE " " ";" moved "${moved}")
+    list(GET moved 0 before)
+    list(GET moved 1 now)
+    file(CONFIGURE OUTPUT ${moved_headers_folder}/${before}
+        CONTENT "#pragma once\n#include <redeliver/${now}>\n" @ONLY)
+endforeach()
 if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
@@ -58,17 +74,7 @@ install(CODE "
     set(FROM [==[${PROJECT_SOURCE_DIR}]==])
     set(TO \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_INCLUDEDIR}/redeliver\")
     include([==[${copy_headers}]==])")
-file(STRINGS ${PROJECT_SOURCE_DIR}/cmake/moved_headers.txt moved_headers)
-set_property(DIRECTORY APPEND PROPERTY
-    CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cmake/moved_headers.txt)
-foreach(moved IN LISTS moved_headers)
-    string(REPLACE " " ";" moved "${moved}")
-    list(GET moved 0 before)
-    list(GET moved 1 now)
-    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved_headers/${before}
-        CONTENT "#pragma once\n#include <redeliver/${now}>\n" @ONLY)
-endforeach()
-install(DIRECTORY ${PROJECT_BINARY_DIR}/moved_headers/
+install(DIRECTORY ${moved_headers_folder}/
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/redeliver)
 install(TARGETS redeliver_everything redeliver_own redeliver_fibers EXPORT redeliverTargets)
 if(TARGET redeliver)

@@ -30,23 +30,6 @@ done
 (cd "$work/payments/build" && ./payments_test && ./payments run && ./payments explore --only crash &&
     ./payments list --settings)
 
-# The same sources in a project that has this one as a part of it, as FetchContent gives it. Building all
-# libraries once more takes minutes, so only the sources are compiled. packages/fetch_content.sh builds them.
-cat >"$work/payments/CMakeLists.txt" <<PROJECT
-cmake_minimum_required(VERSION 3.25)
-project(shop LANGUAGES CXX)
-add_subdirectory([==[$(realpath "$tests/..")]==] redeliver)
-add_executable(shop EXCLUDE_FROM_ALL main.cpp)
-target_link_libraries(shop PRIVATE redeliver::own)
-add_custom_target(nothing ALL)
-PROJECT
-cmake -G Ninja -S "$work/payments" -B "$work/part" -D CMAKE_CXX_FLAGS="-I$work/theirs" \
-    -D CMAKE_EXPORT_COMPILE_COMMANDS=ON
-cmake --build "$work/part"
-[[ -z $(find "$work/part" -name '*.a') ]]  # None of ours is part of their `all`.
-compile=$(python3 -c 'import json, sys
-print(next(each["command"] for each in json.load(open(sys.argv[1])) if "/shop.dir/" in each["command"]))' \
-    "$work/part/compile_commands.json")
-(cd "$work/part" && mkdir -p CMakeFiles/shop.dir && eval "$compile")
+"$tests/packages/fetch_content.sh" --short
 
 "$tests/released/check.py" "$work/prefix/bin/redeliver" --prefix "$work/prefix"
