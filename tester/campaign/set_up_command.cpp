@@ -61,7 +61,9 @@ std::vector<Gate::Input> run_set_up(const Setup& setup, const ServerSet& servers
     // The command's last refusal may be the reason for its failure.
     attend();
     if (end->code != 0 || end->signal != 0)
-        throw NotTestable("the --set-up command failed with " + text(*end), log);
+        throw NotTestable("the --set-up command failed with " + text(*end) +
+                              " (a Procfile's release line is part of it)",
+                          log);
     std::vector<Gate::Input> input = gate.take_input(client);
     gate.remove_client(client);
     return input;

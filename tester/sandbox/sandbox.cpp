@@ -91,7 +91,9 @@ std::vector<Sandbox::Refusal> Sandbox::take_refusals(
                                                (connects ? peer->host : access.path.data()))
                                                   .string();
         if (checked_.size() == most_remembered) checked_.clear();
-        if (!checked_.insert(target).second) continue;
+        if (!checked_.insert(connects && !has_port ? access.program.data() + target : target)
+                 .second)
+            continue;
         if (auto refusal = has_port   ? check_port(access, *peer)
                            : connects ? check_socket(access, canonical_path(target))
                                       : check_write(access, target))

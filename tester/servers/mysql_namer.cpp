@@ -66,6 +66,20 @@ std::string plain_login(std::string login) {
     return login;
 }
 
+/// What caching_sha2_password sends for a password that is not empty.
+constexpr std::size_t scramble_size = 32;
+
+void remove_password(std::string& login) {
+    constexpr std::size_t user_at = packet_head + 32;
+    const std::size_t user_end = login.find('\0', user_at);
+    if (user_end == std::string::npos || login.size() < user_end + 2 + scramble_size ||
+        login[user_end + 1] != scramble_size)
+        return;
+    login.replace(user_end + 1, 1 + scramble_size, 1, '\0');
+    for (const unsigned i : {0U, 1U, 2U})
+        login[i] = static_cast<char>((login.size() - packet_head) >> 8U * i);
+}
+
 void offer_plain_protocol(std::string& greeting) {
     const std::size_t version_end = greeting.find('\0', packet_head);
     constexpr std::size_t low_flags = 14;
@@ -80,6 +94,9 @@ void offer_plain_protocol(std::string& greeting) {
 
 class MysqlNamer final : public Namer {
 public:
+    explicit MysqlNamer(MysqlPassword password)
+        : removes_password_(password == MysqlPassword::removed) {}
+
     std::optional<Request> next(std::string_view bytes) override {
         Request request = {.size = message_size(bytes),
                            .continues_transaction = is_in_transaction_};
@@ -88,8 +105,14 @@ public:
         // The packets of a login or of a file go on counting from the server's.
         const bool is_command = bytes[3] == 0 && request.size > packet_head;
         if (!is_command) {
-            if (!std::exchange(has_login_, true))
+            if (!std::exchange(has_login_, true)) {
                 request.replacement = plain_login(std::string(bytes.substr(0, request.size)));
+                if (removes_password_) remove_password(request.replacement);
+            } else if (removes_password_ && !is_sending_file_ &&
+                       request.size == packet_head + scramble_size) {
+                // The server has asked the client to switch to that method.
+                request.replacement = {1, 0, 0, bytes[3], 0};
+            }
             request.has_reply = !is_sending_file_ || request.size == packet_head;
             is_sending_file_ &= !request.has_reply;
             return request;
@@ -180,6 +203,7 @@ private:
     std::string preparing_;
     std::map<std::size_t, std::string> statements_;
     bool has_greeting_ = false;
+    bool removes_password_;
     bool has_login_ = false;
     bool is_in_transaction_ = false;
     bool has_uncommitted_writes_ = false;
@@ -188,7 +212,9 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Namer> mysql_namer() { return std::make_unique<MysqlNamer>(); }
+std::unique_ptr<Namer> mysql_namer(MysqlPassword password) {
+    return std::make_unique<MysqlNamer>(password);
+}
 
 void skip_mysql_account_statement(std::string& packet) {
     if (packet.size() <= packet_head || packet[3] != 0 ||

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,8 +41,10 @@ public:
     virtual bool knows_replies() const { return true; }
 };
 
+/// A server that accepts any password still asks for it under RSA, which some clients refuse.
+enum class MysqlPassword : std::uint8_t { passed_on, removed };
 /// Also for MariaDB. It must hear the server's greeting.
-std::unique_ptr<Namer> mysql_namer();
+std::unique_ptr<Namer> mysql_namer(MysqlPassword password = MysqlPassword::passed_on);
 std::unique_ptr<Namer> mongodb_namer();
 
 /// Makes a statement about users or privileges do nothing. A server without grant tables, where

@@ -173,10 +173,12 @@ private:
                (!options_.is_service && real_now() > client.expected_until);
     }
 
-    static void receive(Client& client) {
+    void receive(Client& client) const {
         std::string bytes = client.server ? client.server->receive() : "";
         if (bytes.empty()) return;
-        if (!client.namer && is_mysql_greeting(bytes)) client.namer = mysql_namer();
+        if (!client.namer && is_mysql_greeting(bytes))
+            client.namer = mysql_namer(options_.accepts_any_password ? MysqlPassword::removed
+                                                                     : MysqlPassword::passed_on);
         if (auto result = client.namer ? client.namer->hear(bytes) : std::nullopt)
             client.result = std::move(result);
         if (!client.is_running || client.result) client.expected_until = real_now() + rest_of_reply;

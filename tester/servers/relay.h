@@ -32,6 +32,7 @@ struct RelayOptions {
     Texts placeholders = {};
     /// Sees each request just before the server does, and may change it.
     std::function<void(std::string& request)> before_send = {};
+    bool accepts_any_password = false;
 };
 
 /// Stands in front of any TCP server, and makes a step of each request. namers.h has the protocols

@@ -154,7 +154,8 @@ public:
                           [=](std::uint16_t port) {
                               return Texts{{"{mysql}", address.url_at(port)}};
                           },
-                      .before_send = skip_mysql_account_statement});
+                      .before_send = skip_mysql_account_statement,
+                      .accepts_any_password = true});
     }
 
     std::vector<std::string> notes() const override { return notes_; }

@@ -199,11 +199,12 @@ void set_leading_size(std::string& bytes, std::size_t width, std::size_t size) {
 }
 
 bool fuzz_mysql(std::string_view input) {
-    return relay_through(*tester::mysql_namer(), input, [](std::string& packet) {
-        if (packet.size() >= 4) set_leading_size(packet, 3, packet.size() - 4);
-        tester::is_mysql_greeting(packet);
-        tester::skip_mysql_account_statement(packet);
-    });
+    return relay_through(*tester::mysql_namer(tester::MysqlPassword::removed), input,
+                         [](std::string& packet) {
+                             if (packet.size() >= 4) set_leading_size(packet, 3, packet.size() - 4);
+                             tester::is_mysql_greeting(packet);
+                             tester::skip_mysql_account_statement(packet);
+                         });
 }
 
 void read_every_field(std::string_view document) {

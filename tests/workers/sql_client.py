@@ -8,7 +8,7 @@ CLIENT, FILE = sys.argv[1:]
 TOOLS = {
     "psql": "psql -X --set=ON_ERROR_STOP=1",
     "psql-socket": "psql -X --set=ON_ERROR_STOP=1 -h /var/run/postgresql",
-    "mysql": "mysql --no-defaults --default-character-set=utf8mb4 -uany -pany shop",
+    "mysql": "mysql --no-defaults --default-character-set=utf8mb4 -uany -pany --loose-ssl-mode=DISABLED shop",
     "mysql-socket": "mysql --no-defaults --default-character-set=utf8mb4 -hlocalhost -S/tmp/mysql.sock shop",
 }
 if CLIENT in TOOLS:
@@ -22,7 +22,9 @@ else:
 
     # Unless it is pure, this is MySQL's own C library.
     address = {name: os.environ["MYSQL_" + name.upper()] for name in ("host", "port", "user", "database")}
-    database = mysql.connector.connect(**address, autocommit=True, use_pure=CLIENT == "connector-pure")
+    database = mysql.connector.connect(
+        **address, password="any", autocommit=True, use_pure=CLIENT == "connector-pure"
+    )
     cursor = database.cursor(prepared=CLIENT == "connector-prepared")
 for line in Path(FILE).read_text().splitlines():
     # MySQL cannot prepare BEGIN.
