@@ -69,6 +69,10 @@ public:
         if (!explained) return say_that_nothing_broke();
         keep(explained->shrunk.best);
         explained->file = options_.file;
+        explained->run_command =
+            system_of(broken->scenario).program() + " run " + reports::shell_word(options_.what);
+        for (const std::string& setting : options_.settings)
+            explained->run_command += " --set " + reports::shell_word(setting);
         const ExitCode code = tell(*explained);
         return Interruption::has_come() ? Interruption::exit_code() : code;
     }

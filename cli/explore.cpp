@@ -268,9 +268,14 @@ private:
     }
 
     const explore::ExplainedCase* explained(std::string_view promise, scenarios::Case found) {
-        auto explanation = explore::explain_briefly(runner_, std::move(found), std::string(promise),
-                                                    explore::brief, options_.hints);
+        auto explanation =
+            explore::explain_briefly(runner_, std::move(found), std::string(promise),
+                                     explore::brief, options_.hints, &story_.scenario);
         if (!explanation) return nullptr;
+        explanation->run_command = system_of(story_.scenario).program() + " explore " +
+                                   reports::shell_word(story_.argument);
+        for (const std::string& setting : options_.settings)
+            add_setting(explanation->run_command, setting);
         if (options_.folder) {
             keep_case(promise, "shrunk.json", explanation->shrunk.best);
             explanation->file = path_of(promise, "shrunk.json").string();
@@ -307,7 +312,8 @@ private:
                                              without_blanks(*plan.find("messages"))));
         }
         add_setting(command, "faults.random={}");
-        add_setting(command, fmt::format("faults.until={}us",
+        const bool cuts_faults = strategy_->scenario().faults.until.has_value();
+        add_setting(command, fmt::format("faults.{}={}us", cuts_faults ? "until" : "start_until",
                                          scenarios::faults_until(strategy_->scenario()).count()));
         add_setting(command, "faults.pinned=" + without_blanks(*plan.find("faults")));
         if (const auto* const schedule = plan.find("schedule"))

@@ -65,7 +65,7 @@ reports::Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case
     if (hints == scenarios::Hints::hidden) return trace;
     reports::NeighboursOfTrace neighbours(*result.recording, replay);
     visit_neighbours(runner, of, result,
-                     why ? why->explanation.passing : std::vector<scenarios::Variation>(),
+                     why ? why->explanation.suggestions() : std::vector<scenarios::Variation>(),
                      [&](const scenarios::Neighbour& each) { neighbours.add(each); });
     trace.neighbours = std::move(neighbours).take();
     return trace;

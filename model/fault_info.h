@@ -150,7 +150,16 @@ struct Others {
 };
 
 /// The nodes that a kind of fault targets. `anybody` is the sender or receiver of a request.
-enum class Whom : std::uint8_t { worker, gateway, broker, database, server, user, anybody };
+enum class Whom : std::uint8_t {
+    worker,
+    gateway,
+    broker,
+    database,
+    server,
+    user,
+    anybody,
+    service
+};
 
 /// How a random plan places a fault.
 enum class Placement : std::uint8_t {

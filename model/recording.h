@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,16 @@ struct Recording {
     std::vector<sim::Series> series;
     /// How the steps of its system read. It lives as long as the program.
     const StepTable* kinds = nullptr;
+
+    /// What a system says about a step in the user's words. It is no part of the fingerprint.
+    struct Remark {
+        std::string text;  ///< Follows the sentence of the step.
+        bool is_trouble =
+            false;  ///< A failure or a cancellation, from which a violation may follow.
+    };
+    std::map<sim::StepNumber, Remark> remarks = {};
+    /// Columns such as `due`, and values such as `status=new`, that the user has not written.
+    std::vector<std::string> hidden_fields = {};
 
     std::string_view text(sim::Name name) const;
     /// `worker-1`; `the world` for none.

@@ -36,8 +36,11 @@ Line StepContext::line() const {
 }
 
 std::string StepContext::sentence() const {
-    if (const auto own = info_of(recording, step).sentence) return own(*this);
-    return plain_sentence(line());
+    const auto own = info_of(recording, step).sentence;
+    std::string text = own != nullptr ? own(*this) : plain_sentence(line());
+    if (const auto remark = recording.remarks.find(step.number); remark != recording.remarks.end())
+        text += remark->second.text;
+    return text;
 }
 
 std::string plain_sentence(const Line& line) {

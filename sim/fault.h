@@ -126,6 +126,9 @@ struct Order {
 using What = std::variant<Crash, Pause, Drop, Reset, Slow, Partition, ClockStep, Failover, HalfOpen,
                           Latency, ClockDrift, Order>;
 
+/// How long a fault lasts. Zero for one that is over at once.
+Duration length_of(const What& what);
+
 inline constexpr Duration max_drift = std::chrono::milliseconds{500};
 
 struct Fault {

@@ -56,6 +56,14 @@ void FaultTable::introduce(std::string_view text, Subject subject) {
     }
 }
 
+void FaultTable::redirect_drops(const Address& from, const Address& to) {
+    for (Armed& fault : armed_) {
+        if (fault.address != from || !std::holds_alternative<Drop>(fault.what)) continue;
+        fault.address = to;
+        addresses_ |= bit_of(to);
+    }
+}
+
 bool FaultTable::fire(std::size_t index) {
     Armed& fault = armed_[index];
     if (fault.is_spent) return false;

@@ -70,6 +70,8 @@ public:
     /// The world has met a subject that is written like this: faults may be about it.
     void introduce(std::string_view text, Subject subject);
 
+    void redirect_drops(const Address& from, const Address& to);
+
     /// Marks all unspent faults as lapsed and says how many there were.
     std::uint32_t lapse();
 

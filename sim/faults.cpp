@@ -11,7 +11,22 @@
 
 namespace redeliver::sim {
 
-void World::arm(const FaultPlan& plan, Instant faults_until) {
+Duration length_of(const What& what) {
+    return std::visit(
+        [](const auto& fault) {
+            if constexpr (requires { fault.lasts; })
+                return fault.lasts;
+            else if constexpr (requires { fault.restart_after; })
+                return fault.restart_after;
+            else
+                return Duration{};
+        },
+        what);
+}
+
+void World::arm(const FaultPlan& plan, Instant faults_until, Repair repair) {
+    repair_ = repair;
+    repair_time_ = faults_until;
     faults_.reserve(plan.size());
     for (std::uint32_t number = 0; number < plan.size(); ++number) {
         faults_.add(resolve(plan[number], number));
@@ -183,6 +198,12 @@ void World::strike(const Strike& strike) {
     cause_ = strike.fired;
     const auto& [number, target, fired] = strike;
     const FaultTable::Armed& fault = faults_[number];
+    if (const Instant end = now_ + length_of(fault.what); end > repair_time_) {
+        if (repair_ == Repair::after_last_fault)
+            repair_time_ = end;
+        else
+            ++overlong_faults_;
+    }
     // Some are felt at once or not at all; the others by the first message, say, that meets them.
     const auto felt = [&](bool is_felt) {
         if (is_felt) note_effect(number);
@@ -439,6 +460,10 @@ void World::branch(std::uint64_t seed) {
 }
 
 void World::heal() {
+    if (now_ < repair_time_) {
+        schedule(repair_time_, EventKind::heal, 0);
+        return;
+    }
     const std::uint32_t lapsed = faults_.lapse();
     const StepNumber healed = record(NodeId::none, Subject::none, Healed{.lapsed = lapsed});
     for (const auto& [from, to] : network_.partitions()) heal_partition(from, to, Instant::max());

@@ -94,9 +94,19 @@ public:
     /// trials: makes now what each of them would make at first use.
     void make_room();
 
+    /// With `after_last_fault`, a fault that outlasts `faults_until` postpones that time.
+    enum class Repair : std::uint8_t { on_time, after_last_fault };
     /// Arms the plan. What has not fired by `faults_until` lapses, and what is broken is repaired
     /// then. Throws PlanError for a fault that names an unknown operation, subject or node.
-    void arm(const FaultPlan& plan, Instant faults_until);
+    void arm(const FaultPlan& plan, Instant faults_until, Repair repair = Repair::on_time);
+    /// When everything is repaired, unless a further fault postpones it.
+    const Instant& repair_time() const { return repair_time_; }
+    /// How many faults the repair has ended early.
+    std::uint32_t faults_cut_short() const { return now_ < repair_time_ ? 0 : overlong_faults_; }
+    /// Moves the drops that wait for `from` to the next such request about the same subject.
+    void redirect_drops(const Address& from, OperationKind request) {
+        faults_.redirect_drops(from, {request, from.subject, performed(from.subject, request) + 1});
+    }
 
     /// Whether the last fault of the plan waits for an operation that has not begun. As long as it
     /// does, all is as it would be with any other such fault in its place.
@@ -385,6 +395,9 @@ private:
     Recorder recorder_;
     Network network_;
     FaultTable faults_;
+    Instant repair_time_{};
+    Repair repair_ = Repair::on_time;
+    std::uint32_t overlong_faults_ = 0;
     Agenda agenda_;
     std::optional<Scheduler> scheduler_;
     std::vector<std::unique_ptr<Node>> nodes_;

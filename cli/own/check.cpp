@@ -24,6 +24,7 @@
 #include "reports/exports/exports.h"
 #include "reports/steps/timeline.h"
 #include "reports/text/words.h"
+#include "reports/trial/fix_text.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/setting_list.h"
@@ -165,8 +166,9 @@ public:
         text += reports::sentence_lines(
             reports::sentences(reports::trial_of(*explained), broken, explained->explanation),
             "  why     ", 20, plain);
-        for (const scenarios::Variation& each : explained->explanation.passing)
-            text += fmt::format("  passes  {} (now {})\n", each.setting, each.was);
+        for (const scenarios::Variation& each : explained->explanation.suggestions())
+            text +=
+                fmt::format("  {:7} {}\n", reports::fix_label(each), reports::fix_summary(each));
         return text + keep(*explained);
     }
 

@@ -42,8 +42,9 @@ bool is_about_the_trial(std::string_view path) {
     return !path.ends_with(".name") &&
            std::ranges::none_of(
                std::vector<std::string_view>{"expect.", "schedule.", "seeds", "faults.absent",
-                                             "faults.until", "quiet", "stream_bound",
-                                             "workload.messages", "workload.arrivals."},
+                                             "faults.until", "faults.start_until", "quiet",
+                                             "stream_bound", "workload.messages",
+                                             "workload.arrivals."},
                [&](std::string_view other) { return path.starts_with(other); });
 }
 

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "explore/explain/redesign_search.h"
 #include "explore/trial/knobs.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/catalog/settings.h"
@@ -47,9 +48,7 @@ struct Kept {
 auto distance(const Variation& variation) {
     const bool is_count = variation.origin == Variation::Origin::amount &&
                           !json::parse_duration(variation.was).has_value();
-    // A redesign removes the cause, where an amount may only make it rare.
-    const bool is_first = variation.origin == Variation::Origin::repair || !variation.says.empty();
-    return std::tuple(!is_first, variation.origin, is_count, variation.faults);
+    return std::tuple(variation.origin, is_count, variation.faults);
 }
 
 /// How long a read waits for entries decides who is the first to see an abandoned one, and an
@@ -88,12 +87,12 @@ public:
           broken_(broken),
           breakage_(breakage),
           budget_(options.patience),
-          story_budget_(options.patience),
+          margin_budget_(options.patience),
+          patience_(options.patience),
           hints_(options.hints),
           whole_story_(options.story == nullptr ? broken.scenario : *options.story),
           knobs_(knobs_of(broken.scenario)),
-          defaults_(knobs_of(as_usual(broken.scenario))),
-          story_(runner, whole_story_, breakage.promise, story_budget_, options.patience) {}
+          defaults_(knobs_of(as_usual(broken.scenario))) {}
 
     Explanation run() {
         before_ = tried(broken_);
@@ -110,16 +109,15 @@ public:
             explanation_.last_chance =
                 find_last_chance(runner_, broken_, *before_, breakage_.promise, budget_);
         }
-        keep_what_helps_the_story();
+        if (hints_ == Hints::given) keep_what_is_proven();
         return finished();
     }
 
 private:
     Explanation finished() {
         explanation_.hints = hints_;
-        explanation_.trials = budget_.taken() + story_budget_.taken();
-        if (budget_.has_ended() || story_budget_.has_ended())
-            explanation_.extent = Explanation::Extent::budget_ended;
+        explanation_.trials += budget_.taken() + margin_budget_.taken();
+        if (budget_.has_ended()) explanation_.extent = Explanation::Extent::budget_ended;
         return std::move(explanation_);
     }
 
@@ -134,11 +132,11 @@ private:
     /// durations in which the story differs from the defaults.
     void look_for_ways_out() {
         try_repair();
+        if (system_of(whole_story_).redesigns(breakage_.promise)) return;
         std::vector<Knob> knobs = knobs_;
         std::erase_if(knobs, [&](const Knob& knob) {
             return helps_only_by_luck(knob) || !is_choice(broken_.scenario, knob.path);
         });
-        try_redesigns();
         for (const Knob& knob : knobs)
             if (knob.kind == Knob::Kind::word)
                 try_setting(knob, default_of(knob), Variation::Origin::usual);
@@ -149,16 +147,18 @@ private:
         for (const Knob& knob : knobs) try_knob(knob);
     }
 
-    void keep_what_helps_the_story() {
-        paying_ = &story_budget_;  // A margin is tried in the case too, whose budget may be gone.
+    void keep_what_is_proven() {
+        Prover prover(runner_, whole_story_, broken_, breakage_, patience_);
+        paying_ = &margin_budget_;  // A margin is tried in the case too, whose budget may be gone.
         std::vector<Variation> found = std::exchange(explanation_.passing, {});
         std::ranges::stable_sort(found, {}, [&](const Variation& each) {
             return std::pair(distance(each), std::ranges::find(knobs_, path_in(each), &Knob::path));
         });
         std::vector<std::optional<bool>> helps(found.size());
         const auto check = [&](std::size_t each) {
-            if (!helps[each])
-                helps[each] = !story_budget_.has_ended() && helps_the_story(found[each]);
+            const bool has_enough = prover.has_ended() || (std::ranges::count(helps, true) > 0 &&
+                                                           prover.has_spent_much());
+            if (!helps[each]) helps[each] = !has_enough && helps_the_story(prover, found[each]);
             return *helps[each];
         };
         // An amount is listed before a default, but takes several times as many trials to check.
@@ -166,16 +166,84 @@ private:
             const Variation::Origin origin = found[each].origin;
             const bool is_likely =
                 origin == Variation::Origin::repair || origin == Variation::Origin::usual;
-            if (is_likely && check(each)) break;
+            if (is_likely && check(each) && (found[each].is_fix() || !explanation_.passing.empty()))
+                break;
         }
         for (std::size_t each = 0; each < found.size(); ++each)
             if (explanation_.passing.size() < most_ways_out && check(each))
-                explanation_.passing.push_back(std::move(found[each]));
+                suggest(std::move(found[each]));
+        add_redesigns(prover);
+        // Beside a fix, only the changes that a reader would try first are worth their lines.
+        std::erase_if(explanation_.partial, [&](const Variation& each) {
+            return !explanation_.passing.empty() && each.origin == Variation::Origin::other &&
+                   !each.only_retries_longer;
+        });
+        explanation_.trials += prover.trials();
+        // Without the budget for an alternative, the question is still answered.
+        if (prover.has_ended() &&
+            std::ranges::none_of(explanation_.suggestions(),
+                                 [](const Variation& each) { return each.proof.is_finished; }))
+            explanation_.extent = Explanation::Extent::budget_ended;
+    }
+
+    void add_redesigns(Prover& prover) {
+        Redesigned redesigned =
+            search_redesigns(prover, whole_story_, {broken_, breakage_.promise, breakage_.breach});
+        explanation_.variations += redesigned.tried;
+        std::ranges::stable_partition(
+            redesigned.changes, [](const Variation& each) { return !each.proof.longest_outage; });
+        for (Variation& each : redesigned.changes) {
+            const std::uint64_t counted = explanation_.variations;
+            const auto how = helps_the_case(each.setting);
+            explanation_.variations = counted;
+            if (!how) continue;
+            each.faults = how->faults;
+            each.also_breaks = how->also_breaks;
+            // The story may name the same repair in other words.
+            const auto is_same = [&](const Variation& other) {
+                Scenario one = whole_story_;
+                Scenario two = whole_story_;
+                apply_setting(one, each.setting);
+                apply_setting(two, other.setting);
+                if (one.kind == two.kind) each.origin = other.origin;
+                return one.kind == two.kind;
+            };
+            std::erase_if(each.is_fix() ? explanation_.passing : explanation_.partial, is_same);
+            suggest(std::move(each));
+        }
+    }
+
+    void complete(Prover& prover, const Variation& value) {
+        if (system_of(whole_story_).redesigns(breakage_.promise)) return;
+        std::vector<std::string> others;
+        for (const Knob& knob : knobs_of(whole_story_))
+            for (const std::string_view word : knob.words)
+                if (word != knob.value && is_choice(whole_story_, knob.path) &&
+                    !is_mistake(whole_story_, knob.path, word))
+                    others.push_back(knob.set_to(word));
+        auto fix = complete_fix(prover, whole_story_, value, others);
+        if (fix && helps_the_case(fix->setting)) suggest(*std::move(fix));
+    }
+
+    void suggest(Variation variation) {
+        // Of the story: the case may have been made smaller in this as well.
+        variation.was = value_in(whole_story_, path_in(variation)).value_or(variation.was);
+        std::vector<Variation>& list =
+            variation.is_fix() ? explanation_.passing : explanation_.partial;
+        if (list.size() == most_ways_out) return;
+        const bool is_named = variation.origin == Variation::Origin::repair;
+        list.insert(is_named ? list.begin() : list.end(), std::move(variation));
     }
 
     /// An amount may have to go further than the case needs.
-    bool helps_the_story(Variation& variation) {
-        if (variation.origin != Variation::Origin::amount) return is_worth_it(variation);
+    bool helps_the_story(Prover& prover, Variation& variation) {
+        if (variation.origin != Variation::Origin::amount) {
+            if (!prover.prove(variation)) return false;
+            if (!variation.is_fix() && variation.origin != Variation::Origin::other &&
+                explanation_.passing.empty())
+                complete(prover, variation);
+            return true;
+        }
         const std::size_t equals = variation.setting.find('=');
         Knob knob = *std::ranges::find(knobs_, path_in(variation), &Knob::path);
         const std::int64_t was = knob.amount();
@@ -186,10 +254,10 @@ private:
                 rounded(helps > was ? helps * margin / 100 : helps * 100 / margin);
             variation.setting = knob.set_to(knob.text_of(further));
             const auto how = further > 0 ? helps_the_case(variation.setting) : std::nullopt;
-            if (!how || !is_worth_it(variation)) continue;
+            if (!how) continue;
             variation.faults = how->faults;
             variation.also_breaks = how->also_breaks;
-            return true;
+            if (prover.prove(variation)) return true;
         }
         return false;
     }
@@ -197,15 +265,6 @@ private:
     std::optional<Kept> helps_the_case(const std::string& setting) {
         const CappedTrials capped(runner_, most_events());
         return passes(setting);
-    }
-
-    bool is_worth_it(Variation& variation) {
-        auto price = story_.price_of(variation.setting);
-        if (!price) return false;
-        variation.price = *std::move(price);
-        // Of the story: the case may have been made smaller in this as well.
-        variation.was = value_in(whole_story_, path_in(variation)).value_or(variation.was);
-        return true;
     }
 
     /// Nothing when the budget has ended.
@@ -257,6 +316,8 @@ private:
             const auto result = tried(changed);
             if (!result) return {};
             ++explanation_.variations;
+            if (verdict_of(*result, breakage_.promise).holds == Holds::violated)
+                violating_.insert(setting);
             return kept(*result);
         } catch (const BadInput&) {
             return {};  // The system would not do, with the actors that the plan names.
@@ -311,13 +372,6 @@ private:
                         Variation::Origin::repair);
     }
 
-    void try_redesigns() {
-        for (Redesign& each : system_of(broken_.scenario).redesigns(broken_.scenario))
-            if (const auto how = passes(each.setting))
-                keep({.setting = std::move(each.setting), .was = {}, .says = std::move(each.says)},
-                     *how);
-    }
-
     void try_knob(const Knob& knob) {
         if (knob.kind == Knob::Kind::word) {
             const std::string& usual = default_of(knob);
@@ -337,6 +391,10 @@ private:
         std::int64_t breaks = knob.amount();
         std::int64_t amount = breaks == 0 ? unit : next(breaks);
         for (int each = 0; each < most_doublings && amount > 0 && !budget_.has_ended(); ++each) {
+            // Hundreds of partitions or workers are no advice, and their trials are slow.
+            if (knob.kind == Knob::Kind::number &&
+                amount > std::max<std::int64_t>(64, 4 * knob.amount()))
+                return;
             if (const auto how = passes(knob.set_to(knob.text_of(amount))))
                 return keep_nearest(knob, breaks, amount, *how);
             breaks = amount;
@@ -356,7 +414,10 @@ private:
         keep({.setting = knob.set_to(knob.text_of(holds)),
               .was = knob.value,
               .origin = Variation::Origin::amount,
-              .still_breaks = knob.text_of(breaks)},
+              .still_breaks =
+                  breaks == knob.amount() || violating_.contains(knob.set_to(knob.text_of(breaks)))
+                      ? std::optional(knob.text_of(breaks))
+                      : std::nullopt},
              how);
     }
 
@@ -364,15 +425,16 @@ private:
     const Case& broken_;
     const Breakage& breakage_;
     TrialBudget budget_;
-    /// Of its own, so that a large story does not leave the last chance without any.
-    TrialBudget story_budget_;
+    TrialBudget margin_budget_;
+    Patience patience_;
     TrialBudget* paying_ = &budget_;  ///< The budget that trials of the case are taken from.
     std::optional<TrialResult> before_;
     Hints hints_;
     const Scenario& whole_story_;
     const std::vector<Knob> knobs_;
     const std::vector<Knob> defaults_;
-    WholeStory story_;
+    /// The settings with which the case was run, and broke its promise.
+    std::set<std::string> violating_;
     std::map<std::string, std::optional<Kept>> settings_;
     Explanation explanation_;
 };

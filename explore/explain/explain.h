@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "explore/explain/last_chance.h"
-#include "explore/explain/whole_story.h"
+#include "explore/explain/variation.h"
 #include "explore/shrink/breakage.h"
 #include "explore/trial/trial.h"
 #include "explore/trial/trial_budget.h"
@@ -24,37 +24,11 @@ struct FaultNeed {
     properties::Holds without;
 };
 
-/// One value of the system with which the whole story keeps the promise that the case broke, and
-/// every other that it kept.
-struct Variation {
-    enum class Origin : std::uint8_t {
-        repair,  ///< what the story names as its repair
-        amount,  ///< another number or duration
-        usual,   ///< the value of a system that says nothing
-        other    ///< another policy
-    };
-    enum class Faults : std::uint8_t {
-        strike,  ///< every fault that struck strikes again
-        miss     ///< some do not: it passes because it does without what they strike at
-    };
-    std::string setting;  ///< As `--set` takes it: `worker.idle_threshold=41s`.
-    std::string was;      ///< The value in the case: `30s`.
-    Origin origin = Origin::other;
-    Faults faults = Faults::strike;
-    /// Promises that the case kept and now breaks, though the whole story comes to no more harm.
-    std::vector<std::string> also_breaks = {};
-    /// Of an amount: the nearest value found with which the promise still breaks, `40s`.
-    std::optional<std::string> still_breaks = {};
-    Price price = {};
-    /// Of a Redesign: what it changes, in words.
-    std::string says = {};
-};
-
 /// Whether ways out are looked for. Exercises are without.
 enum class Hints : std::uint8_t { given, hidden };
 
 struct ExplainOptions {
-    /// For the case, and as much again for the story.
+    /// For the case, and as much again for the story and for the proofs.
     Patience patience = {};
     /// The story that the case came from, before it was made small; the case itself when absent.
     const Scenario* story = nullptr;
@@ -66,19 +40,27 @@ struct Explanation {
     Hints hints = Hints::given;
     std::vector<FaultNeed> faults;      ///< One for each fault of the plan, as far as tried.
     std::optional<FaultNeed> schedule;  ///< Of the schedule, if the plan has one and it was tried.
-    std::vector<Variation> passing;     ///< The nearest first, and few.
-    std::uint64_t variations = 0;       ///< How many single values were tried.
+    std::vector<Variation> passing;     ///< The fixes: the nearest first, and few.
+    /// Changes that pass the whole story, but are no proven fix.
+    std::vector<Variation> partial;
+    std::uint64_t variations = 0;  ///< How many changes were tried.
     LastChance last_chance;
     std::uint64_t trials = 0;
     enum class Extent : std::uint8_t { complete, budget_ended } extent = Extent::complete;
+
+    /// The fixes, and then the others.
+    std::vector<Variation> suggestions() const {
+        std::vector<Variation> all = passing;
+        all.insert(all.end(), partial.begin(), partial.end());
+        return all;
+    }
 };
 
 /// Tries a broken case without each of its faults, without its schedule, and with single values of
 /// its system changed: every other policy that is no mistake, and amounts by doubling and halving,
 /// up to 64 times, with the way back to where it breaks bisected to two digits. An amount that
-/// helps only in between is not found. What helps the case is then tried in the whole story, an
-/// amount with a margin as well, and left out unless it helps there and costs little: see
-/// WholeStory.
+/// helps only in between is not found. A system with named repairs gets those in place of values.
+/// What helps the case goes to the Prover, an amount with a margin as well.
 ///
 /// Then it goes back from the breach, step by step, until some future keeps the promise.
 ///

@@ -21,7 +21,7 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
     if (!shrunk) return {};
     const scenarios::Case& best = shrunk->best;
     scenarios::ExplainOptions of_story = explaining;
-    of_story.story = &broken.scenario;
+    if (of_story.story == nullptr) of_story.story = &broken.scenario;
     auto explanation = explain(runner, best, shrunk->breakage, of_story);
     auto result = runner.run(best.scenario, best.plan, best.seed, scenarios::Level::everything);
     return ExplainedCase{std::move(broken), *std::move(shrunk), std::move(explanation),
@@ -31,10 +31,11 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
 std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, scenarios::Case broken,
                                              std::string promise,
                                              const scenarios::Patience& patience,
-                                             scenarios::Hints hints) {
+                                             scenarios::Hints hints,
+                                             const scenarios::Scenario* story) {
     return explain_case(runner, std::move(broken),
                         {.promise = std::move(promise), .patience = patience},
-                        {.patience = patience, .hints = hints});
+                        {.patience = patience, .story = story, .hints = hints});
 }
 
 }  // namespace redeliver::explore

@@ -21,6 +21,8 @@ struct ExplainedCase {
     std::optional<std::string> file = {};
     /// Where its page was written, with the step at which it opens.
     std::optional<std::string> page = {};
+    /// The command that runs the story, to which the options of a fix can be added.
+    std::string run_command = {};
 
     const scenarios::PromiseVerdict& broken() const;
 };
@@ -34,9 +36,11 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
 /// The budget for an explanation that the user did not ask for: usually a second or two.
 inline constexpr scenarios::Patience brief = {.trials = 3'000, .events = 4'000'000, .time = {}};
 
+/// `story` is needed if a search has taken the story's own faults out of the case.
 std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, scenarios::Case broken,
                                              std::string promise,
                                              const scenarios::Patience& patience,
-                                             scenarios::Hints hints);
+                                             scenarios::Hints hints,
+                                             const scenarios::Scenario* story = nullptr);
 
 }  // namespace redeliver::explore

@@ -73,7 +73,7 @@ std::optional<Case> with_change(const Case& of, const OneChange& change) {
         return changed;
     }
     try {
-        apply_setting(changed.scenario, change.setting());
+        apply_setting(changed, change.setting());
     } catch (const BadInput&) {
         return {};
     }
@@ -102,12 +102,14 @@ void visit_neighbours(TrialRunner& runner, const Case& of, const TrialResult& re
         const auto came = other ? tried(runner, *other) : std::nullopt;
         if (!came) continue;
         const bool went_otherwise = came->fingerprint != result.fingerprint;
+        const auto suggestion = std::ranges::find(passing, changes.all[i], change_of);
         visit({.change = changes.all[i],
                .tells = i < changes.telling_why ? Tells::why
                         : went_otherwise        ? Tells::another_way
                                                 : Tells::nothing,
                .changed = *other,
-               .result = *came});
+               .result = *came,
+               .suggestion = suggestion == passing.end() ? nullptr : &*suggestion});
         steps_run += came->steps;
     }
 }

@@ -36,6 +36,7 @@ struct Neighbour {
     const Case& changed;
     /// With its recording. It ends inconclusively where it took far longer than the trial.
     const TrialResult& result;
+    const Variation* suggestion = nullptr;  ///< Null unless the explanation names this change.
 };
 
 /// Runs a case with one thing changed, again and again, and shows what came of it: without each

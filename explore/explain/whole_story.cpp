@@ -80,18 +80,26 @@ WholeStory::WholeStory(TrialRunner& runner, const Scenario& story, std::string p
           static_cast<std::uint64_t>(patience.length().count() * Patience::events_in_a_second) /
           rounds_in_budget) {}
 
-std::optional<Price> WholeStory::price_of(const std::string& setting) {
+std::optional<Price> WholeStory::price_of(const std::string& setting, Change change) {
+    counterexample_.reset();
     if (!before_) before_ = run(story_, Until::baseline_is_known, {first_seed, Price::most_seeds});
     if (!before_) return {};
     const std::uint64_t seeds = before_->seeds;
     Scenario changed = story_;
     try {
         apply_setting(changed, setting);
-        const CappedTrials capped(runner_, 100'000 + 20 * before_->events);
+        // There are many second values to try, so one with long trials must not take the budget.
+        const std::uint64_t growth = change == Change::two_values ? 2 : 20;
+        const CappedTrials capped(runner_, 100'000 + growth * before_->events);
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
         if (!after || !after->has_held) return {};
         Price price{before_->outcomes, after->outcomes, seeds};
         if (does_more_harm(price)) return {};
+        if (change != Change::value) {
+            // Its command, which the user pastes next, runs these seeds.
+            const Seeds own{1, std::min<std::uint64_t>(story_.seeds, seeds)};
+            return run(changed, Until::one_is_worse, own) ? std::optional(price) : std::nullopt;
+        }
         // The story's author has accepted that the repair which it names may take longer, or
         // depend on when the messages arrive.
         const bool is_named = setting == repairing_setting(story_);
@@ -120,23 +128,28 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
     const AddressBook book = survey(runner_, story);
     Scenario later = story;
     if (seeds.instants == Instants::moved)
-        later.faults.until = faults_until(story) + latest + 2 * fault_sooner_or_later;
+        extend_fault_window(later, latest + 2 * fault_sooner_or_later);
     for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
         if (!budget_.take()) return {};
         Plan plan = expand(story, book, seed);
         if (seeds.instants == Instants::moved) move_instants(plan, seed);
         const TrialResult result = runner_.run(later, plan, seed, Level::ledger);
         budget_.spend(result.events);
-        if (until == Until::one_is_worse && is_worse(result)) {
-            if (before_->seeds == Price::most_seeds) return {};
-            // A short baseline can miss a promise that the unchanged story breaks in a few seeds.
-            Scenario unchanged = story_;
-            unchanged.faults.until = later.faults.until;
+        const PromiseVerdict* worse =
+            until == Until::one_is_worse ? worse_verdict(result) : nullptr;
+        if (worse != nullptr && worse->name != promise_) {
+            // The baseline can miss a promise that the unchanged story breaks in a few seeds.
             if (!budget_.take()) return {};
-            const TrialResult same_seed = runner_.run(unchanged, plan, seed, Level::ledger);
+            const TrialResult same_seed =
+                runner_.run(story_, plan_of(runner_, story_, seed), seed, Level::ledger);
             budget_.spend(same_seed.events);
             add_broken(same_seed, before_->broken);
-            if (is_worse(result)) return {};
+            worse = worse_verdict(result);
+        }
+        if (worse != nullptr) {
+            counterexample_ = {make_case(later, plan, seed, result), std::string(worse->name),
+                               worse->verdict.breach};
+            return {};
         }
         tally.outcomes.add(result.outcomes);
         tally.struck += plan.faults.size() - result.inert_faults.size();
@@ -153,13 +166,14 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
     return tally;
 }
 
-bool WholeStory::is_worse(const TrialResult& result) const {
-    const Holds holds = verdict_of(result, promise_).holds;
-    if (holds == Holds::violated || holds == Holds::inconclusive) return true;
-    return std::ranges::any_of(result.verdicts, [&](const PromiseVerdict& each) {
-        return each.verdict.holds == Holds::violated && !is_a_cost(story_, each.name) &&
+const PromiseVerdict* WholeStory::worse_verdict(const TrialResult& result) const {
+    const auto found = std::ranges::find_if(result.verdicts, [&](const PromiseVerdict& each) {
+        const Holds holds = each.verdict.holds;
+        if (each.name == promise_) return holds == Holds::violated || holds == Holds::inconclusive;
+        return holds == Holds::violated && !is_a_cost(story_, each.name) &&
                std::ranges::count(before_->broken, each.name) == 0;
     });
+    return found == result.verdicts.end() ? nullptr : &*found;
 }
 
 }  // namespace redeliver::scenarios

@@ -4,22 +4,12 @@
 #include <string>
 #include <vector>
 
+#include "explore/explain/variation.h"
 #include "explore/trial/trial.h"
 #include "explore/trial/trial_budget.h"
-#include "properties/delivery/outcomes.h"
 #include "scenarios/story/scenario.h"
 
 namespace redeliver::scenarios {
-
-/// What the same seeds of a whole story come to as it is, and with one value changed.
-struct Price {
-    /// The number of seeds, unless the trials of the story are too long for the budget.
-    static constexpr std::uint64_t most_seeds = 100;
-
-    properties::Outcomes before;
-    properties::Outcomes after;
-    std::uint64_t seeds = most_seeds;
-};
 
 /// A case is small, and what keeps its promise may not help the story that it came from. Here a
 /// change is tried in all of that, on seeds that had no part in choosing it.
@@ -30,11 +20,15 @@ public:
     WholeStory(TrialRunner& runner, const Scenario& story, std::string promise, TrialBudget& budget,
                const Patience& patience);
 
+    /// The last two may take longer than the story as it is, and do not depend on luck.
+    enum class Change : std::uint8_t { value, two_values, redesign };
     /// Nothing when the change is no repair there: the promise breaks, or another one that the
     /// story keeps as it is, or more messages are lost or answered twice, or the longest wait more
     /// than triples, or an amount is such that faults come too late to strike. Nothing either when
     /// the budget has ended.
-    std::optional<Price> price_of(const std::string& setting);
+    std::optional<Price> price_of(const std::string& setting, Change change = Change::value);
+    /// The trial that has ruled out the last change, if one has.
+    const std::optional<Counterexample>& counterexample() const { return counterexample_; }
 
 private:
     struct Tally {
@@ -54,8 +48,8 @@ private:
     };
     /// Nothing when the budget has ended, or one trial was worse and that was the question.
     std::optional<Tally> run(const Scenario& story, Until until, const Seeds& seeds);
-    /// Whether this trial shows that the change is no repair.
-    bool is_worse(const TrialResult& result) const;
+    /// The verdict which shows that the change is no repair, or null.
+    const PromiseVerdict* worse_verdict(const TrialResult& result) const;
 
     TrialRunner& runner_;
     const Scenario& story_;
@@ -63,6 +57,7 @@ private:
     TrialBudget& budget_;
     std::uint64_t baseline_events_;  ///< The share of the budget for the unchanged story.
     std::optional<Tally> before_;
+    std::optional<Counterexample> counterexample_;
 };
 
 }  // namespace redeliver::scenarios

@@ -105,8 +105,10 @@ void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts
             story.surprises.push_back(
                 {Surprise::no_fault_struck,
                  scenario.name,
-                 fmt::format("fault {} comes too late: the faults are over at {}", fault + 1,
-                             json::duration_text(faults_until(scenario))),
+                 fmt::format(
+                     "fault {} comes too late: the faults are over at {}; set a later faults.{}",
+                     fault + 1, json::duration_text(faults_until(scenario)),
+                     scenario.faults.until ? "until" : "start_until"),
                  {}});
 }
 
@@ -169,8 +171,8 @@ AddressBook survey(TrialRunner& runner, const Scenario& scenario) {
 
 std::optional<std::string> why_faults_miss_the_work(const Scenario& scenario) {
     // Chat, which has no `kind`, begins its work at once.
-    if (scenario.kind == nullptr || scenario.faults.until || scenario.faults.random.empty() ||
-        !scenario.expect.breaks.empty())
+    if (scenario.kind == nullptr || scenario.faults.until || scenario.faults.start_until ||
+        scenario.faults.random.empty() || !scenario.expect.breaks.empty())
         return {};
     const Plan plan{.messages = draw_messages(scenario, survey_seed), .faults = {}};
     const TrialResult result = TrialRunner().run(scenario, plan, survey_seed, Level::ledger);
@@ -213,6 +215,7 @@ StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) 
                       .outcomes = share.outcomes,
                       .faults = share.faults,
                       .faults_struck = share.faults_struck,
+                      .faults_cut_short = share.faults_cut_short,
                       .surprises = {}};
     story.distinct_behaviours = share.behaviours.count();
     story.behaviours_are_estimated = share.behaviours.weight() > 1;

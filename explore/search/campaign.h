@@ -93,6 +93,7 @@ struct StoryResult {
     properties::Outcomes outcomes;        ///< Of the messages of all seeds.
     std::uint64_t faults = 0;             ///< In the plans of all seeds.
     std::uint64_t faults_struck = 0;
+    std::uint64_t faults_cut_short = 0;  ///< By `faults.until`.
     std::vector<SurpriseReport> surprises;
     std::vector<CheckLine> checks = {};  ///< Of the first seed, or of one that fails them.
     double seconds = 0;                  ///< Of this machine, for display only.

@@ -130,6 +130,7 @@ void SeedCounts::count(const Scenario& scenario, const Plan& plan, const TrialRe
     outcomes.add(result.outcomes);
     faults += plan.faults.size();
     faults_struck += plan.faults.size() - result.inert_faults.size();
+    faults_cut_short += result.faults_cut_short;
     for (std::uint32_t fault = 0; fault < pinned_struck.size(); ++fault)
         if (std::ranges::count(result.inert_faults, fault) == 0) ++pinned_struck[fault];
     fingerprint += sim::mix(seed, result.fingerprint);
@@ -171,6 +172,7 @@ void SeedCounts::add(const SeedCounts& others) {
     outcomes.add(others.outcomes);
     faults += others.faults;
     faults_struck += others.faults_struck;
+    faults_cut_short += others.faults_cut_short;
     for (std::size_t fault = 0; fault < pinned_struck.size(); ++fault)
         pinned_struck[fault] += others.pinned_struck[fault];
     keep_least(wrong_total_seed, others.wrong_total_seed);
@@ -178,7 +180,8 @@ void SeedCounts::add(const SeedCounts& others) {
 }
 
 void SeedCounts::pass(JournalEntry& entry) {
-    for (std::uint64_t* const count : {&seeds, &fingerprint, &faults, &faults_struck})
+    for (std::uint64_t* const count :
+         {&seeds, &fingerprint, &faults, &faults_struck, &faults_cut_short})
         entry.sum(*count);
     for (PromiseResult& promise : promises) {
         for (std::uint64_t* const count : {&promise.held, &promise.violated, &promise.vacuous,
@@ -218,7 +221,7 @@ SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options) {
     };
     Scenario scenario = story;
     // Otherwise it is looked for among all messages, for each place of each fault.
-    scenario.faults.until = faults_until(story);
+    freeze_fault_window(scenario);
     const std::uint32_t jobs = system_of(scenario).runs_in_threads() ? options.jobs : 1;
     const std::uint64_t blocks = (options.seeds - 1) / seeds_per_block + 1;
     const std::uint64_t first_block = options.journal ? options.journal->next_block() : 0;

@@ -19,6 +19,7 @@ struct SeedCounts {
     properties::Outcomes outcomes;
     std::uint64_t faults = 0;
     std::uint64_t faults_struck = 0;
+    std::uint64_t faults_cut_short = 0;  ///< By `faults.until`.
     /// For each fault that the story pins, the seeds in which it fired.
     std::vector<std::uint64_t> pinned_struck;
     std::optional<std::uint64_t> wrong_total_seed;

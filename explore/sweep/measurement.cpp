@@ -84,7 +84,7 @@ void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds, const Wo
                                         const properties::Strain& seen)>& told) {
     const AddressBook book = survey(runner, story);
     // Otherwise it is looked for among all messages, for each place of each fault.
-    story.faults.until = faults_until(story);
+    freeze_fault_window(story);
     const CappedTrials capped(runner, most_events(story));
     for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
         const auto meter = system_of(story).make_meter();

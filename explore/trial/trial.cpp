@@ -139,8 +139,7 @@ Referee::Judges judges_for(Level level) {
     }
 }
 
-Recording texts_of(const Scenario& scenario, const sim::World& world) {
-    Recording texts;
+Recording texts_of(const Scenario& scenario, const sim::World& world, Recording texts = {}) {
     texts.names.emplace_back();
     for (std::uint32_t name = 1; name <= world.names().size(); ++name)
         texts.names.emplace_back(world.names().text(sim::Name{name}));
@@ -171,6 +170,8 @@ void note_end(TrialResult& result, sim::World& world, sim::Ending ending) {
     result.fingerprint = world.recorder().fingerprint();
     result.behaviour = world.recorder().behaviour();
     result.end = world.now();
+    result.repair_time = world.repair_time();
+    result.faults_cut_short = world.faults_cut_short();
     result.events = world.events();
     result.steps = world.recorder().last();
     result.inert_faults = world.faults().inert();
@@ -247,6 +248,7 @@ TrialResult TrialRunner::run(Deployment& deployment, const Scenario& scenario, c
     if (level >= Level::everything) {
         result.recording = std::make_unique<Recording>();
         world.recorder().add_sink(recorder);
+        deployment.annotate(*result.recording);
     }
     std::unique_ptr<StateKey> key;
     if (level == Level::branchings && world.scheduler() != nullptr) {
@@ -264,11 +266,8 @@ TrialResult TrialRunner::run(Deployment& deployment, const Scenario& scenario, c
         result.branchings = world.scheduler()->branchings();
     if (level != Level::fingerprint)
         static_cast<Judged&>(result) = referee.judge(scenario, result.ending);
-    if (level >= Level::everything) {
-        properties::History steps = std::move(result.recording->steps);
-        *result.recording = texts_of(scenario, world);
-        result.recording->steps = std::move(steps);
-    }
+    if (level >= Level::everything)
+        *result.recording = texts_of(scenario, world, std::move(*result.recording));
     return result;
 }
 
@@ -362,7 +361,8 @@ Case make_case(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                   .step_hashes = result.step_hashes,
                   .checkpoints = result.checkpoints};
     // What follows from the workload may follow otherwise some day, and a case stays what it was.
-    recorded.scenario.faults.until = faults_until(scenario);
+    freeze_fault_window(recorded.scenario);
+    recorded.ends_faults_in_time = result.repair_time == sim::at(faults_until(scenario));
     return recorded;
 }
 

@@ -23,6 +23,8 @@ struct TrialResult : Judged {
     std::uint64_t behaviour = 0;
     sim::Ending ending = sim::Ending::settled;
     sim::Instant end{};
+    sim::Instant repair_time{};
+    std::uint32_t faults_cut_short = 0;
     std::uint64_t events = 0;
     std::uint32_t steps = 0;
     /// What was not taken in the default order, for a plan with a schedule: a schedule of these

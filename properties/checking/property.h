@@ -74,6 +74,8 @@ struct PromiseInfo {
     bool is_cost = false;
     /// As a default promise it need not be put to the test.
     bool may_be_vacuous = false;
+    /// The time within which a message must be done. Zero if there is none.
+    sim::Duration deadline = {};
 };
 const std::vector<PromiseInfo>& promises();
 

@@ -155,10 +155,15 @@ void InOrder::on_broker(Meaning meaning, const Occurrence& when) {
 
 void InOrder::on_effect(const Occurrence& when, int change) {
     State& state = states_[when.message];
-    if (change <= 0 || state.rank == 0 || std::exchange(state.has_effect, true)) return;
+    if (state.rank == 0) return;
+    if (effects_ == Effects::first && (change <= 0 || std::exchange(state.has_effect, true)))
+        return;
     const std::size_t key = inputs_.messages.get(when.message).key;
     if (key >= latest_.size()) latest_.resize(key + 1, sim::Subject::none);
     sim::Subject& latest = latest_[key];
+    // A failover takes back the newest rows, which may then be written again in their order.
+    if (change <= 0 && latest == when.message) latest = sim::Subject::none;
+    if (change <= 0 || latest == when.message) return;
     if (latest != sim::Subject::none) matters();
     if (latest == sim::Subject::none || states_.get(latest).rank < state.rank)
         latest = when.message;

@@ -158,9 +158,16 @@ class InOrder final : public DeliveryPromise {
 public:
     using NameOf = std::function<std::string(sim::Subject)>;
     enum class Of : std::uint8_t { publication, sending };
+    /// With `all`, the order 1, 2, 1 is a violation too.
+    enum class Effects : std::uint8_t { first, all };
 
-    InOrder(const Inputs& inputs, NameOf name_of, std::string event, Of order = Of::publication)
-        : inputs_(inputs), name_of_(std::move(name_of)), event_(std::move(event)), order_(order) {}
+    InOrder(const Inputs& inputs, NameOf name_of, std::string event, Of order = Of::publication,
+            Effects effects = Effects::first)
+        : inputs_(inputs),
+          name_of_(std::move(name_of)),
+          event_(std::move(event)),
+          order_(order),
+          effects_(effects) {}
 
     void on_sent(sim::Subject message) override;
     void on_broker(model::Meaning meaning, const Occurrence& when) override;
@@ -179,6 +186,7 @@ private:
     NameOf name_of_;
     std::string event_;
     Of order_;
+    Effects effects_;
     std::uint32_t ranked_ = 0;
     MessageTable<State> states_;
     /// For each key, the last in that order of the messages that have an effect.

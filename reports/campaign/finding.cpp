@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "explore/shrink/breakage.h"
+#include "reports/trial/fix_text.h"
 #include "reports/trial/outcomes.h"
 
 namespace redeliver::reports {
@@ -108,9 +109,8 @@ void add_explanation(const ExplainedCase& explained, Finding& to) {
     to.objections.front().why =
         sentences(trial_of(explained), explained.broken(), explained.explanation);
     to.shrunk = smallness(explained);
-    const auto& passing = explained.explanation.passing;
-    for (std::size_t each = 0; each < std::min(most_variations, passing.size()); ++each)
-        to.remedies.push_back(fmt::format("{} (now {})", passing[each].setting, passing[each].was));
+    for (const scenarios::Variation& each : explained.explanation.passing)
+        to.remedies.push_back(fix_summary(each));
     to.explanation = explanation_document(explained);
 }
 

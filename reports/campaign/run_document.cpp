@@ -72,7 +72,10 @@ Json story_json(const StoryReport& report) {
                   {"promises", json_list(result.promises, promise_json)},
                   {"reached", json_list(result.reached, reached_json)},
                   {"outcomes", outcomes_json(result.outcomes)},
-                  {"faults", {{"planned", result.faults}, {"struck", result.faults_struck}}},
+                  {"faults",
+                   {{"planned", result.faults},
+                    {"struck", result.faults_struck},
+                    {"cut_short", result.faults_cut_short}}},
                   {"unwritten", guards_json(report.guards)},
                   {"surprises", surprises},
                   {"findings", json_list(report.findings, finding_json)}};

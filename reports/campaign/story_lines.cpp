@@ -114,6 +114,12 @@ std::vector<std::string> notes_of(const StoryResult& result,
     if (result.faults > 0)
         notes.push_back(fmt::format("{} of {} struck", grouped(result.faults_struck),
                                     counted(result.faults, "fault")));
+    else if (result.seeds > 0)
+        notes.emplace_back("no fault was tried: add \"faults\" to the story, or use explore");
+    if (result.faults_cut_short > 0)
+        notes.push_back(fmt::format(
+            "faults.until cut {} short; with faults.start_until, each lasts as long as it says",
+            counted(result.faults_cut_short, "fault")));
     return notes;
 }
 

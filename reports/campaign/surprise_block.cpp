@@ -12,6 +12,7 @@
 #include "reports/text/paragraph.h"
 #include "reports/text/text_width.h"
 #include "reports/text/words.h"
+#include "reports/trial/fix_text.h"
 #include "reports/trial/outcomes.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/json/printable.h"
@@ -165,22 +166,25 @@ std::string labelled_line(std::string_view label, const std::string& text) {
     return fmt::format("{:{}}{:12}{}\n", "", story_indent, label, scenarios::printable(text));
 }
 
-/// What keeps the promise: the nearest value, else the trial without a fault.
+/// The best change that was found, or else a fault without which the promise holds.
 std::string nearest_pass(const ExplainedCase& explained) {
     if (explained.explanation.hints == scenarios::Hints::hidden) return {};
-    if (!explained.explanation.passing.empty()) {
-        const scenarios::Variation& nearest = explained.explanation.passing.front();
-        std::string text =
-            fmt::format("--set {} (now {})", shell_word(nearest.setting), nearest.was);
+    if (const auto all = explained.explanation.suggestions(); !all.empty()) {
+        const scenarios::Variation& nearest = all.front();
+        const bool is_value = nearest.says.empty();
+        std::string text = is_value ? fmt::format("{} (now {}){}", set_options(nearest),
+                                                  nearest.was, limits_text(nearest))
+                                    : fix_summary(nearest);
         if (nearest.price.seeds < scenarios::Price::most_seeds)
             text += fmt::format(", checked on {} only", counted(nearest.price.seeds, "seed"));
-        return labelled_line("passes", text);
+        return labelled_line(fix_label(nearest), text) +
+               (is_value ? "" : labelled_line("", set_options(nearest)));
     }
     const auto& faults = explained.explanation.faults;
     for (std::size_t fault = 0; fault < faults.size(); ++fault)
         if (faults[fault].need == scenarios::FaultNeed::Need::needed)
-            return labelled_line("passes",
-                                 fmt::format("without fault {}: {}", fault + 1,
+            return labelled_line("needed",
+                                 fmt::format("fault {}: {}", fault + 1,
                                              fault_text(explained.shrunk.best.plan.faults[fault])));
     return {};
 }

@@ -289,12 +289,12 @@ function show_prevented(trial) {
         lines.push(
             remedy(
                 "✓",
-                [el("b", {}, `${each.path} = ${each.value}`), ` keeps it${cost_of(about, each)}`],
+                [el("b", {}, each.title), `${each.title === `${each.path} = ${each.value}` ? "" : ": this"} keeps it${cost_of(about, each)}`],
                 each.title,
             ),
         );
     if (passing.length === 0 && about.neighbours?.length)
-        lines.push(remedy("–", ["None of the settings that were tried fixes the whole story on its own."]));
+        lines.push(remedy("–", ["No change that was tried is proven to fix it under every single fault."]));
     const {chance} = about.explanation ?? {};
     if (chance?.after)
         lines.push(

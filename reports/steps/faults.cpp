@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "reports/text/words.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::reports {
 
@@ -19,6 +20,11 @@ std::string operation_text(const AtStep& step) {
 }
 
 std::string when_text(const AtStep& step) {
+    if (const auto own = scenarios::handler_step_in(step.operation); !own.step.empty())
+        return fmt::format("{} {}'{}' in {} for {}",
+                           step.point == Point::before_send ? "before" : "after",
+                           step.occurrence == 1 ? "" : "the " + ordinal(step.occurrence) + " ",
+                           own.step, own.handler, step.subject);
     const std::string operation = operation_text(step);
     switch (step.point) {
     case Point::before_send: return fmt::format("before {} is sent", operation);

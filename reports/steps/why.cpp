@@ -196,6 +196,7 @@ public:
         if (verdict_.breach != properties::Breach::owed || is_shown(recording_, breach))
             tell(verdict_.step);
         for (const std::uint32_t fault : clues_.faults) tell(first_effect(recording_, fault));
+        tell_first_trouble();
         tell_other_runs();
         tell_decision();
         tell_own_crash();
@@ -229,6 +230,33 @@ private:
         for (const sim::Subject other : others_) tell(last_of(other, is_effect));
         for (const sim::Subject other : others_) tell(last_of(other, is_accepted));
         if (!others_.empty()) tell(last_of(verdict_.subject, is_accepted));
+    }
+
+    /// The first failure or cancellation, and the first redelivery. Later steps weigh more, and
+    /// would crowd them out.
+    void tell_first_trouble() {
+        StepNumber failure = sim::no_step;
+        StepNumber redelivery = sim::no_step;
+        std::set<std::string_view> groups;
+        for (const StepNumber number : ancestry_) {
+            const Step& step = *find_step(recording_, number);
+            if (!model::is_run(step.subject) || is_about_another_message(step)) continue;
+            const auto remark = recording_.remarks.find(number);
+            const auto* const work = step.as<model::WorkFinished>();
+            const bool is_trouble =
+                (remark != recording_.remarks.end() && remark->second.is_trouble) ||
+                (work != nullptr && work->result == model::WorkResult::failed);
+            if (is_trouble && failure == sim::no_step) failure = number;
+            if (info_of(recording_, step).meaning != model::Meaning::delivered ||
+                others_.contains(step.subject))
+                continue;
+            const std::string_view consumer = recording_.text(step.actor);
+            if (!groups.insert(consumer.substr(0, consumer.rfind('-'))).second &&
+                redelivery == sim::no_step)
+                redelivery = number;
+        }
+        tell(failure);
+        tell(redelivery);
     }
 
     void tell_decision() {

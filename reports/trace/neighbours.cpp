@@ -9,6 +9,7 @@
 #include "reports/steps/describe.h"
 #include "reports/text/words.h"
 #include "reports/trial/document_words.h"
+#include "reports/trial/fix_text.h"
 
 namespace redeliver::reports {
 
@@ -65,6 +66,13 @@ std::string title_of(const OneChange& change) {
     return fmt::format("{} = {}", change.path, change.value);
 }
 
+std::string title_of(const scenarios::Variation& change) {
+    std::string title = change.says;
+    if (title.empty())
+        title = std::string(change.setting).replace(change.setting.find('='), 1, " = ");
+    return change.is_fix() ? title + limits_text(change) : title;
+}
+
 /// What `replay` takes to show it.
 std::string option_of(const OneChange& change) {
     if (change.without_fault) return fmt::format("--without-fault {}", *change.without_fault + 1);
@@ -74,18 +82,20 @@ std::string option_of(const OneChange& change) {
 }  // namespace
 
 void NeighboursOfTrace::add(const scenarios::Neighbour& neighbour) {
-    const auto& [change, tells, changed, result] = neighbour;
+    const auto& [change, tells, changed, result, suggestion] = neighbour;
     const Trial trial{changed.scenario, changed.plan, changed.seed, result};
-    TraceNeighbour added{.path = change.path,
-                         .value = change.value,
-                         .title = title_of(change),
-                         .command = fmt::format("{} {}", replay_, option_of(change)),
-                         .outcome = std::string(document_word(judge(trial).outcome)),
-                         .verdicts = {},
-                         .totals = {},
-                         .first_difference = first_difference(trial_, *result.recording),
-                         .steps = result.steps,
-                         .shown = shown_steps(*result.recording)};
+    TraceNeighbour added{
+        .path = change.path,
+        .value = change.value,
+        .title = suggestion == nullptr ? title_of(change) : title_of(*suggestion),
+        .command = fmt::format(
+            "{} {}", replay_, suggestion == nullptr ? option_of(change) : set_options(*suggestion)),
+        .outcome = std::string(document_word(judge(trial).outcome)),
+        .verdicts = {},
+        .totals = {},
+        .first_difference = first_difference(trial_, *result.recording),
+        .steps = result.steps,
+        .shown = shown_steps(*result.recording)};
     for (const auto& each : result.verdicts)
         added.verdicts[std::string(each.name)] = properties::text(each.verdict.holds);
     for (const auto& total : result.totals) added.totals[std::string(total.name)] = total.value;
@@ -117,11 +127,8 @@ void add_explanation(const WhyBroken& why, const std::string& replay, Trace& tra
     }
     TraceExplanation& added = trace.explanation.emplace();
     added.promise = why.promise;
-    for (const scenarios::Variation& each : explanation.passing) {
-        const std::size_t equals = each.setting.find('=');
-        added.passing.push_back(fmt::format("{} = {}", each.setting.substr(0, equals),
-                                            each.setting.substr(equals + 1)));
-    }
+    for (const scenarios::Variation& each : explanation.passing)
+        added.passing.push_back(title_of(each));
     const scenarios::LastChance& chance = explanation.last_chance;
     TraceChance& last = added.chance.emplace();
     // The trials may have been used up before any future was tried.

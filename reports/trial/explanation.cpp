@@ -11,6 +11,7 @@
 #include "reports/text/paragraph.h"
 #include "reports/text/text_width.h"
 #include "reports/text/words.h"
+#include "reports/trial/fix_text.h"
 #include "reports/trial/outcomes.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/json/printable.h"
@@ -46,9 +47,7 @@ std::string without_option(std::size_t fault) {
 
 constexpr const char* without_schedule_option = " --without-schedule";
 
-std::string with_option(const Variation& variation) {
-    return " --set " + shell_word(variation.setting);
-}
+std::string with_option(const Variation& variation) { return " " + set_options(variation); }
 
 std::string chance_options(const scenarios::LastChance& chance) {
     sim::ensure(chance.after != sim::no_step, "there was a chance to show");
@@ -149,42 +148,62 @@ std::string schedule_lines(const ExplainedCase& explained, const FaultNeed& need
 
 // ------------------------------------------------------------------ variations
 
-std::string variation_text(const Variation& variation) {
-    std::string text = "(" + (variation.says.empty() ? "now " + variation.was : variation.says);
+std::string value_text(const Variation& variation) {
+    std::string text = "(now " + variation.was;
     if (variation.still_breaks && *variation.still_breaks != variation.was)
         text += fmt::format(", still breaks with {}", *variation.still_breaks);
     text += ")";
     if (variation.origin == Variation::Origin::repair) text += ": the repair that the story names";
     if (variation.faults == Variation::Faults::miss) text += "; one of the faults then never fires";
-    return fmt::format("{}; the whole story with {}: {}", text,
-                       counted(variation.price.seeds, "new seed"), price_text(variation.price));
+    return text + limits_text(variation);
+}
+
+std::string fix_lines(const ExplainedCase& explained, const Variation& fix, const Look& look) {
+    const std::string label(fix_label(fix));
+    const Tone tone = fix.is_fix() ? Tone::good : Tone::uncertain;
+    // What is to be pasted must not be wrapped.
+    const auto whole = [&](Tone colour, const std::string& line) {
+        return std::string(label_width, ' ') + painted(colour, scenarios::printable(line), look) +
+               "\n";
+    };
+    const std::string options = set_options(fix);
+    std::string text;
+    if (!fix.says.empty())
+        text = labelled(label, tone, fix_summary(fix), look);
+    else if (options.ends_with('\''))
+        text = painted(tone, padded(label, label_width), look) + scenarios::printable(options) +
+               "\n" + labelled("", Tone::plain, value_text(fix), look);
+    else
+        text = labelled(label, tone, options + " " + value_text(fix), look);
+    for (const Variation::Edit& edit : fix.edits) {
+        if (edit.before) text += whole(Tone::bad, "- " + edit.path + ": " + *edit.before);
+        text += whole(Tone::good, "+ " + edit.path + ": " + edit.after);
+    }
+    text += labelled("", Tone::plain,
+                     fmt::format("{}; the whole story with {}: {}", proof_text(fix.proof),
+                                 counted(fix.price.seeds, "new seed"), price_text(fix.price)),
+                     look);
+    if (!fix.says.empty() && !explained.run_command.empty())
+        return text + whole(Tone::plain, explained.run_command + " " + options);
+    return text + command_line(explained, with_option(fix));
 }
 
 std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     const Explanation& explanation = explained.explanation;
     if (explanation.hints == scenarios::Hints::hidden) return {};
     std::string text;
-    const std::size_t shown = std::min(most_variations, explanation.passing.size());
-    for (std::size_t each = 0; each < shown; ++each) {
-        const Variation& variation = explanation.passing[each];
-        const std::string option = "--set " + shell_word(variation.setting);
-        // An argument in quotes could not be pasted if it were wrapped.
-        if (option.ends_with('\''))
-            text += painted(Tone::good, padded("passes", label_width), look) +
-                    scenarios::printable(option) + "\n" +
-                    labelled("", Tone::plain, variation_text(variation), look);
-        else
-            text += labelled("passes", Tone::good, option + " " + variation_text(variation), look);
-        text += command_line(explained, with_option(variation));
-    }
-    const std::size_t more = explanation.passing.size() - shown;
-    std::string tried = fmt::format("{} tried", counted(explanation.variations, "single value"));
+    for (const Variation& each : explanation.suggestions())
+        text += fix_lines(explained, each, look);
+    std::string tried = fmt::format("{} tried", counted(explanation.variations, "change"));
     const bool has_ended = explanation.extent == Explanation::Extent::budget_ended;
-    if (shown == 0 && !has_ended)
-        tried += ", and none keeps the promise in the whole story; it may take several changes";
-    if (more > 0) tried += fmt::format("; {} more keep the promise (--json lists them)", more);
+    const bool has_fix = !explanation.passing.empty();
+    if (!has_fix)
+        tried +=
+            ", and none was shown to keep the promise in the whole story and under every single "
+            "fault";
     if (has_ended) tried += "; the budget ran out before all were tried";
-    return with_arrows(text, look.charset) + labelled("", Tone::faint, tried, look);
+    return with_arrows(text, look.charset) +
+           labelled(has_fix ? "" : "no fix", Tone::faint, tried, look);
 }
 
 // ------------------------------------------------------------------ the last chance

@@ -24,9 +24,6 @@ std::string replay_with(const ExplainedCase& explained, const scenarios::Variati
 /// Of a last chance that there was.
 std::string replay_chance(const ExplainedCase& explained);
 
-/// Variations that a text tells of; a document has all.
-inline constexpr std::size_t most_variations = 4;
-
 /// How many faults and messages fewer it has than the case it was made from, `5 -> 1 fault, 3 -> 1
 /// message`; empty when it has as many.
 std::string shrunk_from(const ExplainedCase& explained, const Look& look);

@@ -7,6 +7,7 @@
 #include "reports/text/json_text.h"
 #include "reports/text/words.h"
 #include "reports/trial/explanation.h"
+#include "reports/trial/fix_text.h"
 #include "reports/trial/outcomes.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/story/words.h"
@@ -108,6 +109,19 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
                  {"whole_story",
                   {{"before", outcomes_json(variation.price.before)},
                    {"after", outcomes_json(variation.price.after)}}}};
+    const scenarios::Proof& proof = variation.proof;
+    json.add("summary", fix_summary(variation));
+    json.add("options", set_options(variation));
+    json.add("proof",
+             Json{{"finished", proof.is_finished},
+                  {"single_faults", proof.trials},
+                  {"seeds", variation.price.seeds},
+                  {"newly_broken", proof.newly_broken.empty() ? Json() : Json(proof.newly_broken)},
+                  {"beyond_deadline", proof.beyond_deadline},
+                  {"still_broken_by",
+                   proof.still_broken_by ? Json(fault_text(*proof.still_broken_by)) : Json()},
+                  {"longest_outage_us",
+                   proof.longest_outage ? Json(proof.longest_outage->count()) : Json()}});
     add_command(json, explained, [&] { return replay_with(explained, variation); });
     return json;
 }
@@ -153,6 +167,8 @@ std::string explanation_document(const ExplainedCase& explained) {
         faults.add(fault_json(explained, fault));
     Json passing = Json::list();
     for (const Variation& each : explanation.passing) passing.add(variation_json(explained, each));
+    Json partial = Json::list();
+    for (const Variation& each : explanation.partial) partial.add(variation_json(explained, each));
     return json_text({{"story", best.scenario.name},
                       {"seed", best.seed},
                       {"promise", promise_json(explained)},
@@ -163,7 +179,8 @@ std::string explanation_document(const ExplainedCase& explained) {
                       {"variations",
                        {{"tried", explanation.variations},
                         {"complete", explanation.extent == Explanation::Extent::complete},
-                        {"passing", passing}}},
+                        {"passing", passing},
+                        {"partial", partial}}},
                       {"last_chance", chance_json(explained)}});
 }
 

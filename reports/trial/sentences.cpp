@@ -30,8 +30,16 @@ std::string_view path_in(const scenarios::Variation& variation) {
 /// faults strike. Any other may have little to do with the cause.
 std::optional<scenarios::Variation> nearest(const scenarios::Explanation& explanation) {
     using scenarios::Variation;
-    if (explanation.passing.empty()) return {};
-    const Variation& first = explanation.passing.front();
+    const std::vector<Variation> all = explanation.suggestions();
+    if (all.empty()) return {};
+    // A fix may combine the value with another one.
+    const auto origin = std::ranges::count(all, Variation::Origin::repair, &Variation::origin) > 0
+                            ? Variation::Origin::repair
+                            : all.front().origin;
+    const auto value = std::ranges::find_if(
+        all, [&](const Variation& each) { return each.origin == origin && each.says.empty(); });
+    if (value == all.end()) return {};
+    const Variation& first = *value;
     const bool is_a_remedy =
         first.origin == Variation::Origin::repair || first.origin == Variation::Origin::usual;
     if (!is_a_remedy || first.faults == Variation::Faults::miss) return {};

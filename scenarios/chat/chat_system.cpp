@@ -81,7 +81,8 @@ public:
         if (ledger().is_settled() && world_->network().in_flight_about_subjects() == 0 &&
             world_->faults().timed_left() == 0 && world_->paused_nodes() == 0)
             return sim::Ending::settled;
-        if (now >= std::max(ledger().last_progress(), last_strike_) + quiet_)
+        if (now >= std::max(ledger().last_progress(), last_strike_) + quiet_ &&
+            now >= world_->repair_time() + quiet_)
             return sim::Ending::quiet;
         return {};
     }

@@ -123,7 +123,7 @@ void ChatWorld::load(const Plan& plan, std::uint64_t seed) {
     if (losses.broker) broker_.prepare_to_lose(*losses.broker);
     if (losses.database) database_.prepare_to_lose(*losses.database);
     hand_out(plan.messages);
-    world_.arm(plan.faults, sim::at(faults_until(stage_.scenario)));
+    scenarios::arm(world_, stage_.scenario, plan);
     world_.follow(plan.schedule);
 }
 

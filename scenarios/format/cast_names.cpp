@@ -39,6 +39,7 @@ CastNames::CastNames(const Scenario& scenario, std::uint64_t last_message)
       far_ends_(with(nodes_, {std::string(sim::all_other_nodes)})),
       servers_(servers_of(scenario)),
       operations_(operations_of(scenario)),
+      handler_steps_(system_of(scenario).handler_steps()),
       last_message_(last_message) {}
 
 void CastNames::add_absent(const std::vector<std::string>& nodes) {

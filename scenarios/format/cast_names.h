@@ -27,6 +27,7 @@ public:
     /// Nodes that can fail over.
     const Vocabulary& servers() const { return servers_; }
     const Vocabulary& operations() const { return operations_; }
+    const std::vector<HandlerStep>& handler_steps() const { return handler_steps_; }
     /// A node, or `run-6`, `run-6b` of a message that there is; of a system that is not chat, whose
     /// messages may be about anything, every text.
     bool is_subject(std::string_view text) const;
@@ -41,6 +42,7 @@ private:
     Vocabulary far_ends_;
     Vocabulary servers_;
     Vocabulary operations_;
+    std::vector<HandlerStep> handler_steps_;
     std::uint64_t last_message_;
 };
 

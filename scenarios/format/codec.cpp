@@ -97,6 +97,10 @@ std::variant<Scenario, Case> read_story_or_case(std::string_view text, std::stri
 
 std::string write_case(const Case& recorded) {
     Case copy = recorded;
+    // Where both keys mean the same, the file stays in case format 1.
+    if (Faults& faults = copy.scenario.faults;
+        copy.ends_faults_in_time && faults.random.empty() && !faults.until)
+        std::swap(faults.until, faults.start_until);
     return write([&](json::Fields& in) { json::case_fields(in, copy); });
 }
 

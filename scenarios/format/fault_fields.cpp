@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
+#include "scenarios/format/reader.h"
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
@@ -87,7 +89,7 @@ void what_fields(Fields& in, sim::What& what, const CastNames& names) {
 
 // ------------------------------------------------------------------ when
 
-constexpr std::array<std::string_view, 2> when_keys = {"at", "operation"};
+constexpr std::array<std::string_view, 4> when_keys = {"at", "operation", "before", "after"};
 
 void instant_fields(Fields& in, sim::AtInstant& instant) {
     sim::Duration at = instant.at.time_since_epoch();
@@ -107,6 +109,16 @@ void reject_unknown_subject(Fields& in, const std::string& subject, const CastNa
 bool is_work_point(sim::Point point) { return point >= sim::Point::start; }
 
 void step_fields(Fields& in, sim::AtStep& step, const CastNames& names) {
+    if (!names.handler_steps().empty()) {
+        std::string word = step.operation;
+        if (auto* const reader = dynamic_cast<Reader*>(&in))
+            word = reader->text("operation").value_or("");
+        const auto found = std::ranges::find(names.handler_steps(), word, &HandlerStep::step);
+        if (found != names.handler_steps().end() && !names.operations().contains(word))
+            in.reject("operation",
+                      fmt::format(R"(found a handler's step; write "before": "{}", "in": "{}")",
+                                  word, found->handler));
+    }
     in.one_of("operation", step.operation, names.operations());
     const bool is_work = step.operation == "work";
     in.prose("subject", step.subject, max_name);
@@ -125,13 +137,45 @@ void step_fields(Fields& in, sim::AtStep& step, const CastNames& names) {
     in.require({"subject"});
 }
 
+/// `"before": "ack", "in": "billing"`
+void handler_step_fields(Fields& in, std::string_view key, sim::AtStep& step,
+                         const CastNames& names) {
+    HandlerStep chosen = handler_step_in(step.operation);
+    const auto words_for = [&](std::string HandlerStep::*member) {
+        std::vector<std::string> words;
+        for (const HandlerStep& each : names.handler_steps())
+            if ((chosen.handler.empty() || each.handler == chosen.handler) &&
+                std::ranges::count(words, each.*member) == 0)
+                words.push_back(each.*member);
+        return words;
+    };
+    in.one_of("in", chosen.handler, {"handler", words_for(&HandlerStep::handler)});
+    in.one_of(key, chosen.step, {"step", words_for(&HandlerStep::step)});
+    in.require({"in"});
+    step.operation = operation_of(chosen);
+    step.point = key == "before" ? sim::Point::before_send : sim::Point::after_apply;
+    if (step.subject.empty()) step.subject = "message-1";
+    in.prose("subject", step.subject, max_name);
+    if (!sim::number_in({.prefix = "message-"}, step.subject))
+        in.reject("subject", fmt::format(R"(found "{}", allowed is a message, such as "message-1")",
+                                         printable(step.subject, 60)));
+    in.number("occurrence", step.occurrence, {1, max_messages});
+}
+
 void when_fields(Fields& in, sim::When& when, const CastNames& names) {
-    const std::size_t which = in.alternative(when_keys, when.index());
+    std::size_t current = when.index();
+    if (const auto* const step = std::get_if<sim::AtStep>(&when);
+        step != nullptr && step->operation.starts_with(handler_step_prefix))
+        current = step->point == sim::Point::before_send ? 2 : 3;
+    const bool has_handlers = current > 1 || !names.handler_steps().empty();
+    const std::size_t which = in.alternative(Words(when_keys).first(has_handlers ? 4 : 2), current);
     if (which == 0) {
         if (when.index() != 0) when = sim::AtInstant{};
         instant_fields(in, std::get<sim::AtInstant>(when));
     } else {
         if (when.index() != 1) when = sim::AtStep{};
+        if (which > 1)
+            return handler_step_fields(in, when_keys[which], std::get<sim::AtStep>(when), names);
         step_fields(in, std::get<sim::AtStep>(when), names);
     }
 }
@@ -163,6 +207,12 @@ void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& nam
         in.reject("drop",
                   "a message is dropped at a step of a request, not at an instant or in "
                   "the middle of work");
+    for (const HandlerStep& each : names.handler_steps())
+        if (step != nullptr && step->operation == operation_of(each) && !each.sends_request &&
+            std::holds_alternative<sim::Drop>(fault.what))
+            in.reject("drop", fmt::format("found a drop at '{}'; allowed are statements, commit, "
+                                          "marks, call, publish and ack",
+                                          each.step));
     if (const auto* const partition = std::get_if<sim::Partition>(&fault.what))
         if (partition->to == fault.target)
             in.reject("partition", "a partition lies between two different nodes");
@@ -212,11 +262,13 @@ void faults_fields(Fields& in, Faults& faults, CastNames& names) {
     if (in.has("absent", has_absent) == Fields::Presence::present)
         in.texts("absent", faults.absent, max_name);
     names.add_absent(faults.absent);
-    const auto current = faults.until ? Fields::Presence::present : Fields::Presence::absent;
-    if (in.has("until", current) == Fields::Presence::present) {
-        Duration until = faults.until.value_or(Duration::zero());
-        in.duration("until", until);
-        faults.until = until;
+    for (const auto& [key, time] :
+         {std::pair{"until", &faults.until}, {"start_until", &faults.start_until}}) {
+        const auto current = *time ? Fields::Presence::present : Fields::Presence::absent;
+        if (in.has(key, current) == Fields::Presence::absent) continue;
+        Duration until = time->value_or(Duration::zero());
+        in.duration(key, until);
+        *time = until;
     }
     in.object("random", [&](Fields& inner) { random_fields(inner, faults.random); });
     fault_plan_fields(in, "pinned", faults.pinned, names);

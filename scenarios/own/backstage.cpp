@@ -71,9 +71,7 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
     if (!messages_.empty() || has_workload()) add_sender();
     plan_messages();
     world_.recorder().add_sink(*this);
-    const sim::Instant faults_over = sim::at(faults_until(scenario));
-    retry_loops_.count_from(faults_over);
-    world_.arm(plan.faults, faults_over);
+    scenarios::arm(world_, scenario, plan);
     world_.follow(plan.schedule);
     on_stage.push_back(this);
 }
@@ -404,7 +402,7 @@ scenarios::Judged Backstage::judge(sim::Ending ending) {
                 each.verdict.evidence += retry_loops_.evidence(world_, each.verdict.subject);
     if (count_rebalances_) judged.rebalances = count_rebalances_();
     judged.outcomes = promises_.outcomes(sent());
-    judged.outcomes.worked_twice = worked_twice_;
+    judged.outcomes.worked_twice = count_repeated_work_ ? count_repeated_work_() : worked_twice_;
     for (std::size_t i = 0; i < totals_.size(); ++i)
         judged.totals.push_back({declared_.totals[i], totals_[i]});
     for (std::size_t i = 0; i < paths_.size(); ++i)

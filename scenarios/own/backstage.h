@@ -78,6 +78,11 @@ public:
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
 
+    void annotate(model::Recording& recording) override {
+        annotated_ = &recording;
+        recording.hidden_fields = hidden_fields_;
+    }
+
     const Declared& declared() const { return known_ != nullptr ? *known_ : declared_; }
     bool is_declaring() const { return known_ == nullptr; }
 
@@ -111,6 +116,14 @@ public:
     void count_rebalances_with(std::function<std::uint64_t()> count) {
         count_rebalances_ = std::move(count);
     }
+    /// For a system in which a message has several pieces of work.
+    void count_repeated_work_with(std::function<std::uint64_t()> count) {
+        count_repeated_work_ = std::move(count);
+    }
+    void hide_fields(std::vector<std::string> fields) { hidden_fields_ = std::move(fields); }
+    /// Null unless the steps of this trial are kept.
+    model::Recording* annotated() { return annotated_; }
+    const scenarios::Plan& plan() const { return plan_; }
     /// The longest `work_time` of a message in the plan.
     Duration longest_own_work() const { return longest_own_work_; }
     ArrivalFeed& arrivals() { return arrivals_; }
@@ -212,7 +225,10 @@ private:
     std::uint32_t series_ = 0;  // The workload series.
     ArrivalFeed arrivals_;
     Duration longest_own_work_{};
-    RetryLoops retry_loops_{arrivals_};
+    RetryLoops retry_loops_{arrivals_, world_.repair_time()};
+    model::Recording* annotated_ = nullptr;
+    std::vector<std::string> hidden_fields_;
+    std::function<std::uint64_t()> count_repeated_work_;
     std::function<std::uint64_t()> count_rebalances_;
     std::size_t next_message_ = 0;
     properties::Inputs inputs_;

@@ -155,7 +155,9 @@ Outcome<BatchAnswer> DatabaseClient::execute_batch(std::string_view sql,
 Database::Database(System& system, std::string_view tables, const DatabaseOptions& options)
     : server_(std::make_unique<own::DatabaseServer>(
           system.backstage(), own::SqlCache::of(tables),
-          static_cast<std::size_t>(std::max(options.max_connections, 0)))) {
+          static_cast<std::size_t>(std::max(options.max_connections, 0)),
+          options.replicates_synchronously ? own::DatabaseServer::Replica::keeps_up
+                                           : own::DatabaseServer::Replica::lags)) {
     if (system.world().find_node(model::postgres_node_name))
         throw std::logic_error("a system has one database at most");
     server_->attach(system.add_node(*server_,

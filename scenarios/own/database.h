@@ -47,6 +47,8 @@ struct DatabaseOptions {
     /// How many clients can be connected at a time. PostgreSQL's default of 100 includes three that
     /// are reserved for superusers.
     int max_connections = 97;
+    /// A commit waits for the standby, so a failover loses nothing.
+    bool replicates_synchronously = false;
 };
 
 class DatabaseConnection;

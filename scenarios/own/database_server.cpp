@@ -36,9 +36,9 @@ database::Configuration forgetful_server(const Backstage& backstage, std::size_t
 }  // namespace
 
 DatabaseServer::DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql,
-                               std::size_t max_connections)
+                               std::size_t max_connections, Replica replica)
     : DatabaseService(backstage.world(), sql->tables().schema,
-                      forgetful_server(backstage, max_connections), Replica::lags),
+                      forgetful_server(backstage, max_connections), replica),
       backstage_(backstage),
       sql_(std::move(sql)),
       names_(tables().schema.tables.size()) {

@@ -19,8 +19,8 @@ namespace redeliver::own {
 /// counts for promises about rows.
 class DatabaseServer final : public model::DatabaseService {
 public:
-    DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql,
-                   std::size_t max_connections);
+    DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql, std::size_t max_connections,
+                   Replica replica);
 
     const Tables& tables() const { return sql_->tables(); }
     SqlCache& sql() { return *sql_; }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
@@ -20,18 +21,38 @@
 /// `friend void describe(const Secret& s, auto field) { field("cents", s.cents_); }`
 namespace redeliver::own {
 
-/// `shop::Charged`
 template <class T>
-consteval std::string_view full_type_name() {
+consteval std::string_view compilers_type_name() {
     std::string_view text = __PRETTY_FUNCTION__;
     text = text.substr(text.find("T = ") + 4);
     return text.substr(0, text.find_first_of(";]"));
 }
 
+/// The name is part of fingerprints, so Clang must spell it as GCC does. It ends with a NUL.
+template <class T>
+inline constexpr auto type_name_letters = [] {
+    constexpr std::string_view clang = "(anonymous namespace)";
+    constexpr std::string_view gcc = "{anonymous}";
+    std::array<char, compilers_type_name<T>().size() + 1> letters{};
+    std::size_t size = 0;
+    for (std::string_view rest = compilers_type_name<T>(); !rest.empty();) {
+        const bool is_anonymous = rest.starts_with(clang);
+        for (const char letter : is_anonymous ? gcc : rest.substr(0, 1)) letters[size++] = letter;
+        rest.remove_prefix(is_anonymous ? clang.size() : 1);
+    }
+    return letters;
+}();
+
+/// `shop::Charged`
+template <class T>
+consteval std::string_view full_type_name() {
+    return type_name_letters<T>.data();
+}
+
 /// `Charged`, without what it is part of.
 template <class T>
 consteval std::string_view type_name() {
-    const std::string_view text = full_type_name<T>();
+    const std::string_view text = compilers_type_name<T>();
     const std::size_t scope = text.rfind("::");
     return scope == std::string_view::npos ? text : text.substr(scope + 2);
 }

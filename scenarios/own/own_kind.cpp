@@ -304,6 +304,8 @@ std::uint64_t OwnKind::event_limit(const Scenario& scenario, const scenarios::Pl
     Duration busy = faults_until(scenario);
     for (const scenarios::Message& message : plan.messages)
         busy = std::max(busy, message.at.time_since_epoch() + message.work_time.value_or(0s));
+    if (!scenario.faults.until)
+        for (const sim::Fault& fault : plan.faults) busy += length_of(fault.what);
     const auto seconds =
         static_cast<std::uint64_t>((busy + quiet_limits(scenario).with_work_left) / 1s);
     return limit + background_events * seconds * declared(scenario.settings).members.size();

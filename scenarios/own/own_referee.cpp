@@ -24,7 +24,6 @@ void OwnReferee::watch(scenarios::Deployment& deployment, const scenarios::Scena
     backstage_ = &dynamic_cast<Backstage&>(deployment);
     timers_ = kind_.durations(scenario).timers;
     messages_ = plan.messages.size();
-    faults_until_ = sim::at(faults_until(scenario));
     quiet_ = kind_.quiet_limits(scenario);
     quiet_.with_work_left += backstage_->longest_own_work();
     plan_ = &plan;
@@ -61,7 +60,7 @@ void OwnReferee::observe(const sim::Step& step) {
         if (is_other_poll(refused->server)) last_other_poll_ = step.at;
     } else if (const auto* const fired = step.as<sim::FaultFired>()) {
         const Duration lasts = scenarios::length_of(plan_->faults[fired->fault].what);
-        disturbed_until_ = std::max(disturbed_until_, std::min(step.at + lasts, faults_until_));
+        disturbed_until_ = std::max(disturbed_until_, step.at + lasts);
     } else {
         std::erase_if(open_polls_, [&](const auto& poll) { return poll.first == step.actor; });
     }
@@ -113,11 +112,13 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     if (backstage_->throws() >= enough_throws) return sim::Ending::quiet;
     if (backstage_->sent() < messages_) return {};
     const sim::Instant progress = backstage_->last_progress();
+    const sim::Instant repair_time = backstage_->world().repair_time();
     if (now >= std::max(progress + breather, next_look_)) {
         next_look_ = now + nap;
         const bool is_awake = backstage_->world().is_at_rest(next_look_);
         if (is_awake) last_awake_ = now;
-        const bool is_at_rest = is_awake && now >= disturbed_until_ && backlog().is_empty();
+        const bool is_at_rest =
+            is_awake && now >= std::min(disturbed_until_, repair_time) && backlog().is_empty();
         // A process that sleeps for less than that may poll or work. The next look tells which.
         if (is_at_rest && looked_restful_ > progress && may_end_early(now))
             return sim::Ending::settled;
@@ -127,7 +128,7 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     // A worker may keep its idle threshold in a constant.
     const Duration quiet = std::max(is_at_rest ? quiet_.at_rest : quiet_.with_work_left,
                                     2 * backstage_->longest_patience());
-    if (now < std::max(progress, faults_until_) + quiet) return {};
+    if (now < std::max(progress, repair_time) + quiet) return {};
     look_for_timers(now);
     if (now < postponed_until_) return {};
     return is_at_rest ? sim::Ending::settled : sim::Ending::quiet;

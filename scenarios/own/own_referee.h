@@ -39,7 +39,6 @@ private:
     const scenarios::Plan* plan_ = nullptr;
     std::set<Duration> timers_;
     std::size_t messages_ = 0;
-    sim::Instant faults_until_{};
     QuietLimits quiet_;
     /// The last poll of a server that is no broker.
     sim::Instant last_other_poll_{};

@@ -73,6 +73,8 @@ void PromiseBook::add(const PromiseTerms& terms) {
                              std::unique_ptr<DeliveryPromise> fold) {
         add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).effect =
             effect;
+        entries_.back().info.deadline = terms.limit;
+        entries_.back().is_excused = terms.is_excused;
         audiences_[effect].entries.insert(entries_.size() - 1);
     };
     const auto count = [&](std::string_view ending, std::string sentence,
@@ -84,12 +86,14 @@ void PromiseBook::add(const PromiseTerms& terms) {
     };
     const auto ordered = [&](properties::InOrder::Of order, std::string_view verb) {
         promise("in_order",
-                fmt::format("Messages with the same key have their first {} in the order in which "
+                fmt::format("Messages with the same key have {} {} in the order in which "
                             "they were {}.",
-                            event, verb),
+                            terms.orders_repeats ? "every" : "their first", event, verb),
                 std::make_unique<properties::InOrder>(
                     inputs_, [this](sim::Subject message) { return world_.text(message); }, event,
-                    order));
+                    order,
+                    terms.orders_repeats ? properties::InOrder::Effects::all
+                                         : properties::InOrder::Effects::first));
     };
     switch (terms.wants) {
     case at_most_one:
@@ -192,7 +196,10 @@ void PromiseBook::on_sent(sim::Subject message) {
 }
 
 void PromiseBook::on_broker(model::Meaning meaning, const properties::Occurrence& when) {
-    for (const Entry& entry : entries_) entry.fold->on_broker(meaning, when);
+    for (const Entry& entry : entries_)
+        if (meaning != model::Meaning::dead_lettered || !entry.is_excused ||
+            entry.is_excused(when.message))
+            entry.fold->on_broker(meaning, when);
 }
 
 bool PromiseBook::is_usable(const Moment& moment) const {

@@ -64,6 +64,7 @@ private:
         std::function<bool()> was_tested = {};
         /// For `only_if`: the other event.
         std::optional<Channel> condition = {};
+        std::function<bool(sim::Subject)> is_excused = {};
         /// Why some of its events could not count.
         std::string why_untested = {};
     };

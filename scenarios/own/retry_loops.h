@@ -16,9 +16,10 @@ namespace redeliver::own {
 /// Only attempts after the faults count, because an outage can cause any number of them.
 class RetryLoops {
 public:
-    explicit RetryLoops(ArrivalFeed& arrivals) : arrivals_(arrivals) {}
+    /// A long fault moves `faults_over` during the trial.
+    RetryLoops(ArrivalFeed& arrivals, const sim::Instant& faults_over)
+        : arrivals_(arrivals), faults_over_(faults_over) {}
 
-    void count_from(sim::Instant faults_over) { faults_over_ = faults_over; }
     /// See System::limits_attempts_to.
     void set_limit(std::uint32_t attempts) { limit_ = attempts; }
 
@@ -47,7 +48,7 @@ private:
     bool is_progress_after_faults(const sim::Step& step, model::Meaning meaning);
 
     ArrivalFeed& arrivals_;
-    sim::Instant faults_over_{};
+    const sim::Instant& faults_over_;
     std::optional<std::uint32_t> limit_;
     properties::MessageTable<Attempts> attempts_;
     sim::Instant last_retry_{};

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string_view>
 
@@ -85,9 +86,14 @@ void row_line(const model::StepContext& context, model::Line& line) {
     std::span<const std::uint8_t> bytes = row.fields;
     std::string_view columns = context.recording.text(row.columns);
     for (std::size_t end = 0; (end = columns.find('=')) != std::string_view::npos;
-         columns.remove_prefix(end + 1))
-        line.detail += fmt::format("{}{}={}", line.detail.empty() ? "" : " ",
-                                   columns.substr(0, end), take_field(bytes, context));
+         columns.remove_prefix(end + 1)) {
+        const std::string_view column = columns.substr(0, end);
+        const std::string field = fmt::format("{}={}", column, take_field(bytes, context));
+        if (std::ranges::none_of(context.recording.hidden_fields, [&](const std::string& hidden) {
+                return hidden == column || hidden == field;
+            }))
+            line.detail += (line.detail.empty() ? "" : " ") + field;
+    }
 }
 
 /// `postgres commits a row in payments for order-1`
@@ -97,8 +103,9 @@ std::string row_sentence(const model::StepContext& context) {
     const std::string title = line.what.substr(0, line.what.find(" ("));
     const std::string about = line.about.empty() ? "" : " for " + line.about;
     const bool is_new = title.starts_with("row");
-    return fmt::format("{} {} {}{}{} ({})", line.who, is_new ? "commits" : "has",
-                       title.starts_with("older") ? "an " : "a ", title, about, line.detail);
+    return fmt::format("{} {} {}{}{}{}", line.who, is_new ? "commits" : "has",
+                       title.starts_with("older") ? "an " : "a ", title, about,
+                       line.detail.empty() ? "" : " (" + line.detail + ")");
 }
 
 constexpr auto steps_of_rows = std::to_array<model::StepInfo>({{.kind = RowChanged::kind,

@@ -111,6 +111,10 @@ struct PromiseTerms {
     /// For `only_if`: the other event, and its noun.
     std::string condition = {};
     std::string condition_noun = {};
+    /// For the promises of order: a repeated effect must keep it too.
+    bool orders_repeats = false;
+    /// Whether the message's dead letter stands in for this effect. By default, any does.
+    std::function<bool(sim::Subject)> is_excused = {};
 };
 
 }  // namespace own

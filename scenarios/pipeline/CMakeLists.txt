@@ -1,7 +1,9 @@
 add_folder_library(pipeline
     SOURCES
+        dead_letters.cpp
         interpreter.cpp
         kafka_transport.cpp
+        pinned_steps.cpp
         pipeline.cpp
         transport.cpp
         triggers.cpp
@@ -9,14 +11,16 @@ add_folder_library(pipeline
         kind.cpp
         read_design.cpp
         read_steps.cpp
-        redesigns.cpp
+        repairs.cpp
         section.cpp
+        step_repairs.cpp
     USES system)
 
 # Every story, in the order in which `redeliver list` shows them.
 embed_files(redeliver_pipeline FUNCTION embedded_pipeline_stories FOLDER stories FILES
     signups.json
     signups-with-mail-keys.json
+    flaky-service.json
     shop-on-kafka.json
     long-jobs-outlast-visibility.json
     long-jobs-extend-visibility.json

@@ -107,6 +107,8 @@ struct Step {
     Duration after{};
     /// A statement takes the message as $1, and the due time as $2 if it inserts.
     std::string sql = {};
+    /// It changes only the row that was polled, whose due time is $2.
+    bool is_for_polled_row = false;
     /// A publish without one uses the session of the message.
     Key key = Key::none;
     bool waits = true;
@@ -118,6 +120,9 @@ struct Step {
     std::optional<Steps> if_missing = {};
     ErrorBranches errors = {};
 };
+
+/// `ack`, `insert orders`
+std::string words_of(const Step& step);
 
 /// The back-off doubles up to this.
 inline Duration longest_backoff(const Step& step) {
@@ -134,7 +139,7 @@ struct Poll {
     Duration older_than{};
     /// It takes the latest due time as $1.
     std::string select = {};
-    /// Locks the row of the message $1. Empty if rows are not locked.
+    /// Locks the row of the message $1 that is due at $2. Empty if rows are not locked.
     std::string lock = {};
 };
 
@@ -172,6 +177,7 @@ struct Design {
     std::vector<Table> tables;
     Performance database;
     Duration database_timeout{};
+    bool replicates_synchronously = false;
     std::vector<Service> services;
     std::vector<Handler> handlers;
     std::vector<Operation> operations;

@@ -44,8 +44,8 @@ public:
 
     /// Returns the first failure, if there was one. No transaction is open afterwards.
     Result handle(MessageId message, Source& source);
-    /// The same under a lock on the message's row. It does nothing if another poller has that.
-    Result handle_locked(MessageId message, Source& source);
+    /// The same for a polled row. If rows are locked, it does nothing while another poller has it.
+    Result handle_row(MessageId message, std::int64_t due, Source& source);
     DatabaseClient& database();
 
 private:
@@ -58,7 +58,11 @@ private:
     void wait_for_rate_limit();
     /// `is_error_branch` says that a further failure only ends the steps.
     Result run(const Steps& steps, bool is_error_branch);
+    /// Fires the faults that are pinned before and after it.
     Outcome execute(const Step& step);
+    Outcome perform(const Step& step);
+    void remark_on_failure(const Step& step, const Steps* branch);
+    void note_duplicate(const Step& step);
     Outcome run_statement(const Step& step);
     Outcome run_mark(const Step& step);
     Result call(const Step& step);
@@ -74,6 +78,8 @@ private:
     std::vector<std::optional<sim::ConnectionId>> services_;
 
     MessageId message_ = MessageId::none;
+    std::int64_t polled_due_ = 0;
+    std::size_t works_done_ = 0;
     Source* source_ = nullptr;
     bool is_in_transaction_ = false;
     bool has_answered_ = false;

@@ -72,8 +72,10 @@ private:
 class KafkaConsumer final : public Consumer {
 public:
     KafkaConsumer(Kafka& cluster, const Design& design, const Handler& handler,
-                  const std::string& name)
+                  const std::string& name, DeadLetterOwners& owners)
         : cluster_(cluster),
+          owners_(owners),
+          group_(handler.group),
           queue_(design.queues[handler.queue]),
           client_(cluster, {.group = handler.group,
                             .client_id = name,
@@ -118,6 +120,7 @@ public:
         if (++failures >= queue_.attempts && queue_.attempts > 0) {
             if (!dead_letters_) dead_letters_.emplace(cluster_, kafka::ProducerConfig{});
             const kafka::Record copy{.key = record->key, .message = record->message};
+            owners_.emplace(record->message, group_);
             if (dead_letters_->send(queue_.dead, copy).get().ok()) return ack({&position, 1});
         }
         rewind(record);
@@ -156,6 +159,8 @@ private:
     }
 
     Kafka& cluster_;
+    DeadLetterOwners& owners_;
+    const std::string& group_;
     const Queue& queue_;
     kafka::Consumer client_;
     std::optional<kafka::Producer> dead_letters_;
@@ -202,7 +207,8 @@ public:
         return std::make_unique<KafkaPublisher>(system_, cluster_, design_);
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string& name) override {
-        return std::make_unique<KafkaConsumer>(cluster_, design_, handler, name);
+        return std::make_unique<KafkaConsumer>(cluster_, design_, handler, name,
+                                               dead_letter_owners);
     }
     void add_partitions(const Queue& queue, std::uint32_t total) override {
         // INVALID_REQUEST means that it has so many already.

@@ -1,5 +1,6 @@
 #include "scenarios/pipeline/kind.h"
 
+#include <array>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -10,7 +11,7 @@
 #include "scenarios/own/own_kind.h"
 #include "scenarios/pipeline/pipeline.h"
 #include "scenarios/pipeline/reading.h"
-#include "scenarios/pipeline/redesigns.h"
+#include "scenarios/pipeline/repairs.h"
 
 namespace redeliver::scenarios {
 std::span<const EmbeddedFile> embedded_pipeline_stories();
@@ -32,6 +33,8 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
     "queues": {"orders": {"timeout": "30s", "attempts": 10}},
     // A unique table takes one row for each message, and a plain table any number.
     "tables": {"orders": "unique", "outbox": "plain", "receipts": "unique"},
+    // With "asynchronous", a failover forgets the newest commits, and `explore` finds a lost order.
+    "database": {"replication": "synchronous"},
     // A service also takes "fails": "1%", and a "capacity".
     "services": {"card": {"time": {"from": "100ms", "to": "800ms"}, "honours_keys": true}},
     // Steps: work, begin, commit, rollback, read, insert, update, delete, mark, unmark, call,
@@ -47,7 +50,7 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
         "on": {"rows": "outbox", "every": "1s"},
         "steps": ["publish orders", "delete outbox"]
       },
-      // Remove "key", or move "ack" to the front, and run the story again.
+      // Remove "key", or move "ack" to the front, and `explore` finds what breaks.
       "billing": {
         "on": "orders",
         "count": 2,
@@ -62,9 +65,63 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
   // "killers" make some messages fail in their work.
   "workload": {"runs": 12, "span": "2s"},
   // How many of each kind a trial has. All kinds: redeliver list pipeline --faults
+  // For a chosen step, add "pinned": [{"before": "ack", "in": "billing", "crash": {}}].
   "faults": {"random": {"crash_worker": [0, 2], "lose_reply": [0, 1], "cut_off": [0, 1]}},
   "seeds": 50
 )";
+
+constexpr std::array<model::Phase, 2> during_a_call = {sim::Point::before_apply,
+                                                       sim::Point::after_apply};
+
+constexpr auto service_faults = std::to_array<model::FaultInfo>({
+    {.kind = model::FaultKind{41},
+     .whom = model::Whom::service,
+     .name = "crash_service",
+     .sentence = "a service dies during a call, and starts again with its idempotency keys",
+     .parameters = "restart_after: 0 to faults.longest",
+     .written_as = "crash",
+     .story = "flaky-service",
+     .phases = during_a_call,
+     .effect = [](const model::Measures& measures, const model::Others&) -> sim::What {
+         return sim::Crash{.restart_after = measures.lasts};
+     },
+     .placement = model::Placement::while_serving},
+    {.kind = model::FaultKind{31},
+     .whom = model::Whom::service,
+     .name = "slow_service",
+     .sentence = "a service takes 2 to 100 times as long for each call",
+     .parameters = "percent: 200 to 10000; lasts: 0 to faults.longest",
+     .written_as = "slow",
+     .story = "flaky-service",
+     .phases = during_a_call,
+     .effect = [](const model::Measures& measures, const model::Others&) -> sim::What {
+         return sim::Slow{measures.amount, measures.lasts};
+     },
+     .draw =
+         [](model::Measures& measures, const model::Draws& draws, const model::FaultLimits&) {
+             measures.amount =
+                 100 * (2 + static_cast<std::uint32_t>(draws.below(sim::Label{"percent"}, 99)));
+         },
+     .placement = model::Placement::while_serving},
+});
+
+/// A pipeline counts repeated work itself, because a second delivery may be to another group.
+class PipelineMeter final : public properties::StrainMeter {
+public:
+    explicit PipelineMeter(std::unique_ptr<StrainMeter> meter) : meter_(std::move(meter)) {}
+
+    void use_names(const sim::Names& names) override { meter_->use_names(names); }
+    sim::KindMask observes() const override { return meter_->observes(); }
+    void observe(const sim::Step& step) override { meter_->observe(step); }
+    properties::Strain conclude() override {
+        properties::Strain strain = meter_->conclude();
+        strain.given_again = 0;
+        return strain;
+    }
+
+private:
+    std::unique_ptr<StrainMeter> meter_;
+};
 
 /// The promises, nodes and settings of a pipeline depend on its design. So each design is a kind of
 /// system of its own, and stays until the program ends.
@@ -96,13 +153,21 @@ public:
         return design_->settings;
     }
     bool nests_settings() const override { return true; }
-    std::vector<scenarios::Redesign> redesigns(const Scenario&) const override {
-        return redesigns_of(*design_);
+    std::optional<std::vector<scenarios::Redesign>> redesigns(
+        std::string_view promise) const override {
+        return repairs_for(*design_, promise);
     }
+    std::vector<scenarios::HandlerStep> handler_steps() const override {
+        return steps_to_pin(*design_);
+    }
+    std::span<const model::FaultInfo> faults() const override { return service_faults; }
     std::vector<std::string> ignored_keys(const Scenario& scenario) const override {
         std::vector<std::string> keys = OwnKind::ignored_keys(scenario);
         keys.insert(keys.end(), design_->ignored.begin(), design_->ignored.end());
         return keys;
+    }
+    std::unique_ptr<properties::StrainMeter> make_meter() const override {
+        return std::make_unique<PipelineMeter>(OwnKind::make_meter());
     }
     std::string_view starter() const override { return starter_members; }
 

@@ -53,6 +53,8 @@ const own::EventKind& effect_of(const std::string& name) {
     return found->second;
 }
 
+std::uint64_t bit_of(std::size_t piece) { return std::uint64_t{1} << (piece % 64); }
+
 std::string schema_of(const Design& design) {
     std::string sql;
     for (const Table& table : design.tables) {
@@ -84,6 +86,26 @@ Pipeline::Pipeline(const Design& of) : design(of) {
     add_promises();
     declare_times();
     if (backstage().is_declaring()) declare_capacity();
+    pinned_steps.find(design, backstage().plan().faults, world());
+    backstage().count_repeated_work_with([this] { return worked_twice_.size(); });
+    backstage().hide_fields({"message", "due", "status=new"});
+}
+
+std::uint64_t& Pipeline::pieces_of(const Handler& handler, MessageId message) {
+    return work_[handler.group.empty() ? handler.name : handler.group][message].pieces;
+}
+
+void Pipeline::note_work(const Handler& handler, std::size_t piece, MessageId message) {
+    // The work on a killer fails too, but never returns.
+    const auto* const special = backstage().arrivals().special(message);
+    if (special != nullptr && special->content == model::Content::killer) return;
+    std::uint64_t& pieces = pieces_of(handler, message);
+    if ((pieces & bit_of(piece)) != 0) worked_twice_.insert(message);
+    pieces |= bit_of(piece);
+}
+
+void Pipeline::note_failed_work(const Handler& handler, std::size_t piece, MessageId message) {
+    pieces_of(handler, message) &= ~bit_of(piece);
 }
 
 void Pipeline::add_stores() {
@@ -99,8 +121,9 @@ void Pipeline::add_stores() {
     // No design runs out of connections: `capacity` is how a story limits the database.
     constexpr int connections = 100'000;
     if (!design.tables.empty() || has_transactions)
-        database =
-            std::make_unique<Database>(*this, schema_of(design), DatabaseOptions{connections});
+        database = std::make_unique<Database>(
+            *this, schema_of(design),
+            DatabaseOptions{connections, design.replicates_synchronously});
 }
 
 void Pipeline::add_service(const Service& service) {
@@ -109,7 +132,7 @@ void Pipeline::add_service(const Service& service) {
                        .operation = world().operation("call " + service.name)});
     const own::EventKind& effect = effect_of(service.name);
     const auto carry_out = [this, &service, &running, &effect](const Request& request) {
-        const auto served = running.load.admit();
+        const auto served = running.load.admit(sim::Process::current()->node());
         if (!served) {
             overload_refusals.add();
             record(request.message, CallRefused{});
@@ -155,7 +178,12 @@ void Pipeline::add_handler(std::size_t index) {
 void Pipeline::add_promises() {
     for (const Table& table : design.tables)
         backstage().count_rows(table.name, effect_of(table.name), nullptr);
-    for (const own::PromiseTerms& terms : design.promises) {
+    if (transport) dead_letters_.emplace(design, transport->dead_letter_owners, world());
+    for (own::PromiseTerms terms : design.promises) {
+        terms.orders_repeats = true;
+        if (dead_letters_)
+            terms.is_excused = [letters = &*dead_letters_, effect = terms.event](
+                                   MessageId message) { return letters->excuse(message, effect); };
         backstage().add_promise(terms);
         if (terms.wants == own::PromiseTerms::Wants::in_sent_order) turns_.emplace();
     }

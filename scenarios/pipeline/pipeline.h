@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "scenarios/own/waiting_line.h"
 #include "scenarios/pipeline/design.h"
 #include "scenarios/pipeline/endpoint.h"
+#include "scenarios/pipeline/pinned_steps.h"
 #include "scenarios/pipeline/server_load.h"
 #include "scenarios/pipeline/transport.h"
 
@@ -40,7 +42,25 @@ public:
     /// An idempotency key that nobody has used. The key 1 stands for a message's own.
     std::uint64_t fresh_key() { return ++last_key_; }
 
+    /// Adds to the sentence of the last step about the message. `text` is called only if the trial
+    /// is recorded.
+    template <class Text>
+    void remark(MessageId message, const Text& text, bool is_trouble = false) {
+        model::Recording* const recording = backstage().annotated();
+        if (recording == nullptr) return;
+        auto& added = recording->remarks[world().recorder().last_about(message).number];
+        if (const std::string more = text(); !added.text.ends_with(more)) added.text += more;
+        added.is_trouble |= is_trouble;
+    }
+    /// Call these around each piece of work. Handlers of one group share their pieces.
+    void note_work(const Handler& handler, std::size_t piece, MessageId message);
+    void note_failed_work(const Handler& handler, std::size_t piece, MessageId message);
+
     const Design& design;
+    PinnedSteps pinned_steps;
+    // For remarks, so both stay empty unless the trial is recorded.
+    std::set<std::tuple<const Handler*, MessageId, std::int64_t>> polled_rows;
+    std::set<std::string> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;
     std::unique_ptr<Transport> transport;
@@ -68,6 +88,7 @@ private:
     void declare_times();
     void declare_capacity();
 
+    std::uint64_t& pieces_of(const Handler& handler, MessageId message);
     void send(const Arrival& arrival);
     void run_user(MessageId message);
 
@@ -80,6 +101,14 @@ private:
     own::WaitingLine user_finished_;
     /// If order is promised, the messages of each key that wait for an earlier one's reply.
     std::optional<std::map<std::uint32_t, std::deque<MessageId>>> turns_;
+    std::optional<DeadLetters> dead_letters_;
+    struct Work {
+        /// A bit for each piece that was started and has not failed.
+        std::uint64_t pieces = 0;
+    };
+    /// By group, or by handler if it has none.
+    std::map<std::string_view, properties::MessageTable<Work>> work_;
+    std::set<MessageId> worked_twice_;
     std::uint64_t last_key_ = 1;
     const Counter accepted_ = total("accepted");
     const Counter not_accepted_ = total("not_accepted");

@@ -127,12 +127,13 @@ void read_poll(Section& in, Design& design, Handler& handler) {
     poll.older_than = in.duration("older_than", {}, {}, "how old a row must be");
     const std::string status = in.name("where");
     const std::string filter = status.empty() ? "" : fmt::format(" AND status = '{}'", status);
-    poll.select = fmt::format("SELECT message FROM \"{}\" WHERE due <= $1{} ORDER BY due LIMIT {}",
-                              poll.table, filter, handler.batch);
+    poll.select =
+        fmt::format("SELECT message, due FROM \"{}\" WHERE due <= $1{} ORDER BY due LIMIT {}",
+                    poll.table, filter, handler.batch);
     if (in.flag("lock", false, "whether each row is handled under FOR UPDATE SKIP LOCKED"))
-        poll.lock =
-            fmt::format("SELECT message FROM \"{}\" WHERE message = $1{} FOR UPDATE SKIP LOCKED",
-                        poll.table, filter);
+        poll.lock = fmt::format(
+            "SELECT message FROM \"{}\" WHERE message = $1 AND due = $2{} FOR UPDATE SKIP LOCKED",
+            poll.table, filter);
 }
 
 void subscribe(Section& in, Design& design, Handler& handler, const std::string& name) {
@@ -195,10 +196,10 @@ Handler read_handler(Section& in, Design& design, const std::string& name) {
 }
 
 /// Users send their messages to this handler if the story has none for requests.
-Handler default_api() {
+Handler default_api(const Queue& queue) {
     return {.name = "api",
             .concurrency = 100,
-            .steps = {{.verb = Verb::publish}, {.verb = Verb::reply}}};
+            .steps = {{.verb = Verb::publish, .name = queue.name}, {.verb = Verb::reply}}};
 }
 
 Operation read_operation(Section& in, const Design& design) {
@@ -336,6 +337,10 @@ void read_stores(Section& in, Design& design) {
     in.object("database", [&](Section& inner) {
         design.database_timeout =
             inner.duration("timeout", 5s, 10ms, "how long a handler waits for a statement");
+        design.replicates_synchronously =
+            inner.word("replication", 0, {"asynchronous", "synchronous"},
+                       "whether a commit waits for the standby, so that a failover loses nothing",
+                       {"asynchronous"}) == 1;
         design.database = read_performance(inner, {});
     });
     in.each_named("services", [&](Section& all, const std::string& name) {
@@ -373,7 +378,7 @@ void read_handlers(Section& in, Design& design) {
     if (design.queues.empty() || std::ranges::count(design.handlers, "api", &Handler::name) > 0)
         in.reject("handlers",
                   "found no handler with \"on\": \"request\", so no message would come");
-    design.handlers.push_back(default_api());
+    design.handlers.push_back(default_api(design.queues.front()));
 }
 
 /// What only the whole design shows.

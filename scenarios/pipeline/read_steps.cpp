@@ -180,6 +180,9 @@ private:
                                    step.verb == Verb::read ? "SELECT message" : "DELETE", step.name,
                                    with_status("where"));
         }
+        step.is_for_polled_row = !is_unique && step.name == handler_.poll.table &&
+                                 (step.verb == Verb::update || step.verb == Verb::remove);
+        if (step.is_for_polled_row) step.sql += " AND due = $2";
         if (step.verb == Verb::read || step.verb == Verb::insert)
             step.if_exists = branch(in, "if_exists", path);
         if (step.verb != Verb::insert) step.if_missing = branch(in, "if_missing", path);
@@ -241,6 +244,11 @@ private:
 };
 
 }  // namespace
+
+std::string words_of(const Step& step) {
+    return std::string(verbs[static_cast<std::size_t>(step.verb)]) +
+           (step.name.empty() ? "" : " " + step.name);
+}
 
 json::Value as_object(const json::Value& step) {
     if (step.kind != json::Value::Kind::text) return step;

@@ -20,11 +20,11 @@ public:
         bool fails = false;
     };
 
-    ServerLoad(const sim::World& world, const Performance& performance, std::string_view name)
+    ServerLoad(sim::World& world, const Performance& performance, std::string_view name)
         : world_(world), performance_(performance), key_{sim::text_hash(name)} {}
 
-    /// Nothing if the server refuses the request.
-    std::optional<Served> admit() {
+    /// Nothing if the server refuses the request. A fault may have slowed its `node` down.
+    std::optional<Served> admit(sim::NodeId node = sim::NodeId::none) {
         const sim::Instant now = world_.now();
         sim::Instant start = now;
         if (performance_.capacity > 0) {
@@ -37,8 +37,10 @@ public:
         }
         ++requests_;
         const sim::Choices& choices = world_.choices();
-        const sim::Instant end = start + performance_.time.sample(choices.bits(
-                                             sim::Label{"service time"}, key_, requests_));
+        const Duration time =
+            performance_.time.sample(choices.bits(sim::Label{"service time"}, key_, requests_));
+        const sim::Instant end =
+            start + (node == sim::NodeId::none ? time : world_.slowed(node, time));
         if (performance_.capacity > 0) free_at_.push(end);
         return Served{end - now,
                       sim::chance(performance_.failures_per_million,
@@ -48,7 +50,7 @@ public:
     void clear() { free_at_ = {}; }
 
 private:
-    const sim::World& world_;
+    sim::World& world_;
     const Performance& performance_;
     sim::SubjectKey key_;
     std::uint32_t requests_ = 0;

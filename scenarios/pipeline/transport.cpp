@@ -112,6 +112,8 @@ private:
             if (queue_.attempts == 0 ||
                 ++broker_.claims_[group_.name + ' ' + entry.id] < queue_.attempts)
                 return false;
+            broker_.dead_letter_owners.emplace(broker_.system_.message_named(entry.about()).value(),
+                                               group_.name);
             const auto added = client_.dead_letter(queue_.dead, entry);
             if (added.arrived() && added.value()) client_.acknowledge(group_, entry);
             return true;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/pipeline/dead_letters.h"
 #include "scenarios/pipeline/design.h"
 
 namespace redeliver {
@@ -53,6 +54,9 @@ public:
     virtual void add_partitions(const Queue& /*queue*/, std::uint32_t /*total*/) {}
     /// The longest timer of the broker or its clients, apart from the queues' timeouts.
     virtual Duration longest_wait() const { return {}; }
+
+    /// On Redis and Kafka, consumers make the dead letters, and note each here first.
+    DeadLetterOwners dead_letter_owners;
 };
 
 /// Adds the broker's nodes to the system. `redis` must exist if it is the broker.

@@ -69,12 +69,21 @@ public:
 private:
     void handle_batch() {
         is_held_.assign(batch_.size(), true);
+        model::Recording* const recording = system_.backstage().annotated();
+        std::vector<sim::StepNumber> deliveries;
+        for (std::size_t each = 0; recording != nullptr && each < batch_.size(); ++each)
+            deliveries.push_back(system_.world().recorder().last_about(batch_[each]).number);
+        const Duration deadline = system_.elapsed() + system_.design.queues[handler_.queue].timeout;
         ++batches_;
         has_batch_.wake_one();
         for (position_ = 0; position_ < batch_.size(); ++position_) {
             const bool goes_on = is_skipped(batch_[position_]) ||
                                  interpreter_.handle(batch_[position_], *this) == Result::done ||
                                  !handler_.gives_rest_back;
+            if (recording != nullptr && position_ > 0 && system_.elapsed() > deadline)
+                recording->remarks[deliveries[position_]] = {
+                    fmt::format("; it is number {} in a batch of {}", position_ + 1, batch_.size()),
+                    true};
             if (deferred_.empty() || deferred_.back() != position_) is_held_[position_] = false;
             if (goes_on && !shared_.is_stopping) continue;
             std::fill(is_held_.begin() + static_cast<std::ptrdiff_t>(position_) + 1, is_held_.end(),
@@ -156,8 +165,8 @@ void poll_table(Pipeline& system, const Handler& handler,
         for (std::size_t row = 0; row < rows && !shared->is_stopping; ++row) {
             const MessageId message = system.message_named(found->rows[row][0].text()).value();
             system.backstage().retry_loops().count_delivery(message, system.world().now());
-            const Result result = poll.lock.empty() ? interpreter.handle(message, source)
-                                                    : interpreter.handle_locked(message, source);
+            const Result result =
+                interpreter.handle_row(message, found->rows[row][1].integer(), source);
             has_more &= result == Result::done;
             if (result != Result::done && handler.gives_rest_back) break;
         }

@@ -116,7 +116,7 @@ void add_faults_of(const SystemKind& system) { fault_rows().add(system); }
 bool has_fault(const SystemKind& system, FaultKind kind) {
     const FaultRows::Row& row = row_of(kind);
     if (row.part != nullptr) return std::ranges::count(system.parts(), row.part) > 0;
-    return row.system == nullptr || row.system == &system;
+    return row.system == nullptr || row.system->name() == system.name();
 }
 
 bool applies_to(FaultKind kind, const model::PartInfo* part) {
@@ -139,6 +139,7 @@ bool can_strike(FaultKind kind, std::span<const Member> members) {
     case Whom::worker: return has(Role::worker) || has(Role::actor);
     case Whom::broker: return has(Role::broker);
     case Whom::database: return has(Role::database);
+    case Whom::service: return has(Role::service);
     case Whom::server:
     case Whom::anybody: return has_server;
     case Whom::gateway:

@@ -124,8 +124,9 @@ private:
     bool is_target(FaultKind kind, sim::NodeId node) const {
         const Whom whom = info_of(kind).whom;
         const bool fits =
-            whom == Whom::server
-                ? is_server(role(node))
+            whom == Whom::server ? is_server(role(node))
+            : whom == Whom::service
+                ? role(node) == Role::service
                 : role(node) == (whom == Whom::broker ? Role::broker : Role::database);
         return fits && applies_to(kind, parts_[static_cast<std::size_t>(node)]);
     }
@@ -145,6 +146,7 @@ private:
         case Whom::user: return role(entry.node) == Role::user;
         case Whom::broker:
         case Whom::database:
+        case Whom::service:
         case Whom::server: return is_target(kind, entry.server);
         case Whom::anybody: return true;
         }

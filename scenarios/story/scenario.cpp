@@ -14,19 +14,6 @@ Scenario& Scenario::operator=(const Scenario& other) = default;
 Scenario& Scenario::operator=(Scenario&& other) noexcept = default;
 Scenario::~Scenario() = default;
 
-Duration length_of(const sim::What& what) {
-    return std::visit(
-        [](const auto& fault) {
-            if constexpr (requires { fault.lasts; })
-                return fault.lasts;
-            else if constexpr (requires { fault.restart_after; })
-                return fault.restart_after;
-            else
-                return Duration{};
-        },
-        what);
-}
-
 std::uint32_t session_of(const Workload& workload, const sim::Choices& choices,
                          std::uint32_t number, std::uint32_t drawn) {
     if (workload.hot_session_percent == 0) return drawn;
@@ -61,7 +48,17 @@ namespace {
 // Asked for each place where a fault can be drawn, and then it is known.
 Duration faults_until(const Scenario& scenario) {
     if (scenario.faults.until) return *scenario.faults.until;
+    if (scenario.faults.start_until) return *scenario.faults.start_until;
     return last_of_messages_and_faults(scenario);
+}
+
+void freeze_fault_window(Scenario& scenario) {
+    if (!scenario.faults.until) scenario.faults.start_until = faults_until(scenario);
+}
+
+void extend_fault_window(Scenario& scenario, Duration by) {
+    (scenario.faults.until ? scenario.faults.until : scenario.faults.start_until) =
+        faults_until(scenario) + by;
 }
 
 Duration wait_after(const Users& users, std::uint32_t attempts) {

@@ -220,6 +220,8 @@ struct Intensity {
 struct Faults {
     /// Until then faults strike; afterwards everything is repaired. See faults_until.
     std::optional<Duration> until = {};
+    /// The same, but the repair waits until every fault has lasted as long as it says.
+    std::optional<Duration> start_until = {};
     /// Ranges by kind; absent kinds do not occur.
     std::map<FaultKind, Intensity> random = {};
     /// In every plan, before the drawn ones.
@@ -301,13 +303,18 @@ struct Scenario {
     ~Scenario();
 };
 
-/// How long a fault lasts. Zero for one that is over at once.
-Duration length_of(const sim::What& what);
+using sim::length_of;
 
-/// When the faults are over. Where the story does not say so, that is when its last message has
+/// Starts the operation of a fault that is pinned to a step of a handler: `step:ack:billing`.
+inline constexpr std::string_view handler_step_prefix = "step:";
+
+/// Until when faults fire. Where the story does not say so, that is when its last message has
 /// been submitted and every fault that it pins to an instant has lasted as long as it says, and not
 /// before 10 s.
 Duration faults_until(const Scenario& scenario);
+/// Writes that time into the story, so that it no longer depends on the workload.
+void freeze_fault_window(Scenario& scenario);
+void extend_fault_window(Scenario& scenario, Duration by);
 
 /// How long nothing may come about before what is owed is lost: what the story says, or twice the
 /// longest time that its system waits or works, so that nobody takes for lost what is merely late.

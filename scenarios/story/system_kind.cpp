@@ -110,6 +110,17 @@ const std::vector<const SystemKind*>& listed_systems() {
     return systems_of(user_systems().empty() ? Origin::built_in : Origin::user);
 }
 
+std::string operation_of(const HandlerStep& step) {
+    return std::string(handler_step_prefix) + step.step + ':' + step.handler;
+}
+
+HandlerStep handler_step_in(std::string_view operation) {
+    if (!operation.starts_with(handler_step_prefix)) return {};
+    operation.remove_prefix(handler_step_prefix.size());
+    const std::size_t colon = operation.find(':');
+    return {std::string(operation.substr(colon + 1)), std::string(operation.substr(0, colon))};
+}
+
 model::FaultLimits fault_limits(const Scenario& scenario) {
     return {system_of(scenario).thresholds(scenario), scenario.faults.longest,
             scenario.faults.replica_lag};

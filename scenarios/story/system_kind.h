@@ -62,6 +62,8 @@ public:
     StateSnapshot snapshot(sim::StepNumber after, sim::Instant at);
     /// Null if the system cannot tell when two states are the same.
     virtual std::unique_ptr<StateKey> make_state_key() { return nullptr; }
+    /// Call it before the trial runs. The system may then add its remarks to the recording.
+    virtual void annotate(Recording& /*recording*/) {}
 };
 
 struct PromiseVerdict {
@@ -143,11 +145,23 @@ struct Setting {
     enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
 };
 
-/// A change to a system that is more than another value.
+/// A named repair, such as an outbox.
 struct Redesign {
-    std::string setting;  ///< As `--set` takes it.
-    std::string says;     ///< `in worker, move ack after commit`
+    std::vector<std::string> settings;  ///< As `--set` takes them, in this order.
+    std::string says;                   ///< `acknowledge last in billing`
+    /// It only waits longer for the end of an outage, so it is never called a fix.
+    bool only_retries_longer = false;
 };
+
+/// A step to which a story can pin a fault.
+struct HandlerStep {
+    std::string handler;
+    std::string step;  ///< `call card`
+    bool sends_request = false;
+};
+std::string operation_of(const HandlerStep& step);
+/// The reverse. Both texts are empty for any other operation.
+HandlerStep handler_step_in(std::string_view operation);
 
 /// The most work that the workers of a system can do.
 struct Capacity {
@@ -241,8 +255,12 @@ public:
     virtual std::vector<WordSetting> word_settings(const Scenario& scenario) const;
     /// Whether a dot in the path of a setting leads into an object. Otherwise it is part of a name.
     virtual bool nests_settings() const { return true; }
-    /// What `explain` tries besides other values.
-    virtual std::vector<Redesign> redesigns(const Scenario&) const { return {}; }
+    /// What `explain` tries for a broken promise, the best first. If there is no such list, it
+    /// tries other values of each setting.
+    virtual std::optional<std::vector<Redesign>> redesigns(std::string_view /*promise*/) const {
+        return {};
+    }
+    virtual std::vector<HandlerStep> handler_steps() const { return {}; }
     /// The keys that a story sets and that mean nothing to this system, such as `workload.flaky`.
     virtual std::vector<std::string> ignored_keys(const Scenario&) const { return {}; }
     /// Nothing if the system has not declared it.
@@ -321,6 +339,13 @@ const SystemKind* find_system(std::string_view name);
 const std::vector<const SystemKind*>& user_systems();
 /// Those if there are any, and otherwise the built-in ones.
 const std::vector<const SystemKind*>& listed_systems();
+
+/// Only an explicit `faults.until` cuts a fault short.
+inline void arm(sim::World& world, const Scenario& scenario, const Plan& plan) {
+    using enum sim::World::Repair;
+    world.arm(plan.faults, sim::at(faults_until(scenario)),
+              scenario.faults.until ? on_time : after_last_fault);
+}
 
 model::FaultLimits fault_limits(const Scenario& scenario);
 

@@ -3,7 +3,7 @@
 
 For each story of the catalogue about a mistake, every way out that `explain` prints must keep the
 promise in seeds that had no part in finding it; and where the catalogue has a repaired twin, the
-twin's value must be among the first two.
+twin's value must be the first fix, or the first change that only helps.
 """
 
 from __future__ import annotations
@@ -42,15 +42,16 @@ def wrong_advice(redeliver: str, story: str, has_twin: bool, seeds: int) -> tupl
     """What is wrong with the ways out of one story, and how many there are."""
     explained = told(redeliver, "explain", story)
     promise = explained["promise"]["name"]
-    ways_out = explained["variations"]["passing"]
+    fixes, partial = explained["variations"]["passing"], explained["variations"]["partial"]
+    ways_out = fixes + partial
     wrong = []
     for each in ways_out:
         broken = broken_seeds(redeliver, story, each["setting"], promise, seeds)
         if broken > 0:
             wrong.append(f"{story}: {promise} breaks in {broken} of {seeds} seeds with {each['setting']}")
-    if has_twin and "repair" not in [each["origin"] for each in ways_out[:2]]:
+    if has_twin and "repair" not in [each["origin"] for each in fixes[:1] + partial[:1]]:
         found = ", ".join(each["setting"] for each in ways_out) or "nothing"
-        wrong.append(f"{story}: its repair is not among the first two; found {found}")
+        wrong.append(f"{story}: its repair does not come first; found {found}")
     return wrong, len(ways_out)
 
 

@@ -9,6 +9,7 @@ add_layer_tests(cli
         own_program_test.cpp
         own_sweep_test.cpp
         pipeline_test.cpp
+        pipeline_verdicts_test.cpp
         serve_test.cpp
         sweep_test.cpp
         system_verdicts_test.cpp
@@ -22,6 +23,7 @@ add_layer_tests(cli
         explain_test.cpp
         explore_test.cpp
         lesson_test.cpp
+        pipeline_fixes_test.cpp
         pipeline_search_test.cpp
         replay_test.cpp
         report_test.cpp

@@ -153,7 +153,8 @@ TEST_P(ExplainedBy, CommandsThatShowEachFaultNeeded) {
 }
 
 TEST_P(ExplainedBy, CommandsThatShowEachVariationPass) {
-    const Json& passing = document()["variations"]["passing"];
+    Json passing = document()["variations"]["passing"];
+    for (const Json& each : document()["variations"]["partial"]) passing.push_back(each);
     if (GetParam().front() != "standard") {  // Which is about no mistake.
         ASSERT_FALSE(passing.empty());
         EXPECT_EQ(passing.front()["origin"], "repair");
@@ -302,7 +303,7 @@ TEST(Explain, FindsAFixWithinTheSmallBudgetOfRunAndSaysHowItWasChecked) {
     const TemporaryFolder folder;
     const std::string story = folder.write("ninety.json", six_hours);
     EXPECT_THAT(run_program({.arguments = {"run", story}}).out,
-                testing::ContainsRegex("passes +--set .*, checked on [0-9]+ seeds only"));
+                testing::ContainsRegex("helps +--set .*, checked on [0-9]+ seeds only"));
 }
 
 TEST(Explain, WritesNothingAndGivesNoCommandsUnlessItIsTold) {

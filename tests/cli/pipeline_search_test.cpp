@@ -124,6 +124,9 @@ private:
                                         {"concurrency", 1 + below(2)},
                                         {"batch", 1 + below(5)},
                                         {"steps", safe}};
+        // To go on after a failure would commit the offset past the failed record.
+        if (system_["broker"]["kind"] == "kafka")
+            system_["handlers"][handler]["rest_of_batch"] = "give_back";
         system_["promises"][effect] = "exactly_once";
         promises_.push_back(effect + "_exactly_once");
     }
@@ -163,6 +166,36 @@ TEST(RandomPipelines, BreakWithoutAnyOneSafeguard) {
             EXPECT_EQ(ran.exit_code, 1) << "seed " << seed << ": " << story << ran.err;
         }
     }
+}
+
+TEST(RandomPipelineFixes, SurviveAFreshSearch) {
+    std::size_t checked = 0;
+    for (std::uint32_t seed = 100; seed < 112; ++seed) {
+        const RandomPipeline pipeline(seed);
+        Json story = pipeline.story();
+        story["system"].merge_patch(pipeline.removals()[seed / 2 % pipeline.removals().size()]);
+        story["workload"] = {{"runs", 3}};
+        story["faults"]["random"]["crash_worker"] = {1, 2};
+        const Finished explained = command("explain", story, {"--json"});
+        ASSERT_EQ(explained.exit_code, 1) << story << explained.err;
+        const Json document = Json::parse(explained.out);
+        const Json& fixes = document["variations"]["passing"];
+        EXPECT_FALSE(fixes.empty()) << story;
+        story["expect"]["holds"] = Json::array({document["promise"]["name"]});
+        story["workload"] = {
+            {"runs", 7}, {"sessions", 2}, {"span", "300ms"}, {"flaky", 1}, {"duplicates", 1}};
+        story["faults"]["longest"] = "40s";
+        for (const char* const fault :
+             {"pause_worker", "pause_near", "lose_request", "lose_reply", "reset"})
+            story["faults"]["random"][fault] = {0, 1};
+        for (const Json& fix : fixes) {
+            const Finished ran =
+                command("run", story, {"--set", fix["setting"], "--from", "777000", "--no-hints"});
+            EXPECT_EQ(ran.exit_code, 0) << story << fix["summary"] << ran.out << ran.err;
+            ++checked;
+        }
+    }
+    EXPECT_GE(checked, 12U);
 }
 
 /// An included mistake, and the same design as a pipeline.
@@ -275,8 +308,9 @@ TEST(Pipeline, AgreesWithTheHandWrittenSystems) {
 std::string fixes_of(const Finished& explained) {
     std::string settings;
     const Json document = Json::parse(explained.out);
-    for (const Json& each : document.at("variations").at("passing"))
-        settings += each.at("setting").get<std::string>() + " ";
+    for (const char* const list : {"passing", "partial"})
+        for (const Json& each : document.at("variations").at(list))
+            settings += each.at("options").get<std::string>() + " ";
     return settings;
 }
 

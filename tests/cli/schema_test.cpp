@@ -158,7 +158,10 @@ TEST(ExploreJson, IsAsItsSchemaSays) {
         EXPECT_EQ(objections(document, schema_named("explore-report.schema")), "") << strategy;
         ASSERT_FALSE(document["breaches"].empty()) << strategy;
         const Json& explanation = document["breaches"][0]["explanation"];
-        EXPECT_FALSE(explanation["variations"]["passing"].empty()) << strategy;
+        // No setting keeps a crash in the middle of the work from repeating it.
+        EXPECT_EQ(explanation["variations"]["passing"].empty(),
+                  explanation["promise"]["name"] == "work_is_executed_once")
+            << strategy;
     }
 }
 

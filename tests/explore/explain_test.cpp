@@ -73,15 +73,15 @@ TEST_P(ExplainedStory, NeedsTheFaultsThatItSaysItNeeds) {
 TEST_P(ExplainedStory, PassesWithEverySettingThatItSaysPasses) {
     const Told& story = told_of(GetParam());
     const std::string& promise = story.shrunk.breakage.promise;
-    for (const Variation& variation : story.explanation.passing) {
+    for (const Variation& variation : story.explanation.suggestions()) {
         SCOPED_TRACE(variation.setting);
         EXPECT_EQ(verdict_with(story.shrunk.best, promise, variation.setting), Holds::holds);
         for (const std::string& other : variation.also_breaks)
             EXPECT_EQ(verdict_with(story.shrunk.best, other, variation.setting), Holds::violated);
         if (!variation.still_breaks) continue;
         const std::string path = variation.setting.substr(0, variation.setting.find('='));
-        EXPECT_NE(verdict_with(story.shrunk.best, promise, path + "=" + *variation.still_breaks),
-                  Holds::holds);
+        EXPECT_EQ(verdict_with(story.shrunk.best, promise, path + "=" + *variation.still_breaks),
+                  Holds::violated);
     }
 }
 
@@ -124,8 +124,15 @@ INSTANTIATE_TEST_SUITE_P(Catalogue, ExplainedStory,
 TEST(Explain, NamesTheRepairOfTheStoryFirst) {
     const Told story = told(case_of("check-then-insert"));
     ASSERT_FALSE(story.explanation.passing.empty());
-    EXPECT_EQ(story.explanation.passing.front().setting, "database.unique_reply=present");
-    EXPECT_EQ(story.explanation.passing.front().was, "absent");
+    EXPECT_EQ(story.explanation.partial.at(0).setting, "database.unique_reply=present");
+    EXPECT_EQ(story.explanation.partial.at(0).was, "absent");
+    // Alone it is no fix, because a crash between INSERT and XADD still leaves a run without a
+    // reply.
+    EXPECT_THAT(
+        story.explanation.passing.front().edits,
+        testing::ElementsAre(Field(&Variation::Edit::path, "database.unique_reply"),
+                             Field(&Variation::Edit::path,
+                                   testing::AnyOf("republisher.republish", "gateway.publish"))));
     EXPECT_EQ(story.explanation.passing.front().origin, Variation::Origin::repair);
 }
 
@@ -141,9 +148,10 @@ TEST(Explain, OffersANamedRepairThatDependsOnWhenMessagesArrive) {
 
 TEST(Explain, FindsWhereADurationBeginsToHelp) {
     const Told story = told(case_of("threshold-too-small"));
-    const auto found = std::ranges::find(story.explanation.passing, "worker.idle_threshold=2800ms",
+    const auto found = std::ranges::find(story.explanation.partial, "worker.idle_threshold=2800ms",
                                          &Variation::setting);
-    ASSERT_NE(found, story.explanation.passing.end());
+    ASSERT_NE(found, story.explanation.partial.end());
+    EXPECT_TRUE(found->proof.still_broken_by) << "no threshold outlasts every pause";
     EXPECT_EQ(found->was, "1s");
     EXPECT_EQ(found->still_breaks, "2700ms");
 }
@@ -171,6 +179,22 @@ TEST(Explain, SaysThatItsBudgetEnded) {
     EXPECT_EQ(story.explanation.extent, Explanation::Extent::budget_ended);
     EXPECT_EQ(story.explanation.variations, 1u);
     EXPECT_THAT(story.explanation.passing, IsEmpty()) << "what was not tried in the whole story";
+}
+
+TEST(Explain, NeverCallsAnUnfinishedProofAFix) {
+    const Told story = told(case_of("check-then-insert"));
+    const Case& best = story.shrunk.best;
+    TrialRunner runner;
+    bool was_unfinished = false;
+    for (std::uint64_t events = 1000; events < 1'000'000; events += events / 2) {
+        const Explanation found =
+            explain(runner, best, story.shrunk.breakage, {.patience = {.events = events}});
+        was_unfinished |= !found.partial.empty() && !found.partial.front().proof.is_finished;
+        if (found.passing.empty()) continue;
+        EXPECT_EQ(found.passing.front().proof.trials,
+                  story.explanation.passing.front().proof.trials);
+    }
+    EXPECT_TRUE(was_unfinished);
 }
 
 TEST(Explain, ComesToAnEndWhereAVariationDoesNot) {

@@ -55,6 +55,7 @@ TEST(Settings, EachOfEachSystemChangesSomeTrial) {
     const std::map<std::string, std::vector<std::string>> contexts = {
         {"slow-database", {"worker.count=1", "worker.concurrency=6", "worker.pool=1"}},
         {"failed-send-is-delivered", {"request.timeout.ms=500ms", "retries=1000"}},
+        {"signups", {"faults.random.fail_over_database=[3,3]"}},
         {"database-is-overloaded",
          {R"(handlers.worker.steps=[{"insert": "payments", "tries": 2}, "ack"])"}}};
     std::map<std::string, bool> has_effect;

@@ -157,7 +157,7 @@ def settings_page(program: Path) -> str:
     parts = [
         "Write these under `system` in [a story](stories.md), or pass them to `--set`. A *mistake* is a\n"
         "value known from real systems, which redeliver never suggests as a fix. The settings of\n"
-        "`pipeline` are those of its example."
+        "`pipeline` are those of its example, with the example's values."
     ]
     for system in systems(program):
         rows = [

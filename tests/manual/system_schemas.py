@@ -181,9 +181,13 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
         definitions["path"] = {"not": {}}
     promises = {"type": "array", "items": local("promise"), "uniqueItems": True}
     intensity = shared("definitions/intensity")
+    pinned = like("fault", {"operation": {"type": "string"}})
+    if system == "pipeline":
+        pinned["properties"] |= {key: {"type": "string"} for key in ("before", "after", "in")}
+        pinned["oneOf"] += [{"required": [key, "in"]} for key in ("before", "after")]
     faults = {
         "random": closed(dict.fromkeys(random_faults(program, system), intensity)),
-        "pinned": {"type": "array", "items": like("fault", {"operation": {"type": "string"}})},
+        "pinned": {"type": "array", "items": pinned},
     }
     expect = {
         "holds": promises,

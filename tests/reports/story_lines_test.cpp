@@ -72,8 +72,10 @@ TEST(StoryLines, CountWhatWasExcusedOfWhatIsJudged) {
     forgetful.promises[1].excused = 7;
     EXPECT_THAT(
         notes_of(forgetful, {}, Charset::ascii),
-        testing::ElementsAre("excused, because a server lost the message: no_run_lost 1,200"));
-    EXPECT_THAT(notes_of(result("short"), {}, Charset::ascii), testing::IsEmpty());
+        testing::ElementsAre("excused, because a server lost the message: no_run_lost 1,200",
+                             HasSubstr("no fault was tried")));
+    EXPECT_THAT(notes_of(result("short"), {}, Charset::ascii),
+                testing::ElementsAre(HasSubstr("no fault was tried")));
 }
 
 TEST(StoryLines, TellWhatNobodyAnsweredAndNobodyLost) {
@@ -81,9 +83,11 @@ TEST(StoryLines, TellWhatNobodyAnsweredAndNobodyLost) {
     quiet.outcomes.waits.add_unanswered();
     EXPECT_THAT(notes_of(quiet, {}, Charset::ascii),
                 testing::ElementsAre("1 of 2 messages could have been answered and were not: set "
-                                     "aside, or never accepted"));
+                                     "aside, or never accepted",
+                                     HasSubstr("no fault was tried")));
     quiet.outcomes.lost = 1;  // That has a column of its own.
-    EXPECT_THAT(notes_of(quiet, {}, Charset::ascii), testing::IsEmpty());
+    EXPECT_THAT(notes_of(quiet, {}, Charset::ascii),
+                testing::ElementsAre(HasSubstr("no fault was tried")));
 }
 
 TEST(StoryLines, FitTheTerminal) {

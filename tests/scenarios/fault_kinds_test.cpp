@@ -59,6 +59,7 @@ bool is_the_same_kind(FaultKind kind, const sim::Fault& fault) {
     if (!info.selector.empty())
         return fault.target.starts_with(info.selector) &&
                is_machine == (info.name == "power_off_leader");
+    if (info.whom == Whom::service) return fault.target == "card";
     if (info.name == "cut_off_broker")
         return fault.target.starts_with("kafka-") || fault.target == "controller";
     switch (kind) {
@@ -113,7 +114,9 @@ TEST(FaultKinds, AreDrawnAsWhatTheyAre) {
     TrialRunner runner;
     for (const FaultInfo& info : fault_kinds()) {
         const bool is_of_chat = has_fault(chat_system(), info.kind);
-        Scenario story = *find_story(is_of_chat ? "everything-at-once" : "orders-under-all-faults");
+        Scenario story = *find_story(is_of_chat                   ? "everything-at-once"
+                                     : info.whom == Whom::service ? info.story
+                                                                  : "orders-under-all-faults");
         const AddressBook book = survey(runner, story);
         story.faults.random = {{info.kind, {1, 1}}};
         for (std::uint64_t seed = 1; seed <= 20; ++seed)

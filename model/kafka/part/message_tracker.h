@@ -15,12 +15,13 @@ namespace redeliver::model::kafka {
 
 /// Whether a `read_committed` consumer must skip this batch.
 inline bool is_aborted(const RecordBatch& batch, const std::vector<AbortedTransaction>& aborted) {
-    return batch.is_transactional &&
-           std::ranges::any_of(aborted, [&](const AbortedTransaction& each) {
-               return each.producer == batch.producer.id &&
-                      each.first_offset <= batch.base_offset &&
-                      batch.base_offset < each.marker_offset;
-           });
+    if (!batch.is_transactional) return false;
+    // They are in the order of their markers.
+    const auto later = std::ranges::upper_bound(aborted, batch.base_offset, {},
+                                                &AbortedTransaction::marker_offset);
+    return std::any_of(later, aborted.end(), [&](const AbortedTransaction& each) {
+        return each.producer == batch.producer.id && each.first_offset <= batch.base_offset;
+    });
 }
 
 /// Follows messages through the cluster, and records the steps that the promises go by. No broker

@@ -109,7 +109,7 @@ std::string_view forgotten_text(BrokerForgot::What what) {
     switch (what) {
     case BrokerForgot::What::entry: return "the entry is gone";
     case BrokerForgot::What::acknowledgement: return "it is pending again";
-    case BrokerForgot::What::delivery: return "it will be delivered as if new";
+    case BrokerForgot::What::delivery: return "its delivery is undone";
     case BrokerForgot::What::claim: return "it is back with an earlier owner";
     case BrokerForgot::What::removal: return "the removed entry is back";
     case BrokerForgot::What::dead_letter: return "the dead letter is gone";

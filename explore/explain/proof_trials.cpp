@@ -1,0 +1,150 @@
+#include "explore/explain/proof_trials.h"
+
+#include <algorithm>
+#include <array>
+
+#include "explore/search/enumeration.h"
+#include "explore/search/variants.h"
+#include "scenarios/format/codec.h"
+#include "scenarios/json/bad_input.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+constexpr std::array always_tried = {FaultVariant::crash, FaultVariant::crash_server,
+                                     FaultVariant::lose_request, FaultVariant::lose_reply,
+                                     FaultVariant::long_pause};
+
+FaultClass class_with(const sim::What& what, Role target) {
+    FaultClass kind{.effect = what.index()};
+    if (const auto* const crash = std::get_if<sim::Crash>(&what);
+        crash != nullptr && crash->of == sim::CrashOf::machine)
+        kind.detail = "machine";
+    if (const auto* const order = std::get_if<sim::Order>(&what))
+        kind.detail = order->words.substr(0, order->words.find(' '));
+    if (model::is_server(target) && !std::holds_alternative<sim::Partition>(what))
+        kind.target = target;
+    return kind;
+}
+
+std::set<FaultClass> classes_in(const Scenario& story) {
+    std::set<FaultClass> all;
+    const std::vector<Member> members = system_of(story).members(story);
+    for (const sim::Fault& fault : story.faults.pinned) all.insert(class_of(fault, members));
+    for (const auto& [kind, intensity] : story.faults.random) {
+        if (intensity.most == 0) continue;
+        const FaultInfo& info = info_of(kind);
+        const sim::What what = info.effect({}, {});
+        bool has_server = false;
+        for (const auto& [whom, role] : {std::pair{Whom::broker, Role::broker},
+                                         {Whom::database, Role::database},
+                                         {Whom::service, Role::service}}) {
+            if (info.whom != whom && info.whom != Whom::server) continue;
+            all.insert(class_with(what, role));
+            has_server = true;
+        }
+        if (!has_server) all.insert(class_with(what, Role::nobody));
+    }
+    return all;
+}
+
+/// Two messages of one session can overtake each other. Those of the case keep their content.
+std::vector<Message> few_messages(const Plan& plan) {
+    std::vector<Message> few = plan.messages;
+    std::ranges::stable_partition(
+        few, [](const Message& each) { return each.content != model::Content::healthy; });
+    few.resize(2);
+    if (few.back().content != model::Content::healthy) few.emplace_back();
+    for (std::uint32_t index = 0; index < few.size(); ++index) {
+        few[index].number = index + 1;
+        few[index].user = few[index].session = 1;
+        few[index].at = sim::at(100ms * (index + 1));
+    }
+    return few;
+}
+
+Scenario small_story(Scenario story, const Plan& plan, const std::string& setting) {
+    story.faults.pinned.clear();
+    story.faults.random.clear();
+    story.faults.until = story.faults.start_until = std::nullopt;
+    story.schedule = {};
+    story.expect.checks.clear();
+    const std::vector<std::string> smaller = system_of(story).smaller(story);
+    for (const std::string& each : smaller) {
+        try {
+            apply_setting(story, each);
+        } catch (const BadInput&) {
+            continue;  // Something in the story needs what it would take away.
+        }
+    }
+    if (!setting.empty()) apply_setting(story, setting);
+    // A system without such settings names its messages itself.
+    if (!smaller.empty()) story.workload = {.runs = 0, .messages = few_messages(plan)};
+    return story;
+}
+
+}  // namespace
+
+std::string group_of(std::string_view node) { return std::string(node.substr(0, node.rfind('-'))); }
+
+FaultClass class_of(const sim::Fault& fault, const std::vector<Member>& members) {
+    if (fault.target.empty()) return class_with(fault.what, Role::nobody);
+    const auto found = std::ranges::find(members, group_of(fault.target),
+                                         [](const Member& each) { return group_of(each.name); });
+    // A selector, such as `leader`, chooses a broker.
+    return class_with(fault.what, found == members.end() ? Role::broker : found->role);
+}
+
+ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken,
+                         const std::string& setting) {
+    const Scenario& small = trial_.scenario = small_story(story, broken.plan, setting);
+    trial_.seed = broken.seed;
+    trial_.plan.messages = draw_messages(small, trial_.seed);
+    const TrialResult base = runner.run(small, trial_.plan, trial_.seed, Level::everything);
+    events_ = base.events;
+    const Recording& recording = *base.recording;
+    const std::vector<Member> members = system_of(small).members(small);
+
+    std::set<FaultClass> of_case;
+    for (const sim::Fault& fault : broken.plan.faults) of_case.insert(class_of(fault, members));
+    const std::set<FaultClass> of_story = classes_in(story);
+    std::vector<FaultVariant> variants = variants_of(small);
+    for (const VariantInfo& info : fault_variants())
+        if (info.is_admin_command && has_fault(system_of(small), kind_of(info.variant)) &&
+            std::ranges::count(variants, info.variant) == 0)
+            variants.push_back(info.variant);
+
+    const std::vector<Site> sites = sites_of(recording);
+    for (const Single& single : singles_at(sites, variants)) {
+        const Site& site = sites[single.site];
+        const sim::Step* const end = recording.find(site.ended);
+        Entry entry{.fault = fault_at(site, single.point, single.variant, small, recording),
+                    .kind = {},
+                    .performer = group_of(recording.text(site.performer)),
+                    .fires_by = (end == nullptr ? base.end : end->at).time_since_epoch() + 1s};
+        entry.kind = class_of(entry.fault, members);
+        if (std::ranges::count(always_tried, single.variant) > 0 || of_case.contains(entry.kind) ||
+            of_story.contains(entry.kind))
+            entries_.push_back(entry);
+        // The case's faults on this server move to every request, with their own lengths.
+        if (single.variant != FaultVariant::crash_server) continue;
+        for (const sim::Fault& own : broken.plan.faults)
+            if (own.target == entry.fault.target &&
+                !std::holds_alternative<sim::Partition>(own.what) && own.what != entry.fault.what)
+                entries_.push_back({{entry.fault.when, own.what, own.target},
+                                    class_of(own, members),
+                                    entry.performer,
+                                    entry.fires_by});
+    }
+    std::ranges::stable_partition(entries_,
+                                  [&](const Entry& each) { return of_case.contains(each.kind); });
+}
+
+const Case& ProofTrials::with(const Entry& entry) {
+    trial_.plan.faults = {entry.fault};
+    trial_.scenario.faults.start_until = entry.fires_by;
+    return trial_;
+}
+
+}  // namespace redeliver::scenarios

@@ -1,0 +1,240 @@
+#include "explore/explain/prover.h"
+
+#include <algorithm>
+
+#include "explore/trial/judgement.h"
+#include "scenarios/format/codec.h"
+#include "scenarios/json/bad_input.h"
+#include "sim/fault_table.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+using properties::Breach;
+using properties::Holds;
+
+/// For a trial whose length is not known.
+constexpr std::uint64_t ample_events = 1'000'000;
+
+/// The trials of a proof are short and many, so events are what limits them.
+Patience for_proofs(Patience patience) {
+    constexpr std::uint64_t factor = 20;
+    patience.trials = std::min(patience.trials, Patience::any_events / factor) * factor;
+    return patience;
+}
+
+/// No design meets a deadline while a fault holds its message for longer than that.
+bool outlasts_deadline(const Case& trial, std::string_view promise) {
+    const auto& all = system_of(trial.scenario).promises_in(trial.scenario);
+    const Duration deadline =
+        std::ranges::find(all, promise, &properties::PromiseInfo::name)->deadline;
+    return deadline > 0s && length_of(trial.plan.faults.front().what) >= deadline;
+}
+
+/// The length of a fault that makes a server unreachable, or null. With `any_pause`, that of a
+/// worker counts too.
+Duration* outage_of(sim::Fault& fault, const std::vector<Member>& members, bool any_pause) {
+    if (auto* const pause = std::get_if<sim::Pause>(&fault.what); pause != nullptr && any_pause)
+        return &pause->lasts;
+    if (auto* const partition = std::get_if<sim::Partition>(&fault.what)) return &partition->lasts;
+    if (class_of(fault, members).target == Role::nobody) return nullptr;
+    if (auto* const crash = std::get_if<sim::Crash>(&fault.what)) return &crash->restart_after;
+    auto* const pause = std::get_if<sim::Pause>(&fault.what);
+    return pause == nullptr ? nullptr : &pause->lasts;
+}
+
+}  // namespace
+
+Prover::Prover(TrialRunner& runner, const Scenario& story, const Case& broken,
+               const Breakage& breakage, const Patience& patience)
+    : runner_(runner),
+      story_(story),
+      broken_(broken),
+      breakage_(breakage),
+      much_(static_cast<std::uint64_t>(patience.length().count() * Patience::events_in_a_second) /
+            4),
+      story_budget_(patience),
+      proof_budget_(for_proofs(patience)),
+      whole_story_(runner, story, breakage.promise, story_budget_, patience) {}
+
+bool Prover::has_spent_much() const { return has_ended() || proof_events_ > much_; }
+
+bool Prover::prove(Variation& change) try {
+    // Single faults say nothing about a case that needs several, and an amount can dodge those.
+    const bool is_amount = change.origin == Variation::Origin::amount;
+    if (is_amount && (change.faults == Variation::Faults::miss || broken_.plan.faults.size() > 1))
+        return false;
+    using enum WholeStory::Change;
+    auto price = whole_story_.price_of(
+        change.setting, change.says.empty()                              ? value
+                        : system_of(story_).redesigns(breakage_.promise) ? redesign
+                                                                         : two_values);
+    counterexample_ = whole_story_.counterexample();
+    if (!price) return false;
+    change.price = *std::move(price);
+    change.proof = {};
+    if (!try_single_faults(change)) return false;
+    find_longest_outage(change);
+    change.only_retries_longer |= is_amount && change.proof.longest_outage;
+    change.proof.is_finished = !proof_budget_.has_ended();
+    return true;
+} catch (const BadInput&) {
+    return false;
+} catch (const sim::PlanError&) {
+    return false;
+}
+
+bool Prover::removes(const Counterexample& violation,
+                     const std::vector<std::string>& settings) try {
+    Case changed = violation.trial;
+    changed.scenario.faults.pinned.clear();
+    for (const std::string& setting : settings) apply_setting(changed, setting);
+    const auto result = run(changed, ample_events);
+    return result && !is_cut_short(*result) &&
+           std::ranges::count(violations_in(*result),
+                              Violation{violation.promise, violation.breach}) == 0;
+} catch (const BadInput&) {
+    return false;
+} catch (const sim::PlanError&) {
+    return false;
+}
+
+std::optional<TrialResult> Prover::run(const Case& trial, std::uint64_t most_events) {
+    if (!proof_budget_.take()) return {};
+    const CappedTrials capped(runner_, most_events);
+    TrialResult result = runner_.run(trial.scenario, trial.plan, trial.seed, Level::verdicts);
+    proof_budget_.spend(result.events);
+    proof_events_ += result.events;
+    return result;
+}
+
+std::vector<Prover::Violation> Prover::violations_in(const TrialResult& result) const {
+    std::vector<Violation> all;
+    for (const auto& [name, verdict] : result.verdicts) {
+        const bool is_explained = name == breakage_.promise;
+        if (verdict.holds == Holds::violated && (is_explained || !is_a_cost(story_, name)))
+            all.emplace_back(name, verdict.breach);
+        else if (is_explained && is_cut_short(result))
+            all.emplace_back(name, Breach::owed);
+    }
+    return all;
+}
+
+bool Prover::try_single_faults(Variation& change) {
+    ProofTrials trials(runner_, story_, broken_, change.setting);
+    Proof& proof = change.proof;
+    for (const ProofTrials::Entry& entry : trials.entries()) {
+        const Case& trial = trials.with(entry);
+        const auto result = run(trial, ample_events + 20 * trials.events_without_faults());
+        if (!result) break;
+        ++proof.trials;
+        for (const Violation& violation : violations_in(*result)) {
+            const auto& [promise, breach] = violation;
+            const bool is_explained = promise == breakage_.promise;
+            if (breach == Breach::done && outlasts_deadline(trial, promise)) {
+                if (is_explained) ++proof.beyond_deadline;
+                continue;
+            }
+            // Of a promise that the story does not judge, it matters only whether it held at all.
+            const bool is_judged =
+                is_explained || expected_of(story_, promise) != Expected::nothing;
+            // A violation that needs no fault hides all others of its promise.
+            const bool was_hidden = is_explained && broken_.plan.faults.empty();
+            const bool is_new = !was_hidden && !was_broken_before(violation, entry.kind.effect) &&
+                                (is_judged || !was_ever_broken(violation));
+            if (!is_new && !is_explained) continue;
+            const bool only_moves =
+                is_explained && breach == breakage_.breach && is_fault_of_case(entry);
+            // The story's own repair and a default are always worth showing, with what they leave.
+            const bool is_refuted = (is_new || only_moves) &&
+                                    change.origin != Variation::Origin::repair &&
+                                    change.origin != Variation::Origin::usual;
+            if (is_refuted || !counterexample_) counterexample_ = {trial, promise, breach};
+            if (is_refuted) return false;
+            if (is_explained && !proof.still_broken_by) proof.still_broken_by = entry.fault;
+            if (!is_explained && proof.newly_broken.empty()) proof.newly_broken = promise;
+        }
+    }
+    return true;
+}
+
+bool Prover::was_broken_before(const Violation& violation, std::size_t effect) {
+    if (!unchanged_) unchanged_.emplace(runner_, story_, broken_, "");
+    auto& [violations, next] = weaknesses_[effect];
+    for (; next < unchanged_->entries().size() && !violations.contains(violation); ++next) {
+        const ProofTrials::Entry& entry = unchanged_->entries()[next];
+        if (entry.kind.effect != effect) continue;
+        const auto result =
+            run(unchanged_->with(entry), ample_events + 20 * unchanged_->events_without_faults());
+        if (!result) break;
+        for (Violation& each : violations_in(*result)) violations.insert(std::move(each));
+    }
+    return violations.contains(violation);
+}
+
+bool Prover::was_ever_broken(const Violation& violation) {
+    for (std::size_t effect = 0; effect < std::variant_size_v<sim::What>; ++effect)
+        if (was_broken_before(violation, effect)) return true;
+    return false;
+}
+
+bool Prover::is_fault_of_case(const ProofTrials::Entry& entry) {
+    const auto key_of = [](const FaultClass& kind, const std::string& group) {
+        return std::pair(kind, kind.target == Role::nobody ? group : "");
+    };
+    if (!faults_of_case_) {
+        faults_of_case_.emplace();
+        const std::vector<Member> members = system_of(story_).members(story_);
+        const TrialResult result =
+            runner_.run(broken_.scenario, broken_.plan, broken_.seed, Level::everything);
+        for (const sim::Step& step : result.recording->steps)
+            if (const auto* const fired = step.as<sim::FaultFired>())
+                faults_of_case_->insert(key_of(class_of(broken_.plan.faults[fired->fault], members),
+                                               group_of(result.recording->text(step.actor))));
+    }
+    return faults_of_case_->contains(key_of(entry.kind, entry.performer));
+}
+
+/// Makes the outages of the case longer, up to an hour or eight times their length.
+void Prover::find_longest_outage(Variation& change) {
+    Case changed = broken_;
+    changed.scenario.faults.pinned.clear();
+    apply_setting(changed, change.setting);
+    changed.scenario.faults.start_until = faults_until(broken_.scenario) + 1s;
+    changed.scenario.faults.until.reset();
+    const std::vector<Member> members = system_of(story_).members(story_);
+    std::vector<Duration*> outages;
+    Duration limit = 1h;
+    for (sim::Fault& fault : changed.plan.faults)
+        if (Duration* const length =
+                outage_of(fault, members, change.origin == Variation::Origin::amount)) {
+            outages.push_back(length);
+            limit = std::max(limit, 8 * *length);
+            // The time before the first message would count as survived.
+            if (auto* const when = std::get_if<sim::AtInstant>(&fault.when);
+                when != nullptr && !changed.plan.messages.empty())
+                when->at = std::max(when->at,
+                                    std::ranges::min(changed.plan.messages, {}, &Message::at).at);
+        }
+    if (outages.empty()) return;
+    const auto breaks_with = [&](Duration length) {
+        for (Duration* const each : outages) *each = length;
+        const auto result = run(changed, ample_events);
+        return result && verdict_of(*result, breakage_.promise).holds == Holds::violated;
+    };
+    Duration survived{};
+    Duration too_long = 1s;
+    for (; !breaks_with(too_long); too_long = std::min(8 * too_long, limit)) {
+        if (too_long == limit) return;
+        survived = too_long;
+    }
+    while (too_long - survived > std::max<Duration>(survived / 50, 1999ms)) {
+        const Duration between =
+            std::chrono::floor<std::chrono::seconds>((survived + too_long) / 2);
+        (breaks_with(between) ? too_long : survived) = between;
+    }
+    change.proof.longest_outage = survived;
+}
+
+}  // namespace redeliver::scenarios

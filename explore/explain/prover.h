@@ -1,0 +1,69 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "explore/explain/proof_trials.h"
+#include "explore/explain/whole_story.h"
+#include "explore/shrink/breakage.h"
+
+namespace redeliver::scenarios {
+
+/// Decides what a change that helps one case is worth, for any system: it runs the whole story, and
+/// then every single fault at every step.
+class Prover {
+public:
+    /// The story's seeds and the single faults each get `patience`. All arguments must outlive it.
+    Prover(TrialRunner& runner, const Scenario& story, const Case& broken, const Breakage& breakage,
+           const Patience& patience);
+
+    /// Fills in the price and the proof. Returns false if the change must not be shown: it fails in
+    /// the story, breaks something that held, or only moves the fault of the case.
+    bool prove(Variation& change);
+    /// Why the last change is no fix, if one trial shows that.
+    const std::optional<Counterexample>& counterexample() const { return counterexample_; }
+    /// Whether the violation is gone with this setting.
+    bool removes(const Counterexample& violation, const std::vector<std::string>& settings);
+
+    std::uint64_t trials() const { return story_budget_.taken() + proof_budget_.taken(); }
+    bool has_ended() const { return story_budget_.has_ended() || proof_budget_.has_ended(); }
+    /// Whether so much is spent that an alternative to what was found is not worth the wait.
+    bool has_spent_much() const;
+
+private:
+    /// A promise, and how it is violated. A trial that never ends owes something.
+    using Violation = std::pair<std::string, properties::Breach>;
+    /// What faults with one effect do to the unchanged system, as far as they were tried.
+    struct Weakness {
+        std::set<Violation> violations;
+        std::size_t next_entry = 0;
+    };
+
+    std::optional<TrialResult> run(const Case& trial, std::uint64_t most_events);
+    std::vector<Violation> violations_in(const TrialResult& result) const;
+    bool try_single_faults(Variation& change);
+    bool was_broken_before(const Violation& violation, std::size_t effect);
+    bool was_ever_broken(const Violation& violation);
+    bool is_fault_of_case(const ProofTrials::Entry& entry);
+    void find_longest_outage(Variation& change);
+
+    TrialRunner& runner_;
+    const Scenario& story_;
+    const Case& broken_;
+    const Breakage& breakage_;
+    std::uint64_t proof_events_ = 0;
+    std::uint64_t much_;
+    TrialBudget story_budget_;
+    TrialBudget proof_budget_;
+    WholeStory whole_story_;
+    std::optional<ProofTrials> unchanged_;
+    std::map<std::size_t, Weakness> weaknesses_;
+    /// With the group of the node at which each fired, unless that is a server.
+    std::optional<std::set<std::pair<FaultClass, std::string>>> faults_of_case_;
+    std::optional<Counterexample> counterexample_;
+};
+
+}  // namespace redeliver::scenarios

@@ -1,0 +1,128 @@
+#include "explore/explain/redesign_search.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "scenarios/format/codec.h"
+#include "scenarios/json/bad_input.h"
+#include "scenarios/json/parse.h"
+#include "scenarios/json/pointer.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+constexpr int most_combined = 3;
+
+/// Repairs that are not enough, and the trial that shows it.
+struct Unfinished {
+    Redesign so_far;
+    Counterexample violation;
+};
+
+std::string path_of_setting(const std::string& setting) {
+    return setting.substr(0, setting.find('='));
+}
+
+Redesign combined(Redesign first, const Redesign& second) {
+    for (const std::string& setting : second.settings) {
+        std::erase_if(first.settings, [&](const std::string& earlier) {
+            return path_of_setting(earlier) == path_of_setting(setting);
+        });
+        first.settings.push_back(setting);
+    }
+    first.says += (first.says.empty() ? "" : "; and ") + second.says;
+    first.only_retries_longer |= second.only_retries_longer;
+    return first;
+}
+
+json::Value written_system(const Scenario& story) {
+    return *json::parse(write_scenario(story), story.name).find("system");
+}
+
+/// Nothing if the story does not take the settings.
+std::optional<Variation> variation_of(const Redesign& redesign, Scenario story) try {
+    const json::Value before = written_system(story);
+    Variation change{.setting = redesign.settings.front(),
+                     .was = {},
+                     .says = redesign.says,
+                     .only_retries_longer = redesign.only_retries_longer};
+    for (const std::string& setting : redesign.settings) {
+        apply_setting(story, setting);
+        const std::string path = path_of_setting(setting);
+        std::string pointer = "/" + path;
+        std::ranges::replace(pointer, '.', '/');
+        const json::Value* const old =
+            before.find(path) != nullptr ? before.find(path) : json::resolve(before, pointer);
+        change.edits.push_back({path,
+                                old == nullptr ? std::nullopt : std::optional(setting_text(*old)),
+                                setting.substr(path.size() + 1)});
+    }
+    if (redesign.settings.size() > 1) {
+        change.setting = "system=" + setting_text(written_system(story));
+        change.was = setting_text(before);
+    }
+    return change;
+} catch (const BadInput&) {
+    return {};
+}
+
+}  // namespace
+
+Redesigned search_redesigns(Prover& prover, const Scenario& story,
+                            const Counterexample& violation) {
+    Redesigned found;
+    std::set<std::set<std::string>> seen;
+    const auto has_fix = [&] { return std::ranges::any_of(found.changes, &Variation::is_fix); };
+    std::vector<Unfinished> open = {{{}, violation}};
+    for (int size = 1; size <= most_combined && !has_fix(); ++size)
+        for (const auto& [so_far, rest] : std::exchange(open, {}))
+            for (const Redesign& next : system_of(rest.trial.scenario)
+                                            .redesigns(rest.promise)
+                                            .value_or(std::vector<Redesign>{})) {
+                if (prover.has_ended() || (has_fix() && prover.has_spent_much())) return found;
+                // One repair in two strengths is no combination.
+                if (size > 1 &&
+                    (next.only_retries_longer || so_far.says.find(next.says) != std::string::npos))
+                    continue;
+                if (std::ranges::count(found.changes, next.says, &Variation::says) > 0 && size == 1)
+                    continue;
+                const Redesign both = combined(so_far, next);
+                auto change = variation_of(both, story);
+                if (!change) continue;
+                ++found.tried;
+                if (!prover.removes(rest, next.settings) ||
+                    !seen.emplace(both.settings.begin(), both.settings.end()).second)
+                    continue;
+                if (prover.prove(*change) &&
+                    (size == 1 || ((change->is_fix() || found.changes.empty()) &&
+                                   prover.removes(violation, both.settings))))
+                    found.changes.push_back(*std::move(change));
+                if (prover.counterexample() && !both.only_retries_longer)
+                    open.push_back({both, *prover.counterexample()});
+            }
+    return found;
+}
+
+std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, const Variation& value,
+                                      const std::vector<std::string>& others) {
+    const std::optional<Counterexample> rest = prover.counterexample();
+    if (!rest) return {};
+    for (const std::string& other : others) {
+        if (prover.has_ended()) break;
+        if (path_of_setting(other) == path_of_setting(value.setting) ||
+            !prover.removes(*rest, {other}))
+            continue;
+        auto both =
+            variation_of({{value.setting, other},
+                          "set " + value.setting + ", and " + other + " against a second cause"},
+                         story);
+        if (!both || !prover.prove(*both) || !both->is_fix()) continue;
+        both->origin = value.origin;
+        return both;
+    }
+    return {};
+}
+
+}  // namespace redeliver::scenarios

@@ -1,0 +1,68 @@
+#include "reports/trial/fix_text.h"
+
+#include <fmt/format.h>
+
+#include "reports/steps/faults.h"
+#include "reports/text/words.h"
+
+namespace redeliver::reports {
+
+namespace {
+
+/// Rounded down, because it is a promise.
+std::string outage_text(sim::Duration time) {
+    const auto seconds = static_cast<std::uint64_t>(time / std::chrono::seconds{1});
+    if (seconds == 0) return "less than a second";
+    return "up to " +
+           (seconds < 120 ? counted(seconds, "second") : counted(seconds / 60, "minute"));
+}
+
+}  // namespace
+
+std::string_view fix_label(const scenarios::Variation& change) {
+    if (change.is_fix()) return "passes";
+    return change.proof.is_finished ? "helps" : "unproven";
+}
+
+std::string set_options(const scenarios::Variation& change) {
+    if (change.edits.empty()) return "--set " + shell_word(change.setting);
+    std::string text;
+    for (const auto& edit : change.edits)
+        text += (text.empty() ? "--set " : " --set ") + shell_word(edit.path + "=" + edit.after);
+    return text;
+}
+
+std::string limits_text(const scenarios::Variation& change) {
+    const scenarios::Proof& proof = change.proof;
+    std::string text;
+    if (proof.longest_outage)
+        text += "; survives outages of " + outage_text(*proof.longest_outage);
+    else if (change.only_retries_longer)
+        text += "; it covers only failures that end before the last try";
+    if (proof.still_broken_by)
+        text += "; no fix, because one fault still breaks the promise (" +
+                fault_text(*proof.still_broken_by) + ")";
+    if (!proof.newly_broken.empty()) text += "; but one fault then breaks " + proof.newly_broken;
+    return text;
+}
+
+std::string fix_summary(const scenarios::Variation& change) {
+    return (change.says.empty() ? fmt::format("{} (now {})", change.setting, change.was)
+                                : change.says) +
+           limits_text(change);
+}
+
+std::string proof_text(const scenarios::Proof& proof) {
+    const std::string trials = counted(proof.trials, "trial");
+    if (!proof.is_finished)
+        return fmt::format(
+            "the budget ran out after {} with a single fault (explain --seconds N allows more)",
+            trials);
+    std::string text = fmt::format("{} with a single fault at every step", trials);
+    if (proof.beyond_deadline > 0)
+        text += fmt::format(", of which {} are late because the fault itself outlasts the deadline",
+                            grouped(proof.beyond_deadline));
+    return text;
+}
+
+}  // namespace redeliver::reports

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "explore/explain/variation.h"
+
+/// The words for a suggested change, in the terminal and on pages.
+namespace redeliver::reports {
+
+/// `passes` for a fix, `unproven` if the budget ran out, and else `helps`.
+std::string_view fix_label(const scenarios::Variation& change);
+/// `--set a=1 --set 'b=[2]'`
+std::string set_options(const scenarios::Variation& change);
+/// What it does not survive, with `; ` before each limit. It may be empty.
+std::string limits_text(const scenarios::Variation& change);
+/// The sentence of a named repair, or `worker.claim=never (now fresh_first)`, with its limits.
+std::string fix_summary(const scenarios::Variation& change);
+/// How many trials with a single fault it took.
+std::string proof_text(const scenarios::Proof& proof);
+
+}  // namespace redeliver::reports

@@ -1,0 +1,366 @@
+// The repairs that rewrite the steps of handlers.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "scenarios/json/parse.h"
+#include "scenarios/pipeline/reading.h"
+#include "scenarios/pipeline/repairs.h"
+
+namespace redeliver::pipeline {
+
+namespace {
+
+using json::text_value;
+using Wants = own::PromiseTerms::Wants;
+
+bool is_write(const Step& step) { return !step.sql.empty() && step.verb != Verb::read; }
+bool is_answer(const Step& step) { return step.verb == Verb::ack || step.verb == Verb::reply; }
+bool has_branch(const Step& step) { return step.if_exists || step.if_missing; }
+bool has_error_branch(const Step& step) { return step.errors.on_error || step.errors.on_no_answer; }
+
+/// Whether the branch does nothing but report success.
+bool only_answers(const std::optional<Steps>& branch) {
+    return branch && !branch->empty() && is_answer(branch->back()) &&
+           (branch->size() == 1 || (branch->size() == 2 && branch->front().verb == Verb::rollback));
+}
+
+WrittenSteps operator+(WrittenSteps some, const WrittenSteps& more) {
+    some.insert(some.end(), more.begin(), more.end());
+    return some;
+}
+
+WrittenSteps one_step(std::string text) { return {text_value(std::move(text))}; }
+
+WrittenSteps guarded(json::Value step, WrittenSteps if_exists) {
+    set_option(step, "if_exists", json::list_value(std::move(if_exists)));
+    return {std::move(step)};
+}
+
+WrittenSteps inbox_guard(WrittenSteps if_exists) {
+    return guarded(text_value(fmt::format("insert {}", inbox_table)), std::move(if_exists));
+}
+
+json::Value without_error_branches(json::Value step) {
+    std::erase_if(step.children,
+                  [](const json::Value& each) { return each.key.starts_with("on_"); });
+    if (step.children.size() == 1 && step.children.front().kind == json::Value::Kind::text)
+        return text_value(step.children.front().key + " " + step.children.front().text);
+    return step;
+}
+
+template <class Wanted>
+std::size_t count_steps(const Design& design, const Wanted& is_wanted) {
+    std::size_t count = 0;
+    for (const Handler& handler : design.handlers)
+        for_each_step(handler, [&](const Step& step) { count += is_wanted(step) ? 1 : 0; });
+    return count;
+}
+
+/// A name that nothing in the design has.
+std::string free_name(const Design& design, const std::string& wanted) {
+    std::string name = wanted;
+    for (int number = 2; std::ranges::count(design.tables, name, &Table::name) +
+                             std::ranges::count(design.services, name, &Service::name) +
+                             std::ranges::count(design.handlers, name, &Handler::name) >
+                         0;
+         ++number)
+        name = wanted + std::to_string(number);
+    return name;
+}
+
+/// The repairs of one handler. A position equal to the number of steps means that there is none.
+class StepRepairs {
+public:
+    StepRepairs(const Design& design, const Handler& handler, std::vector<scenarios::Redesign>& all)
+        : design_(design),
+          handler_(handler),
+          steps_(handler.steps),
+          written_(written_steps(design, handler)),
+          end_(written_.size()),
+          all_(all) {}
+
+    void acknowledge_last() {
+        // A poller acknowledges by its row. With `if_missing`, that is a claim, and must stay
+        // first.
+        const std::size_t at = find([&](const Step& step) {
+            return is_answer(step) || (step.name == handler_.poll.table && !has_branch(step) &&
+                                       (step.verb == Verb::remove || step.verb == Verb::update));
+        });
+        if (at + 1 >= end_ || (!is_answer(steps_[at]) && find(Verb::begin) < at)) return;
+        WrittenSteps later = part(at + 1, end_);
+        end_all_with(later, written_[at]);
+        add(part(0, at) + later, steps_[at].verb == Verb::ack
+                                     ? "acknowledge last"
+                                     : fmt::format("do '{}' last", words_of(steps_[at])));
+    }
+
+    void report_failures() {
+        WrittenSteps changed = written_;
+        scenarios::Redesign repair{{}, "do not report success after a failure in " + handler_.name};
+        for (std::size_t at = 0; at < end_; ++at) {
+            const auto& [on_error, on_no_answer] = steps_[at].errors;
+            // After failed work, the answer rejects an invalid message on purpose.
+            if (steps_[at].verb == Verb::work || !has_error_branch(steps_[at]) ||
+                (on_error && !only_answers(on_error)) ||
+                (on_no_answer && !only_answers(on_no_answer)))
+                continue;
+            changed[at] = without_error_branches(changed[at]);
+            repair.settings = {steps_setting(handler_, changed)};
+        }
+        const WrittenSteps failure =
+            handler_.trigger == Trigger::queue ? one_step("nack") : WrittenSteps{};
+        if (only_answers(handler_.errors.on_error))
+            repair.settings.push_back(steps_setting(handler_, failure, "on_error"));
+        if (only_answers(handler_.errors.on_no_answer))
+            repair.settings.push_back(steps_setting(handler_, failure, "on_no_answer"));
+        if (!repair.settings.empty()) all_.push_back(std::move(repair));
+    }
+
+    /// The holder of the lock may have crashed, so a taken lock does not show that the work is
+    /// done.
+    void wait_for_lock() {
+        const std::size_t at = find([](const Step& step) {
+            return step.verb == Verb::mark && only_answers(step.if_exists);
+        });
+        if (at == end_ || handler_.trigger != Trigger::queue) return;
+        if (find([&](const Step& step) {
+                return step.verb == Verb::unmark && step.name == steps_[at].name;
+            }) < end_)
+            add(part(0, at) + guarded(written_[at], one_step("pause 5s") + one_step("nack")) +
+                    part(at + 1, end_),
+                "try again later if the lock is taken");
+    }
+
+    void one_transaction() {
+        const std::size_t first = find(is_write);
+        if (first == end_ || find(Verb::begin) < end_) return;
+        const std::size_t last = end_of_transaction(first + 1, has_branch(steps_[first]));
+        if (last > first + 1)
+            add(part(0, first) + begun_at(first) + part(first + 1, last) + one_step("commit") +
+                    part(last, end_),
+                "make the writes one transaction");
+    }
+
+    void inbox() {
+        if (handler_.trigger == Trigger::rows || uses_inbox()) return;
+        const std::string says =
+            fmt::format("add an inbox: a row in {}, in the transaction of the writes", inbox_table);
+        const std::size_t mark = find([&](const Step& step) { return is_duplicate_filter(step); });
+        const std::size_t begin = find(Verb::begin);
+        const std::size_t first = begin < end_  ? begin + 1
+                                  : mark < end_ ? mark + 1
+                                                : find(is_write);
+        const std::size_t last =
+            begin < end_ ? find(Verb::commit) : end_of_transaction(first, mark < end_);
+        if (last <= first) return;
+        // A duplicate still runs the later steps, because a crash may have come before them.
+        const WrittenSteps rest = part(begin < end_ ? last + 1 : last, end_);
+        const std::size_t start = begin < end_ ? begin : first;
+        // The inbox replaces a mark only if it covers all that the mark has covered.
+        const bool replaces = mark + 1 == start && rest.size() == 1;
+        if (mark < end_ && !replaces) return;
+        add(part(0, replaces ? mark : start) +
+                (begin < end_ ? part(begin, first) : one_step("begin")) +
+                inbox_guard(one_step("rollback") + rest) + part(first, last) +
+                (begin < end_ ? part(last, last + 1) : one_step("commit")) + rest,
+            replaces ? says + ", in place of the mark" : says);
+    }
+
+    void outbox() {
+        if (handler_.trigger == Trigger::rows) return;
+        for (std::size_t at = 0; at < end_; ++at) {
+            const Step& publish = steps_[at];
+            if (publish.verb != Verb::publish ||
+                (has_error_branch(publish) && !only_answers(publish.errors.on_error)))
+                continue;
+            const std::string table = free_name(design_, "outbox");
+            const WrittenSteps changed = with_row_for(at, one_step("insert " + table));
+            if (changed.empty()) continue;
+            const WrittenSteps relay = {without_error_branches(written_[at]),
+                                        text_value("delete " + table)};
+            all_.push_back(
+                {{"tables." + table + "=plain",
+                  fmt::format(
+                      R"(handlers.{}={{"on":{{"rows":"{}"}},"rest_of_batch":"give_back","steps":{}}})",
+                      free_name(design_, "relay"), table, setting_text(json::list_value(relay))),
+                  steps_setting(handler_, changed)},
+                 fmt::format("use an outbox: {} writes the message for {} in its transaction, and "
+                             "a relay publishes it",
+                             handler_.name, publish.name)});
+        }
+    }
+
+    void record_before_acting() {
+        const std::size_t at = find([&](const Step& step) {
+            // The later steps must not run for a call that the service has turned down.
+            return step.verb == Verb::call && promises(design_, step.name, {Wants::at_most_one}) &&
+                   !has_error_branch(step) &&
+                   design_.services[step.target].performance.failures_per_million == 0;
+        });
+        if (at + 1 >= end_ || find(Verb::begin) < at || !handler_.poll.lock.empty()) return;
+        const std::string says = fmt::format(
+            "record before acting, so that a failure can skip the call to {} but never repeats it",
+            steps_[at].name);
+        const Step& next = steps_[at + 1];
+        const bool is_record =
+            next.verb == Verb::insert && !has_branch(next) &&
+            std::ranges::find(design_.tables, next.name, &Table::name)->is_unique;
+        const WrittenSteps rest = part(at + (is_record ? 2 : 1), end_);
+        if (is_record || !uses_inbox())
+            add(part(0, at) + (is_record ? guarded(written_[at + 1], rest) : inbox_guard(rest)) +
+                    part(at, at + 1) + rest,
+                says);
+    }
+
+private:
+    template <class Wanted>
+    std::size_t find(const Wanted& is_wanted) const {
+        return std::min(end_, static_cast<std::size_t>(std::ranges::find_if(steps_, is_wanted) -
+                                                       steps_.begin()));
+    }
+    std::size_t find(Verb verb) const {
+        return find([=](const Step& step) { return step.verb == verb; });
+    }
+    bool uses_inbox() const { return std::ranges::count(steps_, inbox_table, &Step::name) > 0; }
+
+    WrittenSteps part(std::size_t first, std::size_t last) const {
+        return {written_.begin() + static_cast<std::ptrdiff_t>(first),
+                written_.begin() + static_cast<std::ptrdiff_t>(last)};
+    }
+
+    void add(const WrittenSteps& changed, const std::string& says) {
+        all_.push_back(
+            {{steps_setting(handler_, changed)}, fmt::format("in {}, {}", handler_.name, says)});
+    }
+
+    static void end_all_with(WrittenSteps& steps, const json::Value& last) {
+        for (json::Value& step : steps)
+            for (json::Value& member : step.children)
+                if (member.kind == json::Value::Kind::list) end_all_with(member.children, last);
+        steps.push_back(last);
+    }
+
+    /// A mark that another step takes or releases is a lock or a join.
+    bool is_duplicate_filter(const Step& mark) const {
+        return mark.verb == Verb::mark && only_answers(mark.if_exists) &&
+               count_steps(design_, [&](const Step& step) {
+                   return step.name == mark.name &&
+                          (step.verb == Verb::mark || step.verb == Verb::unmark);
+               }) == 1;
+    }
+
+    /// The position after the last step that can join a transaction. A branch cannot, because it
+    /// would leave the earlier writes uncommitted. `is_guarded` says that duplicates skip these
+    /// steps.
+    std::size_t end_of_transaction(std::size_t first, bool is_guarded) const {
+        std::size_t last = first;
+        for (std::size_t at = first; at < end_; ++at) {
+            const Step& step = steps_[at];
+            // A rollback repeats the call, which only an idempotency key makes harmless.
+            const bool is_repeatable =
+                step.verb == Verb::work ||
+                (step.verb == Verb::call &&
+                 (!is_guarded ||
+                  (step.key == Key::message && design_.services[step.target].honours_keys)));
+            if (has_branch(step) || has_error_branch(step) || !(is_write(step) || is_repeatable))
+                break;
+            if (is_write(step) || is_guarded) last = at + 1;
+        }
+        return last;
+    }
+
+    /// `begin`, and the step with a `rollback` at the start of its branches.
+    WrittenSteps begun_at(std::size_t at) const {
+        json::Value step = written_[at];
+        for (json::Value& member : step.children)
+            if (member.key.starts_with("if_"))
+                member.children = one_step("rollback") + member.children;
+        return {text_value("begin"), step};
+    }
+
+    /// The steps with the row in place of the publish, in one transaction with the writes beside
+    /// it.
+    WrittenSteps with_row_for(std::size_t publish, const WrittenSteps& row) const {
+        const std::size_t begin = find(Verb::begin);
+        const std::size_t commit = find(Verb::commit);
+        const WrittenSteps after = part(publish + 1, end_);
+        if (begin < publish && publish < commit) return part(0, publish) + row + after;
+        if (commit + 1 == publish) return part(0, commit) + row + part(commit, publish) + after;
+        if (begin < end_ && publish + 1 == begin)
+            return part(0, publish) + part(begin, commit) + row + part(commit, end_);
+        for (std::size_t first = 0; first < publish; ++first)
+            if (is_write(steps_[first]) && end_of_transaction(first + 1, true) == publish)
+                return part(0, first) + begun_at(first) + part(first + 1, publish) + row +
+                       one_step("commit") + after;
+        if (publish + 1 == end_ || !is_write(steps_[publish + 1])) return {};
+        return part(0, publish) + begun_at(publish + 1) + row + one_step("commit") +
+               part(publish + 2, end_);
+    }
+
+    const Design& design_;
+    const Handler& handler_;
+    const Steps& steps_;
+    WrittenSteps written_;
+    std::size_t end_;
+    std::vector<scenarios::Redesign>& all_;
+};
+
+/// Handlers that take a one-time mark and then publish write a unique row in place of both steps.
+/// The row decides the same race, and still says after a crash that the message is to be sent.
+void add_outbox_for_mark(const Design& design, const Step& mark, const Step& publish,
+                         std::vector<scenarios::Redesign>& all) {
+    const std::string table = free_name(design, mark.name);
+    scenarios::Redesign repair{{"tables." + table + "=unique", ""},
+                               fmt::format("use an outbox: a unique row takes the place of the "
+                                           "mark {}, and a relay publishes it to {}",
+                                           mark.name, publish.name)};
+    for (const Handler& handler : design.handlers) {
+        WrittenSteps steps = written_steps(design, handler);
+        for (std::size_t at = 0; at + 1 < steps.size(); ++at) {
+            if (words_of(handler.steps[at]) != words_of(mark) ||
+                !only_answers(handler.steps[at].if_exists) ||
+                words_of(handler.steps[at + 1]) != words_of(publish))
+                continue;
+            repair.settings[1] =
+                fmt::format(R"(handlers.{0}={{"on":{{"rows":"{1}","where":"new"}},"steps":{2}}})",
+                            free_name(design, "relay"), table,
+                            setting_text(json::list_value(
+                                {without_error_branches(steps[at + 1]),
+                                 json::parse(fmt::format(R"({{"update":"{}","to":"sent"}})", table),
+                                             "a step")})));
+            steps[at + 1] =
+                guarded(text_value("insert " + table), steps[at].find("if_exists")->children)
+                    .front();
+            steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(at));
+            repair.settings.push_back(steps_setting(handler, steps));
+            break;
+        }
+    }
+    const std::size_t uses = count_steps(design, [&](const Step& step) {
+        return step.name == mark.name && (step.verb == Verb::mark || step.verb == Verb::unmark);
+    });
+    if (repair.settings.size() == 2 + uses &&
+        std::ranges::count(all, repair.says, &scenarios::Redesign::says) == 0)
+        all.push_back(std::move(repair));
+}
+
+}  // namespace
+
+std::vector<scenarios::Redesign> step_repairs(const Design& design) {
+    std::vector<scenarios::Redesign> all;
+    for (const auto repair :
+         {&StepRepairs::acknowledge_last, &StepRepairs::wait_for_lock,
+          &StepRepairs::one_transaction, &StepRepairs::inbox, &StepRepairs::outbox,
+          &StepRepairs::report_failures, &StepRepairs::record_before_acting})
+        for (const Handler& handler : design.handlers)
+            (StepRepairs(design, handler, all).*repair)();
+    for (const Handler& handler : design.handlers)
+        for (std::size_t at = 0; at + 1 < handler.steps.size(); ++at)
+            if (handler.steps[at].verb == Verb::mark && handler.steps[at + 1].verb == Verb::publish)
+                add_outbox_for_mark(design, handler.steps[at], handler.steps[at + 1], all);
+    return all;
+}
+
+}  // namespace redeliver::pipeline

@@ -1,0 +1,113 @@
+// The advice for the designs in tests/cli/pipelines, which was worked out by hand.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+
+#include "tests/cli/program.h"
+#include "tests/source_root.h"
+
+namespace redeliver::cli {
+namespace pipeline_fixes_test {
+
+using Json = nlohmann::json;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+Finished command(std::vector<std::string> words) {
+    return run_program(
+        {.arguments = std::move(words), .folder = house::source_root() / "tests/cli/pipelines"});
+}
+
+Json explained(const std::string& design) {
+    return Json::parse(command({"explain", design + ".json", "--json"}).out);
+}
+
+TEST(PipelineFixes, TheFirstIsSoundAndTheCauseIsNamed) {
+    struct Row {
+        std::string design, fix, cause;
+    };
+    for (const auto& [design, fix, cause] : std::vector<Row>{
+             {"recharge", "record before acting", "'insert credits' fails"},
+             {"call-timeout", "idempotency key", "'call provider' fails"},
+             {"relay-order", "give back the rest of the batch", "'work' fails in relay"},
+             {"retry-storm", "fewer tries", "'call payments' fails"},
+             {"stale-lock", "try again later", "already marked as lock"},
+             {"expired-lock", "idempotency key", "has expired"},
+             {"fan-in", "use an outbox", "already marked as fired"},
+             {"dual-write", "use an outbox", "on_error runs: reply"},
+             {"stale-write", "one consumer at a time; and in sync, add an inbox", "sent later"}}) {
+        const Json document = explained(design);
+        EXPECT_THAT(document["sentences"].dump(), HasSubstr(cause));
+        const Json& first = document["variations"]["passing"].at(0);
+        EXPECT_THAT(first["summary"].dump(), HasSubstr(fix));
+        EXPECT_GT(first["proof"]["single_faults"], 50) << design;
+        EXPECT_EQ(command({"run", design + ".json", "--set", first["setting"], "--from", "9000"})
+                      .exit_code,
+                  0)
+            << design;
+    }
+}
+
+TEST(PipelineFixes, NoneIsOfferedWhereNoRepairFits) {
+    for (const char* const design : {"saga", "saga-with-barrier", "validation"}) {
+        const Json changes = explained(design)["variations"];
+        EXPECT_THAT(changes["passing"], IsEmpty()) << design;
+        EXPECT_THAT(changes["partial"], IsEmpty()) << design;
+    }
+    EXPECT_THAT(command({"explain", "saga.json"}).out,
+                testing::AllOf(HasSubstr("\nno fix "), HasSubstr("'delete rooms' finds no row")));
+}
+
+TEST(PipelineFixes, TheLockAndTheJoinStay) {
+    for (const auto& [design, kept] : {std::pair{"lock", R"(["nack"]},"work 40s")"},
+                                       {"fan-in", R"("insert left_done",{"read":"right_done")"}}) {
+        const Json fixes = explained(design)["variations"]["passing"];
+        EXPECT_THAT(fixes, Not(IsEmpty())) << design;
+        for (const Json& fix : fixes)
+            EXPECT_THAT(fix["options"].get<std::string>(),
+                        testing::AnyOf(Not(HasSubstr("steps")), HasSubstr(kept)));
+    }
+}
+
+TEST(PipelineFixes, LongerWaitsOnlyHelp) {
+    // The last of 30 attempts comes after 29 times 6 minutes.
+    const Json outage = explained("long-outage")["variations"];
+    EXPECT_THAT(outage["passing"], IsEmpty());
+    EXPECT_THAT(outage["partial"].dump(),
+                testing::ContainsRegex("survives outages of up to 17[0-4] minutes"));
+
+    EXPECT_THAT(explained("two-pollers").dump(), HasSubstr("takes the same row of jobs again"));
+
+    const Json prefetch = explained("prefetch");
+    EXPECT_THAT(prefetch["variations"]["passing"], IsEmpty());
+    for (const char* const text : {"extend=10s", "batch=1", "in a batch of"})
+        EXPECT_THAT(prefetch.dump(), HasSubstr(text));
+}
+
+TEST(PipelineFixes, ExplorePausesBeforeANack) {
+    const std::string out = command({"explore", "immediate-nack.json", "--set", "workload.runs=1",
+                                     "--only", "crash_server"})
+                                .out;
+    EXPECT_THAT(out, HasSubstr("passes      pause before nack"));
+    EXPECT_THAT(out, Not(HasSubstr("shipper.steps")));
+}
+
+TEST(PipelineFixes, TheStarterPassesExploreUntilItsCommentIsFollowed) {
+    const TemporaryFolder folder;
+    const auto in_folder = [&](std::vector<std::string> words) {
+        return run_program({.arguments = std::move(words), .folder = folder.path()});
+    };
+    in_folder({"init"});
+    in_folder({"init", "pipeline"});
+    EXPECT_EQ(in_folder({"explore", "my-pipeline.json"}).exit_code, 0);
+    EXPECT_THAT(in_folder({"explore", "my-pipeline.json", "--only", "fail_over_server", "--set",
+                           "database.replication=asynchronous"})
+                    .out,
+                HasSubstr("passes      use synchronous replication"));
+}
+
+}  // namespace pipeline_fixes_test
+}  // namespace redeliver::cli
