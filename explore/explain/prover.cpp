@@ -136,7 +136,7 @@ bool Prover::try_single_faults(Variation& change) {
                 if (is_explained) ++proof.beyond_deadline;
                 continue;
             }
-            // Of a promise that the story does not judge, it matters only whether it held at all.
+            // If the story expects nothing of a promise, it matters only whether it held at all.
             const bool is_judged =
                 is_explained || expected_of(story_, promise) != Expected::nothing;
             // A violation that needs no fault hides all others of its promise.
