@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
 #include "explore/search/seed_counts.h"
 #include "explore/trial/knobs.h"
+#include "model/subjects.h"
 #include "properties/checking/property.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
@@ -118,6 +120,20 @@ bool all_took_longer(const properties::Outcomes& outcomes, Duration time) {
     return !answered.empty() && answered.front().waited > time;
 }
 
+/// An operation on messages that never happens while random faults can fire.
+std::optional<std::string> why_faults_miss_an_operation(const Scenario& scenario) {
+    const AddressBook book = TrialRunner().address_book(scenario, survey_seed);
+    const Duration until = faults_until(scenario);
+    std::set<sim::OperationKind> seen;
+    for (const AddressEntry& entry : book.entries)
+        if (model::is_run(entry.address.subject) && seen.insert(entry.address.operation).second &&
+            entry.at > sim::at(until))
+            return fmt::format(
+                "random faults end at {}, before the first '{}': set a later faults.start_until",
+                json::duration_text(until), book.operations[entry.address.operation]);
+    return {};
+}
+
 void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     for (const PromiseResult& promise : story.promises) check_promise(story, scenario, promise);
     if (const auto seed = share.wrong_total_seed) {
@@ -146,7 +162,8 @@ void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share
                                        absent_text(scenario),
                                    {}});
     // The counts of the seeds save the extra trial for nearly all stories.
-    if (story.surprises.empty() && all_took_longer(story.outcomes, faults_until(scenario)))
+    if (story.surprises.empty() &&
+        (story.outcomes.unawaited > 0 || all_took_longer(story.outcomes, faults_until(scenario))))
         if (const auto why = why_faults_miss_the_work(scenario))
             story.surprises.push_back({Surprise::no_fault_struck, scenario.name, *why, {}});
     if (share.inconclusive_seed)
@@ -176,6 +193,8 @@ std::optional<std::string> why_faults_miss_the_work(const Scenario& scenario) {
         return {};
     const Plan plan{.messages = draw_messages(scenario, survey_seed), .faults = {}};
     const TrialResult result = TrialRunner().run(scenario, plan, survey_seed, Level::ledger);
+    // Without a promise that awaits an effect, no message has a time at which it is done.
+    if (result.outcomes.unawaited > 0) return why_faults_miss_an_operation(scenario);
     if (!all_took_longer(result.outcomes, faults_until(scenario))) return {};
     return fmt::format(
         "random faults end at {}, but every message takes at least {}: set faults.until, or call "

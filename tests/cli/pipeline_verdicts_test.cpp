@@ -52,6 +52,17 @@ TEST(PipelineVerdicts, AFaultLastsAsLongAsItSays) {
     EXPECT_THAT(run_with("long-pauses", {"faults={}"}).out, HasSubstr("no fault was tried"));
 }
 
+TEST(PipelineVerdicts, FaultsThatEndBeforeTheEffectProveNothing) {
+    Words settings = {"queues.q.ordered=true", "promises.card=at_most_once", "workload.runs=2",
+                      R"(faults={"random": {"crash_worker": [1, 2]}})",
+                      R"(handlers.w.steps=["work 15s", "call card", "ack"])"};
+    const Finished ran = run_with("long-pauses", settings);
+    EXPECT_EQ(ran.exit_code, 2);
+    EXPECT_THAT(ran.out, HasSubstr("before the first 'call card'"));
+    settings.emplace_back("faults.start_until=1m");
+    EXPECT_THAT(broken(result_of("long-pauses", settings)), ElementsAre("card_at_most_once"));
+}
+
 TEST(PipelineVerdicts, ACaseReplaysALongFaultAtAHandlersStep) {
     const TemporaryFolder folder;
     const std::string file = folder.path() / "small.json";
