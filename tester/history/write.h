@@ -1,0 +1,26 @@
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tester/history/rows.h"
+
+namespace redeliver::tester {
+
+using TimeOfDay = std::chrono::system_clock::time_point;
+
+/// One committed change of one row. An insert has no `before`, and a delete has no `after`.
+struct Write {
+    /// The table, as users name it in --ignore.
+    std::string place = {};
+    /// The columns of its primary key, if it has one.
+    std::vector<std::string> key = {};
+    std::optional<Row> before = {};
+    std::optional<Row> after = {};
+    /// What the services' clock showed, if the source knows that.
+    std::optional<TimeOfDay> clock = {};
+};
+
+}  // namespace redeliver::tester
