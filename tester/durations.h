@@ -226,6 +226,10 @@ inline constexpr Milliseconds application_start = 30s;
 inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
 /// Skipped between a break of the connections and the request.
 inline constexpr Milliseconds application_recovery = 5min;
+/// A timer that is set for longer than this starts a scheduled job, and is no poll or heartbeat.
+inline constexpr Milliseconds long_timer = 5min;
+/// Covers monthly jobs. A timer that is due even later stands for "never".
+inline constexpr Milliseconds latest_timer = 35 * 24h;
 /// Migrations can take minutes.
 inline constexpr std::chrono::seconds set_up_timeout = 15min;
 

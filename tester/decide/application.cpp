@@ -16,9 +16,12 @@ bool Decider::chooses_for_application() {
     if (!are_all_asleep()) return act(Wait());
     if (awaits_outage() || awaits_held_request()) return true;
 
+    const End end = {plan.is_start_up ? End::Kind::started : End::Kind::settled};
+    if (memory_.later && plan.awaits_later_timers) return awaits_later_timers() || act(end);
     if (plan.is_start_up) {
         const Milliseconds length = std::max(plan.idle_for, timing::application_start);
-        return skips_quiet_time(length, "the services to settle") || act(End{End::Kind::started});
+        return skips_quiet_time(length, "the services to settle") || awaits_later_timers() ||
+               act(end);
     }
     if (trial_.has_postponed)
         return skips_quiet_time(timing::application_recovery, "the services to reconnect") ||
@@ -34,8 +37,32 @@ bool Decider::chooses_for_application() {
                act(Proceed::resume);
     }
     if (skips_quiet_time(horizon(), "the services to finish")) return true;
-    return trial_.has_late_duplicate ? act(Proceed::publish_duplicate)
-                                     : act(End{End::Kind::settled});
+    if (trial_.has_late_duplicate) return act(Proceed::publish_duplicate);
+    return awaits_later_timers() || act(end);
+}
+
+/// Notes the long timers that are pending. If the plan says so, it goes to each of them, and lets
+/// their work settle.
+bool Decider::awaits_later_timers() {
+    // Enough for a day at the pace of RabbitMQ's heartbeats.
+    constexpr std::int64_t most_jumps = 4000;
+    const Progress& progress = trial_.progress;
+    if (!memory_.later) memory_.later = {trial_.sleep->long_timers, progress.jumps};
+    if (!trial_.plan.awaits_later_timers || !trial_.has_clock) return false;
+    const std::int64_t jumps = progress.jumps - memory_.later->jumps;
+    std::optional<Milliseconds> next;
+    for (const LongTimer& timer : memory_.later->timers)
+        if (const Milliseconds left = timer.due - progress.skipped; left > Milliseconds::zero())
+            next = std::min(left, next.value_or(left));
+    if (next && *next <= (most_jumps - jumps) * trial_.limits.longest_jump.value_or(*next)) {
+        // The jumps grow anew after any work, whose own timeouts a long jump would fire.
+        const std::string what = "a later timer";
+        const bool has_begun = memory_.stretch && memory_.stretch->situation == what;
+        return skips_quiet_time(
+            *next + (has_begun ? progress.skipped - memory_.stretch->began : Milliseconds::zero()),
+            what);
+    }
+    return jumps > 0 && skips_quiet_time(horizon(), "the work of a later timer");
 }
 
 /// Returns false once this much time has passed without a change of data.
@@ -61,8 +88,8 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what) {
     // Some job libraries recover their work at every thousandth poll, and not after a certain time.
     constexpr int thorough_jumps = 3600;
     constexpr int growth = 5;
-    const bool is_thorough =
-        trial_.plan.confirms && length >= model::TimeLimits().horizon && elapsed > length / 2;
+    const bool is_thorough = trial_.plan.confirms && !memory_.later &&
+                             length >= model::TimeLimits().horizon && elapsed > length / 2;
     const Milliseconds least =
         std::max(is_thorough ? length / 2 / thorough_jumps : elapsed / growth, timing::least_jump);
     return jump(least, std::min(length - elapsed, std::max(least, elapsed + timing::margin)), what);

@@ -61,6 +61,7 @@ private:
 
     // application.cpp: services that are judged by their data.
     bool chooses_for_application();
+    bool awaits_later_timers();
     bool skips_quiet_time(Milliseconds length, const std::string& what);
 
     // work.cpp: work and effects that no request shows.

@@ -108,6 +108,13 @@ struct ActiveFaults {
 /// What came of waiting thoroughly for a message to be recovered from a place.
 enum class Recovery : std::uint8_t { unknown, pending, futile, fruitful };
 
+/// A timer that a service has set for longer than `timing::long_timer`.
+struct LongTimer {
+    std::string service = {};
+    /// On the scale of `Progress::skipped`.
+    Milliseconds due{0};
+};
+
 /// What `decide` remembers from one call to the next.
 struct Memory {
     enum class Awaited : std::uint8_t { recovery, effect, readers, probe };
@@ -130,7 +137,15 @@ struct Memory {
         Milliseconds began{0};
     };
 
+    /// The long timers that were pending at the end of an application's horizon.
+    struct LaterTimers {
+        std::vector<LongTimer> timers = {};
+        /// The value of `Progress::jumps` at that moment.
+        std::uint32_t jumps = 0;
+    };
+
     std::optional<Stretch> stretch = {};
+    std::optional<LaterTimers> later = {};
     std::optional<GroupWait> group_wait = {};
     /// The results of thorough waits, which the loop passes on to other trials.
     std::vector<std::pair<std::string, Recovery>> recoveries = {};
@@ -232,6 +247,7 @@ struct Snapshot {
         /// The longest delay that the user allows.
         std::optional<Milliseconds> within = {};
         bool is_application = false;
+        bool awaits_later_timers = false;
     };
     /// The first request of a worker that a real server has not answered yet.
     struct Running {
@@ -250,6 +266,8 @@ struct Snapshot {
         Milliseconds next_timer{0};
         /// The same for the servers alone.
         std::optional<Milliseconds> next_deadline = {};
+        /// Only in an application.
+        std::vector<LongTimer> long_timers = {};
     };
     struct Count {
         /// When `Fact::effects` began, if it is part of this snapshot.

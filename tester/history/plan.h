@@ -71,6 +71,9 @@ struct TrialPlan {
     bool is_probe = false;
     /// Publishes nothing, and watches the workers for this long.
     std::chrono::milliseconds idle_for{0};
+    /// In an application, time goes on after the horizon or `idle_for`, until each long timer that
+    /// is pending then has fired, such as that of a nightly job.
+    bool awaits_later_timers = false;
     friend bool operator==(const TrialPlan&, const TrialPlan&) = default;
 };
 

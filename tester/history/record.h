@@ -152,6 +152,9 @@ struct Record {
     std::chrono::milliseconds skipped{0};
     /// The same for the last pause of a worker.
     std::chrono::milliseconds paused_for{0};
+    /// For each service of an application that sleeps on a long timer for which the trial has not
+    /// waited: the time until the last such timer fires.
+    std::map<std::string, std::chrono::milliseconds> later_timers = {};
     /// The last request at which `break during recovery` broke a connection, for each worker.
     std::map<std::string, std::string> last_breaks = {};
     /// At least this long passed from the publishing of each message to its first effect. Empty in

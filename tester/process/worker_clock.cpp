@@ -191,6 +191,17 @@ std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
     return next;
 }
 
+std::vector<WorkerClock::Duration> WorkerClock::deadlines_longer_than(Duration length) const {
+    const Duration now = monotonic_time();
+    std::vector<Duration> all;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (wait.thread != 0 && Duration(wait.length) > length && !has_ended(wait.thread))
+            all.push_back(Duration(wait.deadline) - now);
+    for (const GoClock& clock : go_clocks_)
+        if (const auto left = clock.next_deadline(); left && *left > length) all.push_back(*left);
+    return all;
+}
+
 bool WorkerClock::has_due_wait() const {
     return std::ranges::any_of(page_.waits, [now = monotonic_time().count()](const auto& wait) {
         return wait.thread != 0 && wait.deadline <= now;

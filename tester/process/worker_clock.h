@@ -61,6 +61,8 @@ public:
 
     /// The shared time until the first of the worker's waits times out.
     std::optional<Duration> next_deadline() const;
+    /// The same for each wait that began with a timeout of more than `length`.
+    std::vector<Duration> deadlines_longer_than(Duration length) const;
     bool has_due_wait() const;
     /// Forgets deadlines that have passed. Call it when their threads must be gone.
     void forget_overdue();

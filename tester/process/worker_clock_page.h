@@ -25,6 +25,8 @@ struct ClockPage {
         std::atomic<int> process;
         /// On the worker's monotonic clock.
         std::atomic<std::int64_t> deadline;
+        /// The timeout with which the wait began.
+        std::atomic<std::int64_t> length;
     };
 
     /// An address to which the worker has connected. Unused bytes are zero.

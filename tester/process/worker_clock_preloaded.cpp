@@ -205,6 +205,7 @@ public:
         if (!slot_) return;
         slot_->deadline =
             page->stands ? deadline_ - offset_of(clock_) : now(CLOCK_MONOTONIC) + left();
+        slot_->length = left();
         slot_->process = handles_wake_signal() ? static_cast<int>(kernel(SYS_getpid)) : 0;
     }
     explicit Wait(Nanoseconds timeout) : Wait(CLOCK_MONOTONIC, now(CLOCK_MONOTONIC) + timeout) {}

@@ -74,7 +74,30 @@ Snapshot::Sleep Timekeeper::look_at_sleep() {
     });
     return {.are_all_asleep = true,
             .next_timer = spins ? timing::least_timer : flow_.next_timer(true),
-            .next_deadline = flow_.next_deadline()};
+            .next_deadline = flow_.next_deadline(),
+            .long_timers = long_timers()};
+}
+
+std::vector<LongTimer> Timekeeper::long_timers() const {
+    std::vector<LongTimer> all;
+    if (!trial_.setup.is_application()) return all;
+    for (const Worker& worker : trial_.pool.workers()) {
+        if (!worker.clock || !worker.is_served() || worker.is_request) continue;
+        for (const Elapsed left : worker.clock->deadlines_longer_than(timing::long_timer))
+            if (left <= timing::latest_timer)
+                all.push_back({worker.service,
+                               trial_.progress.skipped + std::chrono::ceil<Milliseconds>(left)});
+    }
+    return all;
+}
+
+std::map<std::string, Milliseconds> Timekeeper::later_timers() const {
+    std::map<std::string, Milliseconds> left;
+    if (!trial_.memory.later) return left;
+    for (const auto& [service, due] : trial_.memory.later->timers)
+        if (due > trial_.progress.skipped)
+            left[service] = std::max(left[service], due - trial_.progress.skipped);
+    return left;
 }
 
 bool Timekeeper::are_all_asleep() {

@@ -2,6 +2,8 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
+#include <vector>
 
 #include "tester/decide/decide.h"
 #include "tester/trial/heartbeats.h"
@@ -25,9 +27,12 @@ public:
     void tick();
     Snapshot::Sleep look_at_sleep();
     void jump(const Jump& jump);
+    /// For `Record::later_timers`.
+    std::map<std::string, Milliseconds> later_timers() const;
 
 private:
     bool are_all_asleep();
+    std::vector<LongTimer> long_timers() const;
     void skip_on_servers(Milliseconds time);
     void jump_all_clocks(const Jump& jump);
     bool time_out_reads(Worker& worker);

@@ -92,6 +92,7 @@ void Trial::finish() {
     record.within = state_.setup.within;
     if (!record.has_worker_clock) record.delays.clear();
     record.skipped = state_.progress.skipped;
+    record.later_timers = timekeeper_.later_timers();
     record.lasted = state_.time() - record.skipped;
     record.took = std::chrono::duration_cast<std::chrono::microseconds>(real_now() - began_);
 }

@@ -573,7 +573,7 @@ int jumps_to_the_end(Scene& scene) {
         if (std::holds_alternative<End>(decision.action)) return jumps;
         if (const Jump* const jump = std::get_if<Jump>(&decision.action)) {
             scene.skipped(scene.trial.progress.skipped + jump->length);
-            ++jumps;
+            scene.trial.progress.jumps = static_cast<std::uint32_t>(++jumps);
         } else if (words_of(decision).starts_with("ask about recovery")) {
             scene.trial.memory.stretch->earlier = Recovery::unknown;
         } else {
@@ -598,6 +598,22 @@ TEST(Decide, TellsOtherTrialsThatThousandsOfJumpsWereInVain) {
     EXPECT_GT(jumps_to_the_end(scene), 3600);
     EXPECT_THAT(scene.trial.memory.recoveries,
                 testing::ElementsAre(testing::Pair("dead orders", Recovery::futile)));
+}
+
+TEST(Decide, GoesOnToALaterTimerOnlyIfThePlanSaysSoAndItIsWithinReach) {
+    const auto skipped = [](bool awaits, std::optional<Milliseconds> longest_jump) {
+        Scene scene;
+        scene.application().trial.plan.awaits_later_timers = awaits;
+        scene.trial.limits.longest_jump = longest_jump;
+        scene.trial.sleep->long_timers = {{"cron", 20h}};
+        EXPECT_GT(jumps_to_the_end(scene), 0);
+        EXPECT_EQ(scene.trial.memory.later.value().timers.size(), 1U);
+        return scene.trial.progress.skipped;
+    };
+    EXPECT_EQ(skipped(false, {}), 2h);
+    EXPECT_EQ(skipped(true, {}), 22h);
+    EXPECT_EQ(skipped(true, 30s), 22h);
+    EXPECT_EQ(skipped(true, 10s), 2h);
 }
 
 TEST(Decide, RemembersAWaitThatCameToNothing) {

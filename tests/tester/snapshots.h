@@ -86,6 +86,11 @@ struct Scene {
         return first_trial();
     }
 
+    Scene& application() {
+        trial.plan.is_application = true;
+        return *this;
+    }
+
     Scene& with_style(model::DeliveryStyle style) {
         trial.plan.entry = style;
         for (WorkerView& each : trial.workers) each.style = style;
