@@ -84,6 +84,7 @@ add_folder_library(tester
         servers/server_clock.cpp
         servers/smtp_stub.cpp
         servers/stub_answers.cpp
+        stores/compared_store.cpp
         stores/mongodb_connection.cpp
         stores/mongodb_sessions.cpp
         stores/mongodb_store.cpp
@@ -91,6 +92,7 @@ add_folder_library(tester
         stores/postgres_server.cpp
         stores/postgres_store.cpp
         stores/programs.cpp
+        stores/row_pairs.cpp
         stores/sql_store.cpp
         stores/sqlite_store.cpp
         stores/store_address.cpp

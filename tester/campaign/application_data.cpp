@@ -14,9 +14,11 @@ namespace {
 
 using model::Place;
 
-const StoredTable& table_in(const Contents& contents, const std::string& name) {
-    static const StoredTable nothing;
-    return contents.contains(name) ? contents.at(name) : nothing;
+void add_or_cancel(const Row& row, std::vector<Row>& rows, std::vector<Row>& opposites) {
+    if (const auto found = std::ranges::find(opposites, row); found != opposites.end())
+        opposites.erase(found);
+    else
+        rows.push_back(row);
 }
 
 template <class Tables>
@@ -63,22 +65,11 @@ void ApplicationData::use_seed(std::shared_ptr<const Seed> seed) {
         servers_.stores()[i]->load(seed_->dumps[i]);
 }
 
-bool ApplicationData::restore_store(std::size_t index, const Contents& wanted) {
-    Store& store = *servers_.stores()[index];
-    store.drop_leftovers();
-    const Contents found = current_.empty() ? store.read() : std::move(current_[index]);
-    Contents tables;
-    for (const std::string& name : names_in(wanted, found))
-        if (table_in(wanted, name).rows != table_in(found, name).rows)
-            tables[name] = table_in(wanted, name);
-    return tables.empty() || store.restore(tables);
-}
-
 void ApplicationData::reset() {
-    current_.clear();
+    in_stores_.clear();
     if (first_files_) reset_files(*files_, *first_files_);
-    for (std::size_t i = 0; i < first_.size(); ++i)
-        if (!restore_store(i, first_[i])) servers_.stores()[i]->reload(seed_->dumps[i]);
+    for (std::size_t i = 0; i < seed_->dumps.size(); ++i)
+        servers_.stores()[i]->reset(seed_->dumps[i]);
     replay(seed_->requests);
 }
 
@@ -101,9 +92,8 @@ void ApplicationData::replay(const std::vector<Gate::Input>& requests) const {
 }
 
 void ApplicationData::begin() {
-    begun_.clear();
-    for (Store* const store : servers_.stores()) begun_.push_back(store->read());
-    if (first_.empty()) first_ = begun_;
+    in_stores_.clear();
+    for (Store* const store : servers_.stores()) store->begin();
     if (files_) {
         begun_files_ = files_->save(first_files_ ? *first_files_ : seed_->files);
         if (!first_files_) first_files_ = begun_files_;
@@ -118,9 +108,8 @@ void ApplicationData::begin() {
 bool ApplicationData::restore(const std::set<std::string>& used_servers,
                               const std::vector<pid_t>& processes) {
     bool is_restored = !files_ || restore_files(*files_, begun_files_, processes);
-    for (std::size_t i = 0; i < begun_.size() && is_restored; ++i)
-        is_restored = restore_store(i, begun_[i]);
-    current_.clear();
+    for (Store* const store : servers_.stores()) is_restored = is_restored && store->undo();
+    in_stores_.clear();
     for (model::Server* const server : servers_.all())
         if (is_restored && used_servers.contains(std::string(server->name())))
             is_restored = server->restore_start_state();
@@ -152,28 +141,14 @@ ApplicationData::Tables ApplicationData::tables_of_servers() const {
 }
 
 Changes ApplicationData::changes() {
-    Changes all;
-    current_.clear();
-    for (std::size_t i = 0; i < begun_.size(); ++i) {
-        Store& store = *servers_.stores()[i];
-        const Contents& now = current_.emplace_back(store.read());
-        const auto rows_only_in = [&](const StoredTable& table, const StoredTable& other) {
-            std::vector<std::string> stored;
-            std::ranges::set_difference(table.rows, other.rows, std::back_inserter(stored));
-            std::vector<Row> rows;
-            rows.reserve(stored.size());
-            for (const std::string& row : stored) rows.push_back(store.row_of(table, row));
-            return rows;
-        };
-        for (const std::string& name : names_in(begun_[i], now)) {
-            const StoredTable& before = table_in(begun_[i], name);
-            const StoredTable& after = table_in(now, name);
-            if (before.rows == after.rows) continue;
-            // Two stores may have a table of the same name.
-            std::ranges::move(rows_only_in(after, before), std::back_inserter(all[name].added));
-            std::ranges::move(rows_only_in(before, after), std::back_inserter(all[name].removed));
+    for (Store* const store : servers_.stores())
+        for (const Write& write : store->take_writes()) {
+            auto& [added, removed] = in_stores_[write.place];
+            if (write.before) add_or_cancel(*write.before, removed, added);
+            if (write.after) add_or_cancel(*write.after, added, removed);
+            if (added.empty() && removed.empty()) in_stores_.erase(write.place);
         }
-    }
+    Changes all = in_stores_;
     Tables now = tables_of_servers();
     for (const std::string& name : names_in(begun_in_servers_, now)) {
         const std::vector<Row>& before = begun_in_servers_[name];

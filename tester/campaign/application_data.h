@@ -58,20 +58,16 @@ public:
 private:
     using Tables = std::map<std::string, std::vector<Row>>;
 
-    bool restore_store(std::size_t index, const Contents& wanted);
     void replay(const std::vector<Gate::Input>& requests) const;
     Tables tables_of_servers() const;
 
     const ServerSet& servers_;
     const PrivateFiles* files_;
     std::shared_ptr<const Seed> seed_;
-    /// For each store: after the first start, and after the last one.
-    std::vector<Contents> first_;
-    std::vector<Contents> begun_;
     std::optional<FileState> first_files_;
     FileState begun_files_;
-    /// What `changes` has read last, unless the stores may have changed since.
-    std::vector<Contents> current_;
+    /// The sum of the writes that were taken from the stores since `begin`.
+    Changes in_stores_;
     Tables begun_in_servers_;
 };
 

@@ -8,9 +8,9 @@
 #include "tester/servers/bson.h"
 #include "tester/servers/namers.h"
 #include "tester/servers/relay.h"
+#include "tester/stores/compared_store.h"
 #include "tester/stores/mongodb_sessions.h"
 #include "tester/stores/programs.h"
-#include "tester/stores/store.h"
 #include "tester/stores/store_address.h"
 
 namespace redeliver::tester {
@@ -32,12 +32,14 @@ void add_fields(Row& row, const std::string& prefix, std::string_view document, 
             field.type == bson::Type::document || field.type == bson::Type::list;
         if (has_fields && depth < deepest)
             add_fields(row, name + ".", field.value, depth + 1);
+        else if (field.type == bson::Type::date)
+            row[name] = text_of(field) + "Z";
         else
             add_cell(row, name, text_of(field));
     }
 }
 
-class MongodbStore final : public Store {
+class MongodbStore final : public ComparedStore {
 public:
     MongodbStore(const std::string& url, const StoreContext& context)
         : programs_("--mongodb", "a MongoDB server, such as conda-forge's package mongodb",
@@ -92,8 +94,8 @@ public:
                 if (text_of(field_of(collection, "type")) == "view") continue;
                 const Documents documents =
                     own_.list(database, text_field("find", name_in(collection)));
-                contents[database + "." + name_in(collection)].rows = {documents.begin(),
-                                                                       documents.end()};
+                contents[database + "." + name_in(collection)] = {
+                    .key = {"_id"}, .rows = {documents.begin(), documents.end()}};
             }
         return contents;
     }
@@ -102,6 +104,10 @@ public:
         Row row;
         add_fields(row, "", stored, 0);
         return row;
+    }
+
+    std::optional<std::vector<std::string>> select(const std::string& /*query*/) override {
+        return {};
     }
 
     void drop_leftovers() override { sessions_.abort_transactions(); }

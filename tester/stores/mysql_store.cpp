@@ -19,6 +19,7 @@ namespace {
 constexpr const char* mysql_columns = R"(
 select concat_ws(',', hex(table_name), hex(concat('`', replace(table_name, '`', '``'), '`')),
     hex(column_name), hex(concat('`', replace(column_name, '`', '``'), '`')),
+    if(column_key = 'PRI', '01', ''),
     hex(case when data_type regexp 'blob|binary|vector|geom|point|linestring|polygon'
                  then 'hex(coalesce(concat(''X'', quote(hex({0})), if({0} is null, null, '''')), ''NULL''))'
              when data_type = 'bit' then 'hex(coalesce(concat({0} + 0), ''NULL''))'
@@ -67,6 +68,7 @@ public:
                     .commit = "commit;",
                     .source = "{0}",
                     .insert = "insert into {0} ({1})",
+                    .read_only = "set session transaction read only;\n",
                     .has_backslash_escapes = true}),
           programs_("--mysql", "MariaDB or MySQL, such as Debian's package mariadb-server",
                     context),

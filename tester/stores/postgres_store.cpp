@@ -17,7 +17,8 @@ select concat_ws(',',
     encode(convert_to(case when nspname in ('public', 'pg_catalog') then relname::text else nspname || '.' || relname end, 'UTF8'), 'hex'),
     encode(convert_to(format('%I.%I', nspname, relname), 'UTF8'), 'hex'),
     encode(convert_to(attname, 'UTF8'), 'hex'),
-    encode(convert_to(quote_ident(attname), 'UTF8'), 'hex'))
+    encode(convert_to(quote_ident(attname), 'UTF8'), 'hex'),
+    coalesce((select '01' from pg_index where indrelid = c.oid and indisprimary and attnum = any(indkey)), ''))
 from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
 where relkind in ('r', 'm') and relispopulated and relpersistence <> 't' and attnum > 0 and not attisdropped and attgenerated = ''
     and (nspname not in ('pg_catalog', 'information_schema') or relname ~ '^pg_largeobject')
@@ -70,7 +71,8 @@ public:
                .begin = "begin; set session_replication_role = replica; set lock_timeout = 200;\n",
                .commit = "commit;",
                .source = "only {0}",
-               .insert = "insert into {0} ({1}) overriding system value"}),
+               .insert = "insert into {0} ({1}) overriding system value",
+               .read_only = "begin read only;\n"}),
           programs_("--postgres", "a PostgreSQL server, such as Debian's package postgresql",
                     context),
           has_original_(url != empty_store),

@@ -43,17 +43,25 @@ std::string value_of(std::string_view literal, bool has_backslash_escapes) {
 
 }  // namespace
 
-Contents SqlStore::read() {
+std::optional<std::vector<std::string>> SqlStore::select(const std::string& text) {
+    std::istringstream output(query(dialect_.read_only + text + "\n"));
+    std::vector<std::string> lines;
+    for (std::string line; std::getline(output, line);) lines.push_back(line);
+    return lines;
+}
+
+SqlStore::Contents SqlStore::read() {
     Contents contents;
     names_.clear();
     std::istringstream columns(query(dialect_.columns));
     for (std::string line; std::getline(columns, line);) {
         const std::vector<std::string> cells = cells_of(line);
-        if (cells.size() < 4) continue;
+        if (cells.size() < 5) continue;
+        if (!cells[4].empty()) contents[cells[0]].key.push_back(cells[2]);
         contents[cells[0]].columns.push_back(cells[2]);
         SqlNames& names = names_.try_emplace(cells[0], SqlNames{cells[1]}).first->second;
         names.columns.push_back(cells[3]);
-        const std::string& cell = cells.size() > 4 && !cells[4].empty() ? cells[4] : dialect_.cell;
+        const std::string& cell = cells.size() > 5 && !cells[5].empty() ? cells[5] : dialect_.cell;
         names.cells.push_back(fmt::format(fmt::runtime(cell), cells[3]));
     }
     std::string statements;

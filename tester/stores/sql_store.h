@@ -4,23 +4,25 @@
 #include <string_view>
 #include <vector>
 
-#include "tester/stores/store.h"
+#include "tester/stores/compared_store.h"
 
 namespace redeliver::tester {
 
 /// Reads and restores an SQL database through its client program. Each cell is stored as the SQL
 /// literal that gives it back, in hexadecimal, so no value can be taken for a separator.
-class SqlStore : public Store {
+class SqlStore : public ComparedStore {
 public:
     Contents read() final;
     Row row_of(const StoredTable& table, const std::string& stored) const final;
     bool restore(const Contents& tables) override;
+    std::optional<std::vector<std::string>> select(const std::string& text) final;
 
 protected:
     struct Dialect {
         /// Selects a line for each column, in order: in hexadecimal and with commas between them,
-        /// the table as people call it, the same in SQL, the column, and that in SQL. A fifth
-        /// part, unless it is empty, takes the place of `cell` for this column.
+        /// the table as people call it, the same in SQL, the column, and that in SQL. The fifth
+        /// part is empty outside the primary key. A sixth part, unless it is empty, takes the place
+        /// of `cell` for this column.
         std::string columns;
         /// The hexadecimal literal of the column `{0}`, and the concatenation of the list `{0}`.
         std::string cell;
@@ -32,6 +34,7 @@ protected:
         /// With the table, and for `insert` also its columns.
         std::string source;
         std::string insert;
+        std::string read_only;
         bool has_backslash_escapes = false;
     };
 

@@ -16,6 +16,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* sqlite_columns = R"(
 select hex(t.name) || ',' || hex(printf('"%w"', t.name)) || ',' || hex(c.name) || ',' || hex(printf('"%w"', c.name))
+    || ',' || hex(nullif(c.pk, 0))
 from sqlite_master t, pragma_table_info(t.name) c
 where t.type = 'table' and t.name not like 'sqlite\_%' escape '\' and t.sql not like 'create virtual %'
 order by t.name, c.cid;)";
@@ -33,7 +34,8 @@ public:
                     .begin = ".dbconfig enable_trigger off\nbegin immediate;\n",
                     .commit = "commit;",
                     .source = "{0}",
-                    .insert = "insert into {0} ({1})"}),
+                    .insert = "insert into {0} ({1})",
+                    .read_only = "pragma query_only = on;\n"}),
           programs_("--sqlite", "Debian's package sqlite3", context),
           client_(programs_.find({"sqlite3"})),
           files_(context.sandbox->files()),

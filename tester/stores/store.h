@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "model/server.h"
-#include "tester/history/rows.h"
+#include "tester/history/write.h"
 #include "tester/process/child.h"
 #include "tester/process/shell_command.h"
 
@@ -19,14 +19,6 @@ namespace redeliver::tester {
 
 /// A larger database is refused, because every trial reads all of it.
 inline constexpr std::size_t most_store_bytes = std::size_t{32} << 20U;
-
-/// The rows of a table, in the store's own encoding and in any order.
-struct StoredTable {
-    std::vector<std::string> columns = {};
-    std::multiset<std::string> rows = {};
-    friend bool operator==(const StoredTable&, const StoredTable&) = default;
-};
-using Contents = std::map<std::string, StoredTable>;
 
 /// A private copy of a database. It starts empty, and is removed with this object. The original is
 /// only ever read. Every member may throw NotTestable.
@@ -39,16 +31,24 @@ public:
     virtual std::string dump() = 0;
     /// No client is connected.
     virtual void load(const std::string& dump) = 0;
-    /// As `load`, but sequences go on counting, as they do after `restore`.
-    virtual void reload(const std::string& dump) { load(dump); }
 
-    virtual Contents read() = 0;
-    virtual Row row_of(const StoredTable& table, const std::string& stored) const = 0;
-    /// Rolls back the transactions that can outlive their client, before the next trial meets them.
-    virtual void drop_leftovers() {}
-    /// Replaces the rows of these tables while clients stay connected. Sequences go on counting, so
-    /// that generated ids differ between baselines. Returns false if only `reload` can do it.
-    virtual bool restore(const Contents& tables) = 0;
+    /// The services have started. `undo` comes back to this data, and `reset` to that of the first
+    /// call.
+    virtual void begin() = 0;
+    /// The committed writes since the last call of this, `begin`, `undo` or `reset`, in order.
+    virtual std::vector<Write> take_writes() = 0;
+    /// Goes back to the last `begin` while clients stay connected. Sequences go on counting. False
+    /// if only `reset` can.
+    virtual bool undo() = 0;
+    /// No client is connected. Does nothing before the first `begin`. Falls back to loading the
+    /// dump (the seed).
+    virtual void reset(const std::string& dump) = 0;
+    /// Whether each write is reported by itself and `take_writes` is cheap. Otherwise it compares
+    /// the data with that of its last call.
+    virtual bool has_write_log() const = 0;
+    /// Runs a user's query (--check) read-only in the copy, and returns a line for each row.
+    /// Nothing if the store has no SQL. Throws NotTestable with the server's error.
+    virtual std::optional<std::vector<std::string>> select(const std::string& query) = 0;
 
     /// Its clock shows this time from now on, or the machine's if there is none.
     virtual void set_time(std::optional<std::chrono::system_clock::time_point> /*now*/) {}
