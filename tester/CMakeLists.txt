@@ -39,6 +39,7 @@ add_folder_library(tester
         messages/message_numbers.cpp
         messages/message_template.cpp
         messages/message_tracker.cpp
+        messages/mime.cpp
         messages/request_history.cpp
         messages/statements.cpp
         process/access_watch.cpp
@@ -135,6 +136,11 @@ add_folder_library(tester
         trial/trial_state.cpp
         trial/worker_pool.cpp
         trial/write_trap.cpp
+        writes/cells.cpp
+        writes/file_writes.cpp
+        writes/redis_values.cpp
+        writes/redis_writes.cpp
+        writes/server_writes.cpp
     USES bridge json redis http kafka_wire sqs_wire rabbitmq_wire
         Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB)
 

@@ -19,21 +19,6 @@ bool is_alphanumeric(char c) {
     return is_decimal(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/// Whether the bytes have control characters, or bytes that are not UTF-8.
-bool is_binary(std::string_view bytes) {
-    int continuations = 0;
-    for (const char c : bytes) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (((byte & 0xC0U) == 0x80U) != (continuations > 0)) return true;
-        if (byte < 0x20 && c != '\n' && c != '\r' && c != '\t' && c != '\x1b') return true;
-        continuations = byte >= 0xF0   ? 3
-                        : byte >= 0xE0 ? 2
-                        : byte >= 0xC0 ? 1
-                                       : std::max(continuations - 1, 0);
-    }
-    return false;
-}
-
 std::optional<char> hex_byte(std::string_view digits) {
     unsigned value = 0;
     const char* const end = digits.data() + digits.size();
@@ -147,6 +132,20 @@ bool has_word(std::string_view bytes, std::string_view key) {
 }
 
 }  // namespace
+
+bool is_binary(std::string_view bytes) {
+    int continuations = 0;
+    for (const char c : bytes) {
+        const auto byte = static_cast<unsigned char>(c);
+        if (((byte & 0xC0U) == 0x80U) != (continuations > 0)) return true;
+        if (byte < 0x20 && c != '\n' && c != '\r' && c != '\t' && c != '\x1b') return true;
+        continuations = byte >= 0xF0   ? 3
+                        : byte >= 0xE0 ? 2
+                        : byte >= 0xC0 ? 1
+                                       : std::max(continuations - 1, 0);
+    }
+    return false;
+}
 
 std::string base64_decoded(std::string_view text) {
     constexpr std::string_view alphabet =

@@ -23,6 +23,9 @@ private:
     std::vector<std::string> forms_;
 };
 
+/// Whether the bytes have control characters, or bytes that are not UTF-8.
+bool is_binary(std::string_view bytes);
+
 /// `%23` becomes `#`.
 std::string percent_decoded(std::string_view text);
 

@@ -11,6 +11,7 @@
 #include "model/http/request_reader.h"
 #include "model/http/response.h"
 #include "tester/messages/decoding.h"
+#include "tester/writes/cells.h"
 
 namespace redeliver::tester {
 namespace {
@@ -238,16 +239,16 @@ private:
         }
         const bool is_idempotent = http.method == "PUT" || http.method == "DELETE";
         if (is_idempotent && !done_.insert(fingerprint_of(http)).second) return reply;
-        record(client.request.name, text, http.body);
+        record(client.request.name, text, json_of(cells_of_call(http)));
         reply.changed_data = true;
         return reply;
     }
 
-    void record(const std::string& name, const std::string& text, const std::string& body) {
+    void record(const std::string& name, const std::string& text, const std::string& cells) {
         auto place = std::ranges::find(calls_, name, &model::Place::name);
         if (place == calls_.end())
             place = calls_.insert(place, {.kind = model::Place::Kind::calls, .name = name});
-        place->items.push_back({.text = text, .value = body, .sequence = ++sequence_});
+        place->items.push_back({.text = text, .value = cells, .sequence = ++sequence_});
     }
 
     /// Whether the text names a message about which no call has been recorded.

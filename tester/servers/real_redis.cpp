@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/messages/decoding.h"
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/server_socket.h"
@@ -47,6 +48,30 @@ end
 for _, key in ipairs(redis.call('KEYS', '*')) do
     if not kept[key] then redis.call('DEL', key) end
 end)";
+
+/// Reads a line of MONITOR: `+1700000000.5 [0 lua] "incr" "caf\xc3\xa9"`.
+std::optional<wire::ExecutedCommand> monitored_command(std::string_view line) {
+    const std::size_t first_word = line.find("] \"");
+    if (first_word == std::string_view::npos) return {};
+    wire::ExecutedCommand command = {.database = static_cast<std::uint32_t>(
+                                         wire::leading_number(line.substr(line.find('[') + 1)))};
+    constexpr std::string_view escapes = "nrtab\\\"";
+    constexpr std::string_view escaped = "\n\r\t\a\b\\\"";
+    for (auto at = line.find('"', first_word); at < line.size(); at = line.find('"', at + 1)) {
+        std::string& word = command.words.emplace_back();
+        while (line.at(++at) != '"') {
+            if (line[at] != '\\') {
+                word += line[at];
+            } else if (line.at(++at) == 'x') {
+                word += hex_decoded(line.substr(at + 1, 2));
+                at += 2;
+            } else {
+                word += escaped.at(escapes.find(line[at]));
+            }
+        }
+    }
+    return command;
+}
 
 class RealBackend final : public wire::Backend {
 public:
@@ -112,10 +137,28 @@ public:
     }
 
     model::redis::Snapshot snapshot(std::uint32_t database) override {
-        const std::string reply = ask(database, {"EVAL", snapshot_script, "0"});
+        return snapshot_of_keys(database, {});
+    }
+
+    model::redis::Snapshot snapshot_of_keys(std::uint32_t database, const Words& keys) override {
+        Words words = {"EVAL", snapshot_script, std::to_string(keys.size())};
+        words.insert(words.end(), keys.begin(), keys.end());
+        const std::string reply = ask(database, words);
         if (reply.starts_with('-'))
             fail("refused to show its data: " + reply.substr(1, reply.find('\r') - 1));
         return snapshot_of(wire::strings_in(reply), model::redis::to_millis(now_));
+    }
+
+    /// A monitor that stayed would also be sent each command of each snapshot.
+    void begin_trace() override { exchange(monitor_.emplace(connect()), {"MONITOR"}); }
+
+    std::vector<wire::ExecutedCommand> end_trace() override {
+        Link link = std::exchange(monitor_, std::nullopt).value();
+        std::vector<wire::ExecutedCommand> commands;
+        for (Response line = exchange(link, {"QUIT"}); auto command = monitored_command(line.bytes);
+             line = next_reply(link, "MONITOR"))
+            commands.push_back(std::move(*command));
+        return commands;
     }
 
     std::uint64_t changes() override {
@@ -252,6 +295,10 @@ private:
 
     Response exchange(Link& link, const Words& words) {
         link.socket.send(wire::encode(words));
+        return next_reply(link, words.front());
+    }
+
+    Response next_reply(Link& link, std::string_view command) {
         const auto deadline = std::chrono::steady_clock::now() + command_timeout;
         while (true) {
             while (const std::size_t size = wire::frame_size(link.input)) {
@@ -265,7 +312,7 @@ private:
                 throw NotTestable(fmt::format("Redis holds more than {} MiB, which is the limit",
                                               model::max_input_bytes >> 20U));
             if (std::chrono::steady_clock::now() > deadline)
-                fail(fmt::format("did not answer {} within {} s", wire::upper_case(words.front()),
+                fail(fmt::format("did not answer {} within {} s", wire::upper_case(command),
                                  command_timeout.count()));
             link.socket.wait(100ms);
             const std::string bytes = link.socket.receive();
@@ -289,6 +336,7 @@ private:
     std::uint16_t port_ = 0;
     std::unique_ptr<Child> process_;
     std::optional<Link> own_;
+    std::optional<Link> monitor_;
     std::uint32_t selected_ = 0;
     std::map<ConnectionId, Link> links_;
     Dumps checkpoints_;

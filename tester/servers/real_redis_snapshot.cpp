@@ -3,13 +3,14 @@
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <string_view>
 #include <utility>
 
 namespace redeliver::tester {
 using namespace model::redis;
 
-/// For each key: its type, its name, its time to live, and its contents. Every list starts with its
+/// For each key: its type, its name, its PTTL plus 1, and its contents. Every list starts with its
 /// length.
 const char* const snapshot_script = R"(
 local all = {}
@@ -44,14 +45,14 @@ local read = {
     string = function(key) return {redis.call('GET', key)} end,
     list = function(key) return redis.call('LRANGE', key, 0, -1) end,
     set = function(key) return redis.call('SMEMBERS', key) end,
-    zset = function(key) return redis.call('ZRANGE', key, 0, -1) end,
+    zset = function(key) return redis.call('ZRANGE', key, 0, -1, 'WITHSCORES') end,
     hash = function(key) return redis.call('HGETALL', key) end}
-for _, key in ipairs(redis.call('KEYS', '*')) do
+for _, key in ipairs(#KEYS > 0 and KEYS or redis.call('KEYS', '*')) do
     local kind = redis.call('TYPE', key).ok
     if read[kind] or kind == 'stream' then
         add(kind)
         add(key)
-        add(string.format('%d', math.max(redis.call('PTTL', key), 0)))
+        add(string.format('%d', redis.call('PTTL', key) + 1))
         if read[kind] then add_list(read[kind](key)) else add_stream(key) end
     end
 end
@@ -126,7 +127,7 @@ Snapshot snapshot_of(const std::vector<std::string>& all, WallMillis now) {
         const std::string& key = texts.text();
         std::optional<WallMillis> expires_at;
         if (const std::uint64_t left = texts.number(); left > 0)
-            expires_at = now + Milliseconds(left);
+            expires_at = now + Milliseconds(left - 1);
         if (kind == "stream") {
             (data.streams[key] = stream_of(texts)).expires_at = expires_at;
             continue;
@@ -135,7 +136,8 @@ Snapshot snapshot_of(const std::vector<std::string>& all, WallMillis now) {
         if (kind == "string") {
             data.strings[key] = {list.front(), expires_at};
         } else if (kind == "zset") {
-            for (const std::string& member : list) data.sorted_sets[key].set.put(member, 0);
+            for (std::size_t i = 0; i + 1 < list.size(); i += 2)
+                data.sorted_sets[key].set.put(list[i], std::strtod(list[i + 1].c_str(), nullptr));
             data.sorted_sets[key].expires_at = expires_at;
         } else if (kind == "hash") {
             for (std::size_t i = 0; i + 1 < list.size(); i += 2)

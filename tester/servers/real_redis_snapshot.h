@@ -7,10 +7,11 @@
 
 namespace redeliver::tester {
 
-/// A Lua script that returns all data of a database as one list of strings. It needs Redis 6.
+/// A Lua script that returns the given keys, or else all data of a database, as one list of
+/// strings. It needs Redis 6.
 extern const char* const snapshot_script;
 
-/// Reads what the script returned. Scores and consumers are left out.
+/// Reads what the script returned. Consumers are left out.
 model::redis::Snapshot snapshot_of(const std::vector<std::string>& all,
                                    model::redis::WallMillis now);
 

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "scenarios/json/printable.h"
-#include "scenarios/json/value.h"
+#include "tester/messages/mime.h"
+#include "tester/writes/cells.h"
 
 namespace redeliver::tester {
 namespace {
@@ -36,12 +36,13 @@ std::string address_in(std::string_view line) {
     return std::string(line.substr(0, line.find_first_of(">\r")));
 }
 
-std::string subject_of(std::string_view head) {
-    constexpr std::string_view name = "\nSUBJECT:";
-    const std::size_t at = ("\n" + in_capitals(head)).find(name);
-    if (at == std::string::npos) return {};
-    head.remove_prefix(std::min(head.find_first_not_of(' ', at + name.size() - 1), head.size()));
-    return std::string(head.substr(0, head.find('\r')));
+/// The mail in what follows DATA. A client doubles each dot at the start of a line.
+std::string mail_in(std::string_view data) {
+    data.remove_suffix(std::min(std::string_view("\r\n.\r\n").size(), data.size()));
+    std::string mail;
+    for (std::size_t at = 0; at < data.size(); ++at)
+        if (data[at] != '.' || (at > 0 && data[at - 1] != '\n')) mail += data[at];
+    return mail;
 }
 
 class SmtpStub final : public model::Server {
@@ -89,14 +90,14 @@ public:
         if (at == std::string::npos && !is_empty_mail) return nullptr;
         client.size = is_empty_mail ? 3 : at + end.size();
         client.request = {.role = model::Request::Role::setup, .name = "SMTP command"};
-        if (client.is_in_data)
-            client.request = {
-                .name = "send mail",
-                .shape = {"send mail"},
-                .texts = {client.to, client.input.substr(0, client.size)},
-                .faults = {mail_faults.front().name},
-                .line = model::line_of_words(
-                    {"to", client.to, subject_of(client.input.substr(0, client.size))})};
+        if (!client.is_in_data) return &client.request;
+        client.mail = mime_parts(mail_in(client.input.substr(0, client.size)));
+        client.request = {
+            .name = "send mail",
+            .shape = {"send mail"},
+            .texts = {client.to, searchable_text(client.mail)},
+            .faults = {mail_faults.front().name},
+            .line = model::line_of_words({"to", client.to, client.mail.front().header("subject")})};
         return &client.request;
     }
 
@@ -104,7 +105,7 @@ public:
         Client& client = clients_.at(connection);
         const std::string text = client.input.substr(0, client.size);
         client.input.erase(0, std::exchange(client.size, 0));
-        client.reply = client.is_in_data ? take_mail(client, text) : answer(client, text);
+        client.reply = client.is_in_data ? take_mail(client) : answer(client, text);
         client.reply.line = client.reply.content = client.reply.bytes;
         client.reply.bytes += "\r\n";
     }
@@ -141,6 +142,7 @@ private:
         Response reply;
         std::string from;
         std::string to;
+        std::vector<MimePart> mail;
         /// How many lines of a login are still to come.
         int login_lines = 0;
         bool is_in_data = false;
@@ -180,32 +182,23 @@ private:
                              : "502 Not implemented"};
     }
 
-    Response take_mail(Client& client, std::string_view data) {
+    Response take_mail(Client& client) {
         client.is_in_data = false;
         const std::string to = std::exchange(client.to, {});
         if (std::exchange(client.must_fail, false)) return {.bytes = "451 Try again later"};
-        data.remove_suffix(std::min<std::size_t>(5, data.size()));
-        const std::size_t head_end = std::min(data.find("\r\n\r\n"), data.size());
-        // The other headers hold dates and random ids.
-        const std::map<std::string, std::string> cells = {
-            {"from", client.from},
-            {"to", to},
-            {"subject", subject_of(data.substr(0, head_end))},
-            {"text", std::string(data.substr(std::min(head_end + 4, data.size())))}};
-        scenarios::json::Value row = scenarios::json::object_value();
-        for (const auto& [name, value] : cells)
-            row.children.emplace_back(scenarios::json::text_value(scenarios::printable(value)))
-                .key = name;
+        Row cells = cells_of_mail(client.mail);
+        cells.insert({{"from", client.from}, {"to", to}});
         if (places_.empty()) places_.push_back({.kind = model::Place::Kind::calls, .name = "mail"});
         std::vector<model::Item>& mails = places_.front().items;
-        mails.push_back({.text = fmt::format("{}\n{}", to, data),
-                         .value = print(row),
-                         .sequence = mails.size() + 1});
+        mails.push_back({.text = fmt::format("{}\n{}", to, searchable_text(client.mail)),
+                         .value = json_of(cells),
+                         .sequence = ++sequence_});
         return {.bytes = "250 OK", .changed_data = true};
     }
 
     std::map<ConnectionId, Client> clients_;
     std::vector<model::Place> places_;
+    std::uint64_t sequence_ = 0;
     bool has_refused_tls_ = false;
 };
 

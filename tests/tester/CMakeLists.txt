@@ -22,6 +22,7 @@ add_layer_tests(tester
         queue_trial_test.cpp
         real_streams_test.cpp
         redis_protocol_test.cpp
+        server_writes_test.cpp
         several_faults_test.cpp
         statements_test.cpp
         time_test.cpp

@@ -18,7 +18,7 @@ namespace redeliver::model::kafka::wire {
 /// Only four kinds of request can be steps: a Fetch that gives an owner records of this trial, a
 /// commit that would move the offset past some, a Produce, and an EndTxn. All others are answered
 /// as soon as they arrive.
-class KafkaProtocol final : public model::Server, public Inbox {
+class KafkaProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit KafkaProtocol(Options options);
 
@@ -45,6 +45,7 @@ public:
     bool has_use_for(std::string_view fault) const override;
     void inject(std::string_view fault, ConnectionId connection) override;
     const std::vector<Place>& places() override;
+    std::vector<OutgoingMessage> outgoing() override;
     std::vector<Table> tables() override;
     void next_trial() override;
     std::vector<std::string> notes() const override;

@@ -357,6 +357,15 @@ const std::vector<Place>& KafkaProtocol::places() {
     return places_;
 }
 
+std::vector<OutgoingMessage> KafkaProtocol::outgoing() {
+    const std::vector<std::string> read = inputs();
+    std::vector<OutgoingMessage> messages;
+    for (const Place& place : places())
+        if (!place.is_internal && std::ranges::count(read, place.name) == 0)
+            for (const Item& item : place.items) messages.push_back(records_.message(item.id));
+    return messages;
+}
+
 std::vector<Offset> KafkaProtocol::committed_offsets() {
     std::vector<Offset> offsets;
     for (const auto& [group, topic] : memberships_.subscriptions())

@@ -24,6 +24,7 @@ std::string json_string(const std::string& text) {
 
 void TrialRecords::next_trial(Node& node) {
     items_.clear();
+    messages_.clear();
     starts_.clear();
     resets_.clear();
     passed_.clear();
@@ -58,6 +59,10 @@ std::vector<Item*> TrialRecords::between(Node& node, TopicPartition which, Offse
                  read_batch(partition.batches.at(offset).bytes).records) {
                 const std::string id = id_of(topic, which.partition, offset++);
                 items_.emplace(id, Item{.text = text_of(record), .id = id, .short_id = id});
+                messages_[id] = {.place = topic,
+                                 .id = id,
+                                 .key = record.key.value_or(""),
+                                 .body = record.value.value_or("NULL")};
             }
         for (offset = std::max(from, batch->base_offset);
              offset < std::min(to, batch->end_offset()); ++offset)

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/kafka/wire/memberships.h"
+#include "model/outlet.h"
 #include "model/protocol.h"
 
 namespace redeliver::model::kafka::wire {
@@ -31,6 +32,8 @@ public:
     void note_delivery(const std::string& id, const std::string& consumer);
     /// One for each topic, with its committed records.
     std::vector<Place> places(Node& node, const Memberships& memberships);
+    /// The key and the value of an item of `places`.
+    const OutgoingMessage& message(const std::string& id) const { return messages_.at(id); }
 
     static std::string id_of(const std::string& topic, std::int32_t partition, Offset offset);
 
@@ -39,6 +42,7 @@ private:
     std::set<TopicPartition> resets_;
     std::map<TopicPartition, Offset> passed_;
     std::map<std::string, Item> items_;  ///< By id.
+    std::map<std::string, OutgoingMessage> messages_;
 };
 
 /// The value, the key and the headers in one text, in which a message's key is searched.

@@ -76,6 +76,7 @@ void RabbitmqProtocol::serve_abandoned() {
 }
 
 void RabbitmqProtocol::next_trial() {
+    unrouted_.clear();
     server_.forget_silence();
     for (Connection* const connection : std::exchange(abandoned_, {})) server_.close(*connection);
     finish_change();
@@ -166,6 +167,7 @@ void RabbitmqProtocol::execute(ConnectionId connection) {
         strike(*fault, client);
     } else {
         server_.execute(*client.connection, *client.command);
+        if (step.produces) keep_if_unrouted(*client.connection, *client.command);
     }
     if (step.reads_published || step.joins_group) library_ = client.connection->product;
 

@@ -115,6 +115,41 @@ const std::vector<Place>& RabbitmqProtocol::places() {
     return places_;
 }
 
+void RabbitmqProtocol::keep_if_unrouted(const Connection& connection, const Command& publish) {
+    const std::string& exchange = publish.texts[0];
+    const std::string& key = publish.texts[1];
+    const auto channel = connection.channels.find(publish.channel);
+    const bool is_refused = channel == connection.channels.end() || channel->second.is_closing;
+    const Exchanges& exchanges = server_.node().exchanges();
+    if (is_refused || !exchanges.contains(exchange) || !exchanges.route(exchange, key).empty() ||
+        server_.work_queues().had_listener(exchange, exchanges.at(exchange).type, key))
+        return;
+    unrouted_.push_back({.place = exchange,
+                         .id = std::to_string(version_),
+                         .key = key,
+                         .body = publish.body,
+                         .dropped_at = server_.node().now() - server_.clock_ahead});
+}
+
+std::vector<OutgoingMessage> RabbitmqProtocol::outgoing() {
+    const WorkQueues& work = server_.work_queues();
+    std::vector<OutgoingMessage> messages = unrouted_;
+    for (const auto& [own_name, queue] : server_.node().queues()) {
+        const std::string name = work.name_of(own_name);
+        if (!work.carries_work(queue) || std::ranges::count(work.read(), name) > 0) continue;
+        for (const auto& [number, entry] : queue.messages.entries()) {
+            const Message& message = entry.payload.message;
+            const bool expires = message.expiration || queue.rules.message_ttl;
+            messages.push_back({.place = name,
+                                .id = item_id(entry.payload.id),
+                                .key = message.routing_key,
+                                .body = message.body,
+                                .is_in_transit = expires && queue.rules.dead_letter_exchange});
+        }
+    }
+    return messages;
+}
+
 void RabbitmqProtocol::clear(const std::vector<Place>& places) {
     for (const Place& place : places)
         for (const auto& [name, queue] : server_.node().queues())

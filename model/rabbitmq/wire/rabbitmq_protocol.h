@@ -1,12 +1,13 @@
 #pragma once
 
+#include "model/outlet.h"
 #include "model/rabbitmq/wire/server.h"
 
 namespace redeliver::model::rabbitmq::wire {
 
 /// The server as the trial loop sees it. In a test, a delivery is a request that the client never
 /// sent, so that the loop decides when it happens and to whom.
-class RabbitmqProtocol final : public model::Server, public Inbox {
+class RabbitmqProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit RabbitmqProtocol(const Options& options) : options_(options), server_(options) {}
 
@@ -39,6 +40,7 @@ public:
     std::vector<std::string> inputs() const override { return server_.work_queues().read(); }
     Item publish(const MessageFields& fields, const std::string& input) override;
     const std::vector<Place>& places() override;
+    std::vector<OutgoingMessage> outgoing() override;
     void clear(const std::vector<Place>& places) override;
     void reset() override;
     bool restore_start_state() override;
@@ -75,6 +77,7 @@ private:
     void describe_get(const std::string& name, Request& request) const;
     /// A delivery, a wait, or nothing. It sets `offered`.
     std::optional<Request> describe_push(Client& client) const;
+    void keep_if_unrouted(const Connection& connection, const Command& publish);
     void strike(std::string_view fault, const Client& client);
     /// They still get deliveries, which nobody sees.
     void serve_abandoned();
@@ -90,6 +93,8 @@ private:
     std::uint64_t last_identity_ = 0;
     std::string library_;
     std::vector<Place> places_;
+    /// What this trial has published to exchanges that had no queue for it.
+    std::vector<OutgoingMessage> unrouted_;
 };
 
 /// As `Item::id`.

@@ -15,6 +15,7 @@ bool is_temporary(const Queue& queue) {
 void WorkQueues::note_binding(const Queue& queue, const std::string& exchange,
                               const std::string& key) {
     if (!is_temporary(queue) && !is_generated(queue.name)) return;
+    binding_keys_[exchange].insert(key);
     // Any word matches a wildcard of a topic exchange.
     std::string routing_key = key;
     std::ranges::replace_if(
@@ -53,6 +54,16 @@ bool WorkQueues::carries_work(const Queue& queue) const {
         return true;
     return route_ && name_of(queue.name) ==
                          (route_->exchange.empty() ? route_->routing_key : route_->exchange);
+}
+
+bool WorkQueues::had_listener(const std::string& exchange, ExchangeType type,
+                              const std::string& key) const {
+    const auto keys = binding_keys_.find(exchange);
+    return keys != binding_keys_.end() &&
+           std::ranges::any_of(keys->second, [&](const std::string& bound) {
+               return type == ExchangeType::fanout ||
+                      (type == ExchangeType::topic ? matches_topic(bound, key) : bound == key);
+           });
 }
 
 std::string WorkQueues::name_of(const std::string& queue) const {

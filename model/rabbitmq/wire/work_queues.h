@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,8 @@ public:
     void reset();
 
     bool carries_work(const Queue& queue) const;
+    /// Whether a temporary queue would get such a message, if it had not gone with its client.
+    bool had_listener(const std::string& exchange, ExchangeType type, const std::string& key) const;
     /// A temporary queue goes by the name of its exchange, because its own name changes.
     std::string name_of(const std::string& queue) const;
     /// Those that clients have read, by `name_of`, in order of the first read.
@@ -49,6 +52,8 @@ private:
     std::vector<std::string> read_;
     /// The first binding of each temporary queue.
     std::map<std::string, Route> bindings_;
+    /// The keys of all their bindings so far, by exchange.
+    std::map<std::string, std::set<std::string>> binding_keys_;
     std::optional<Route> route_;
     bool has_read_lasting_queue_ = false;
     sim::Duration waited_{};

@@ -7,6 +7,7 @@
 
 #include "model/redis/server/snapshot.h"
 #include "model/redis/wire/frames.h"
+#include "model/redis/wire/observer.h"
 #include "model/server.h"
 
 namespace redeliver::model::redis::wire {
@@ -33,6 +34,14 @@ public:
     /// Executes a command of redeliver's own.
     virtual std::string ask(std::uint32_t database, const Words& words) = 0;
     virtual Snapshot snapshot(std::uint32_t database) = 0;
+    /// Has at least those of the keys that exist.
+    virtual Snapshot snapshot_of_keys(std::uint32_t database, const Words& /*keys*/) {
+        return snapshot(database);
+    }
+    /// `end_trace` returns all commands since `begin_trace`, also those of scripts. Only a real
+    /// server runs scripts.
+    virtual void begin_trace() {}
+    virtual std::vector<ExecutedCommand> end_trace() { return {}; }
     /// Differs from its last value whenever data was written.
     virtual std::uint64_t changes() = 0;
 

@@ -104,7 +104,16 @@ void RedisProtocol::execute(ConnectionId connection) {
     const Client::Replies replies = client.replies;
     if (replies == Client::Replies::skip_next) client.replies = Client::Replies::on;
     const std::uint64_t changes = may_write ? backend_->changes() : 0;
+    const bool is_observed = may_write && !observers().empty();
+    if (is_observed && client.request.is_script) backend_->begin_trace();
     Response reply = call(connection, client);
+    std::vector<ExecutedCommand> commands;
+    if (is_observed)
+        commands = client.request.is_script ? backend_->end_trace()
+                   : client.transaction
+                       ? std::move(client.transaction->queued)
+                       : std::vector<ExecutedCommand>{{client.database, client.words}};
+    for (ExecutedCommand& each : commands) each.words.front() = upper_case(each.words.front());
 
     const std::string command = upper_case(client.words.front());
     if (command == "MULTI" && reply.bytes == ok) client.transaction = Transaction{};
@@ -118,11 +127,17 @@ void RedisProtocol::execute(ConnectionId connection) {
         const bool delivers = client.read && !client.request.item_ids.empty();
         reply.changed_data = delivers || backend_->changes() != changes;
         if (reply.changed_data) data_changed();
+        for (const auto& observer : observers()) observer->executed(commands, reply.changed_data);
     }
     if (replies != Client::Replies::on && client.request.name != "CLIENT REPLY")
         reply.bytes.clear();
     client.words.clear();
     client.reply = std::move(reply);
+}
+
+std::vector<std::shared_ptr<DataObserver>> RedisProtocol::observers() {
+    std::erase_if(observers_, [](const auto& observer) { return observer.expired(); });
+    return {observers_.begin(), observers_.end()};
 }
 
 Response RedisProtocol::call(ConnectionId connection, Client& client) {
@@ -298,6 +313,7 @@ void RedisProtocol::set_time(sim::WallTime now) {
 void RedisProtocol::rewind(sim::WallTime now) {
     data_changed();
     const std::vector<Place> before = places();
+    for (const auto& observer : observers()) observer->rewound(to_millis(now_) - to_millis(now));
     set_time(now);
     for (const Place& place : before)
         if (place.expires_in)
@@ -309,6 +325,7 @@ void RedisProtocol::rewind(sim::WallTime now) {
 void RedisProtocol::roll_back() {
     backend_->roll_back();
     data_changed();
+    for (const auto& observer : observers()) observer->rolled_back();
 }
 
 bool RedisProtocol::restore_start_state() {

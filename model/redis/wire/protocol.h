@@ -73,12 +73,26 @@ public:
     void clear(const std::vector<Place>& places) override;
     void reset() override;
 
+    /// The observer is called for as long as it lives.
+    void add_observer(std::weak_ptr<DataObserver> observer) {
+        observers_.push_back(std::move(observer));
+    }
+    /// Only for reading.
+    Backend& backend() { return *backend_; }
+    const std::set<std::uint32_t>& databases() const { return databases_; }
+    WallMillis now() const { return to_millis(now_); }
+    /// Whether a client has ever waited for this key's entries, or read them in a group.
+    bool is_queue(std::uint32_t database, const std::string& key) const {
+        return queues_.contains({database, key});
+    }
+
 private:
     /// The commands between MULTI and EXEC.
     struct Transaction {
         std::vector<std::string> commands = {};
         /// Their shapes, texts and ids together.
         Request parts = {};
+        std::vector<ExecutedCommand> queued = {};
     };
 
     struct Client {
@@ -112,6 +126,7 @@ private:
     void learn_group(const ReadGroup& group);
 
     Response call(ConnectionId connection, Client& client);
+    std::vector<std::shared_ptr<DataObserver>> observers();
     std::optional<Response> call_about_connection(ConnectionId connection, Client& client);
     std::uint32_t database_for(std::int64_t number);
     const Snapshot& data(std::uint32_t database);
@@ -120,6 +135,7 @@ private:
     std::unique_ptr<Backend> backend_;
     Options options_;
     std::map<ConnectionId, Client> clients_;
+    std::vector<std::weak_ptr<DataObserver>> observers_;
     sim::WallTime now_{};
     sim::WallTime trial_began_ = sim::wall_start;
 
@@ -129,6 +145,7 @@ private:
     /// Sources by their SHA-1.
     std::map<std::string, std::string> scripts_;
     std::set<ReadGroup> read_groups_;
+    std::set<std::pair<std::uint32_t, std::string>> queues_;
     std::optional<ReadGroup> source_;
     bool creates_group_ = false;
 

@@ -55,6 +55,10 @@ void RedisProtocol::describe(Client& client) {
     if (needs_memory(command)) request.faults.insert(faults::memory_full.name);
     client.read = parse_stream_read(words);
     client.pop = parse_blocking_pop(words);
+    if (client.pop)
+        for (const std::string& key : client.pop->keys) queues_.emplace(client.database, key);
+    if (client.read && (client.read->block || !client.read->group.empty()))
+        for (const auto& [key, after] : client.read->streams) queues_.emplace(client.database, key);
     describe_script(words, request);
     describe_stream_command(client);
     if (!client.transaction) return;
@@ -72,6 +76,7 @@ void RedisProtocol::describe(Client& client) {
     }
     if (request.role != Role::setup) {
         client.transaction->commands.push_back(request.is_script ? "EVAL" : request.name);
+        client.transaction->queued.push_back({client.database, words});
         append(parts.shape, request.shape);
         append(parts.texts, request.texts);
         append(parts.item_ids, request.item_ids);

@@ -9,6 +9,7 @@
 
 #include "model/http/request_reader.h"
 #include "model/http/response.h"
+#include "model/outlet.h"
 #include "model/sqs/wire/api.h"
 #include "model/sqs/wire/encoding.h"
 #include "model/sqs/wire/faults.h"
@@ -79,7 +80,7 @@ Message message_of(const MessageFields& fields, bool is_fifo) {
     return message;
 }
 
-class SqsProtocol final : public model::Server, public Inbox {
+class SqsProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit SqsProtocol(const Options& options)
         : api_(options), is_test_(options.is_test), has_chosen_queue_(!options.queues.empty()) {}
@@ -191,6 +192,18 @@ public:
                 place.items.push_back(item_of(name, entry));
         }
         return places_;
+    }
+
+    std::vector<OutgoingMessage> outgoing() override {
+        std::vector<OutgoingMessage> messages;
+        for (const auto& [name, queue] : api_.service.queues())
+            if (!is_read(name))
+                for (const auto& [number, entry] : queue.messages().entries())
+                    messages.push_back({.place = name,
+                                        .id = item_id(name, entry.payload.id),
+                                        .key = entry.payload.message.group,
+                                        .body = entry.payload.message.body});
+        return messages;
     }
 
     std::vector<std::string> notes() const override {

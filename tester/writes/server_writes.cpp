@@ -1,0 +1,140 @@
+#include "tester/writes/server_writes.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "model/outlet.h"
+#include "tester/messages/request_history.h"
+#include "tester/writes/cells.h"
+#include "tester/writes/redis_writes.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// A member of the body keeps its name.
+void add_beside_body(Row& row, std::string column, std::string value) {
+    while (row.contains(column)) column.insert(0, "@");
+    row[column] = std::move(value);
+}
+
+/// Also a short one such as `7` or `o-7`. Only at the start is a digit the version of an API.
+bool is_id_in_path(const std::string& segment, std::string_view path_before) {
+    if (without_path_ids(" /" + segment) != " /" + segment) return true;
+    const std::size_t stem = segment.find_last_not_of("0123456789") + 1;
+    if (stem == segment.size()) return false;
+    if (stem > 0) return segment[stem - 1] == '-' || segment[stem - 1] == '_';
+    return path_before.find('/') != std::string_view::npos && !path_before.ends_with("/api");
+}
+
+/// `POST /users/42/mail` is a row of `POST /users/{id}/mail` with 42 in `path.1`.
+Write write_of_call(const std::string& name, const model::Item& call) {
+    Row row;
+    add_cell(row, "", call.value);
+    std::string place = name.substr(0, name.find('/'));
+    int ids = 0;
+    for (std::size_t at = place.size(), end = 0; at < name.size(); at = end) {
+        end = std::min(name.find('/', at + 1), name.size());
+        const std::string segment = name.substr(at + 1, end - at - 1);
+        const bool is_id = is_id_in_path(segment, place);
+        place += is_id ? "/{id}" : "/" + segment;
+        if (is_id) add_beside_body(row, fmt::format("path.{}", ++ids), segment);
+    }
+    return {.kind = name == "mail" ? Write::Kind::mail : Write::Kind::call,
+            .place = place,
+            .after = std::move(row)};
+}
+
+Write write_of_message(std::string_view broker, const model::OutgoingMessage& message) {
+    Row row = cells_of_body(message.body);
+    if (!message.key.empty()) add_beside_body(row, "key", message.key);
+    Write write = {.kind = Write::Kind::message,
+                   .place = fmt::format("{} {}", broker, masked(message.place)),
+                   .after = std::move(row)};
+    if (message.dropped_at) write.clock = TimeOfDay(message.dropped_at->time_since_epoch());
+    return write;
+}
+
+}  // namespace
+
+ServerWrites::ServerWrites(std::vector<model::Server*> servers) : servers_(std::move(servers)) {
+    for (model::Server* const server : servers_)
+        if (auto* const redis = dynamic_cast<model::redis::wire::RedisProtocol*>(server)) {
+            sources_[server].redis = std::make_shared<RedisWrites>(*redis);
+            redis->add_observer(sources_[server].redis);
+        }
+}
+
+void ServerWrites::begin() {
+    for (model::Server* const server : servers_) {
+        Source& source = sources_[server];
+        source.seen_messages.clear();
+        if (source.redis)
+            source.redis->begin();
+        else
+            take(*server, Extent::trial);
+        source.reported_messages.clear();
+    }
+    left_out_.clear();
+}
+
+std::vector<Write> ServerWrites::after(model::Server& server, const model::Request& /*request*/) {
+    return take(server, Extent::request);
+}
+
+std::vector<Write> ServerWrites::rest() {
+    std::vector<Write> writes;
+    for (model::Server* const server : servers_)
+        std::ranges::move(take(*server, Extent::trial), std::back_inserter(writes));
+    return writes;
+}
+
+std::vector<Write> ServerWrites::take(model::Server& server, Extent extent) {
+    Source& source = sources_[&server];
+    if (!source.redis)
+        return server.inbox() ? take_messages(server, source, extent) : take_calls(server, source);
+    std::vector<Write> writes =
+        extent == Extent::trial ? source.redis->take_all() : source.redis->take_recent();
+    left_out_ = source.redis->left_out();
+    return writes;
+}
+
+std::vector<Write> ServerWrites::take_calls(model::Server& server, Source& source) {
+    const std::uint64_t last = source.last_call;
+    std::vector<Write> writes;
+    for (const model::Place& place : server.places())
+        for (const model::Item& call : place.items)
+            if (call.sequence > last) {
+                writes.push_back(write_of_call(place.name, call));
+                source.last_call = std::max(source.last_call, call.sequence);
+            }
+    return writes;
+}
+
+std::vector<Write> ServerWrites::take_messages(model::Server& server, Source& source,
+                                               Extent extent) {
+    auto* const outlet = dynamic_cast<model::Outlet*>(&server);
+    if (!outlet) return {};
+    for (const std::string& input : server.inbox()->inputs()) source.inputs.insert(input);
+    std::vector<Write> writes;
+    for (const model::OutgoingMessage& message : outlet->outgoing()) {
+        // An exchange may have the name of a queue.
+        const bool is_queued = !message.dropped_at;
+        if ((is_queued && source.inputs.contains(message.place)) ||
+            (message.is_in_transit && extent == Extent::request) ||
+            !source.seen_messages.emplace(message.place, message.id).second)
+            continue;
+        writes.push_back(write_of_message(server.name(), message));
+        if (is_queued) source.reported_messages.emplace(message.place, writes.back());
+    }
+    if (extent == Extent::trial)
+        for (const std::string& input : source.inputs)
+            while (auto reported = source.reported_messages.extract(input)) {
+                Write& write = writes.emplace_back(std::move(reported.mapped()));
+                std::swap(write.before, write.after);
+            }
+    return writes;
+}
+
+}  // namespace redeliver::tester

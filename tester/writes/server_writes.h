@@ -1,0 +1,58 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/server.h"
+#include "tester/history/write.h"
+
+namespace redeliver::tester {
+
+class RedisWrites;
+
+/// The writes to redeliver's own servers: Redis, the brokers, and the HTTP and SMTP stubs.
+class ServerWrites {
+public:
+    explicit ServerWrites(std::vector<model::Server*> servers);
+
+    /// Takes the present data for the start. Call it before each trial. What `next_trial` then
+    /// removes is no write.
+    void begin();
+    /// The writes of a request that the server has just executed, and whose reply has
+    /// `changed_data`. They follow any earlier writes to that server that were not yet reported.
+    std::vector<Write> after(model::Server& server, const model::Request& request);
+    /// At the end of a trial: whatever `after` has not reported. A message is deleted again if a
+    /// service has turned out to read its queue.
+    std::vector<Write> rest();
+    /// Places that were written since `begin` and that it leaves out on purpose, other than the
+    /// queues that services read: keys that expire and were only set (`Redis lock:*`).
+    const std::set<std::string>& left_out() const { return left_out_; }
+
+private:
+    enum class Extent : std::uint8_t { request, trial };
+    struct Source {
+        std::shared_ptr<RedisWrites> redis;
+        /// The highest `Item::sequence` that is not new.
+        std::uint64_t last_call = 0;
+        /// The place and the id of each message that is not new.
+        std::set<std::pair<std::string, std::string>> seen_messages;
+        std::multimap<std::string, Write> reported_messages;
+        /// A broker forgets its readers when it is reset.
+        std::set<std::string> inputs;
+    };
+
+    std::vector<Write> take(model::Server& server, Extent extent);
+    static std::vector<Write> take_calls(model::Server& server, Source& source);
+    static std::vector<Write> take_messages(model::Server& server, Source& source, Extent extent);
+
+    std::vector<model::Server*> servers_;
+    std::map<const model::Server*, Source> sources_;
+    std::set<std::string> left_out_;
+};
+
+}  // namespace redeliver::tester
