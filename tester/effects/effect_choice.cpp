@@ -111,10 +111,11 @@ void EffectCounter::choose(Record& first) {
             }
     for (const EffectPlace& place : chosen_) {
         const Tally& tally = tallies.at(place);
-        // A counter may hold an amount or a time, and not a number of effects.
+        // A counter that is set may hold an amount or a time, and not a number of effects.
         std::set<std::uint32_t> values;
         for (const auto& [message, value] : tally.effects) values.insert(value);
-        if (place.kind == EffectPlace::Kind::counter && *values.rbegin() > 2)
+        if (place.kind == EffectPlace::Kind::counter && !tally.counts_increments &&
+            *values.rbegin() > 2)
             units_[place] = values.size() == 1 ? *values.begin() : 0;
     }
     if (!command_ && !pattern_) find_optional_places(tallies);
@@ -127,6 +128,9 @@ void EffectCounter::choose(Record& first) {
             refuse_ambiguity(tallies, candidates_for(messages, tallies, Names::count));
     }
     is_chosen_ = true;
+    if (std::ranges::none_of(tallies,
+                             [](const auto& each) { return each.second.counts_increments; }))
+        increments_.reset();
     may_expire_ = std::ranges::any_of(
         chosen_, [&](const EffectPlace& place) { return tallies.at(place).expires; });
     if (MessageTemplate(setup_.message).is_ordered() && !shows_order_)

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "tester/durations.h"
+#include "tester/effects/increments.h"
 #include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
 #include "tester/messages/statements.h"
@@ -46,6 +47,7 @@ EffectCounter::EffectCounter(Setup setup, std::optional<ShellCommand> command,
     : setup_(std::move(setup)), command_(std::move(command)), servers_(std::move(servers)) {
     if (setup_.effects_output) pattern_ = compile_pattern(*setup_.effects_output);
     if (setup_.effects_in) setup_.effects_in = without_path_ids(*setup_.effects_in);
+    if (!command_ && !pattern_ && !setup_.compares_data()) increments_ = Increments::in(servers_);
 }
 
 std::string EffectCounter::existing_effects(const std::function<void()>& attend) {
@@ -68,9 +70,11 @@ void EffectCounter::copy_choice(const EffectCounter& other) {
     *this = other;
     command_ = std::move(own_command);
     servers_ = std::move(own);
+    if (increments_) increments_ = Increments::in(servers_);
 }
 
 void EffectCounter::next_trial() {
+    if (increments_) increments_->clear();
     keys_.clear();
     expected_.clear();
     inputs_.clear();
@@ -137,7 +141,7 @@ Tallies EffectCounter::tally_places() {
     Tallies tallies;
     for (model::Server* const server : servers_) {
         const std::vector<model::Place>& places = server->places();
-        counter_.count(places, keys_, tallies);
+        counter_.count(places, keys_, tallies, increments_.get());
         for (const model::Place& place : places)
             if (place.is_internal) queues_.insert(masked(place.name));
         if (expected_.size() != 1 || !setup_.effects_in) continue;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <regex>
 #include <set>
@@ -94,6 +95,8 @@ private:
     std::optional<std::regex> pattern_;
     std::vector<model::Server*> servers_;
     PlaceCounter counter_;
+    /// Null if no place that counts needs it.
+    std::shared_ptr<Increments> increments_;
     std::set<std::string> queues_;
 
     std::vector<std::string> keys_;

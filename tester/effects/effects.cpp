@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/effects/increments.h"
 #include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
 
@@ -44,9 +45,8 @@ EffectPlace::Kind effect_kind(model::Place::Kind kind) {
     return EffectPlace::Kind::member;
 }
 
-/// How often a place that is named after a message shows its effect.
+/// How often a collection that is named after a message shows its effect.
 std::uint32_t times_in_own(const model::Place& place) {
-    if (place.kind == model::Place::Kind::value) return counted(place.items.front().text);
     const bool repeats = effect_kind(place.kind) < EffectPlace::Kind::counter;
     return repeats ? static_cast<std::uint32_t>(place.items.size()) : 1;
 }
@@ -77,7 +77,8 @@ std::string text(const EffectPlace& place) {
 }
 
 void PlaceCounter::count(const std::vector<model::Place>& places,
-                         const std::vector<std::string>& keys, Tallies& tallies) {
+                         const std::vector<std::string>& keys, Tallies& tallies,
+                         const Increments* increments) {
     std::map<EffectPlace, std::multimap<std::uint64_t, std::uint32_t>> sequences;
     for (const model::Place& place : places) {
         EffectPlace name = {effect_kind(place.kind), place.name};
@@ -90,15 +91,22 @@ void PlaceCounter::count(const std::vector<model::Place>& places,
             tallies[name].effects[message] += times;
             tallies[name].expires = place.expires_in.has_value();
         };
+        const bool is_value = place.kind == model::Place::Kind::value;
+        const auto times_in_counter = [&](const model::Item& item) {
+            const auto repeats = increments ? increments->repeats(place, item) : std::nullopt;
+            if (repeats) tallies[name].counts_increments = true;
+            return repeats.value_or(counted(is_value ? item.text : item.value));
+        };
         if (!owners.empty() && place.kind != model::Place::Kind::calls) {
-            for (const std::uint32_t owner : owners) add(owner, times_in_own(place));
+            for (const std::uint32_t owner : owners)
+                add(owner, is_value ? times_in_counter(place.items.front()) : times_in_own(place));
             continue;
         }
         // A value such as `last_order` is overwritten, so it shows no effect.
-        if (place.kind == model::Place::Kind::value) continue;
+        if (is_value) continue;
         for (const model::Item& item : place.items)
             for (const std::uint32_t message : mentioned_in(item.text, keys)) {
-                add(message, place.kind == model::Place::Kind::map ? counted(item.value) : 1);
+                add(message, place.kind == model::Place::Kind::map ? times_in_counter(item) : 1);
                 if (name.kind < EffectPlace::Kind::counter)
                     sequences[name].emplace(item.sequence, message);
             }

@@ -13,12 +13,16 @@
 
 namespace redeliver::tester {
 
+class Increments;
+
 /// What one place shows of the messages of a trial.
 struct Tally {
     Effects effects = {};
     /// Nothing if the place does not show an order, like a counter or a set.
     std::optional<EffectOrder> order = {};
     bool expires = false;
+    /// Its effects are numbers of increments, and not the values of counters.
+    bool counts_increments = false;
 };
 
 /// Counts the lines that mention each key.
@@ -43,7 +47,7 @@ class PlaceCounter {
 public:
     /// Adds every place that mentions a key to `tallies`.
     void count(const std::vector<model::Place>& places, const std::vector<std::string>& keys,
-               Tallies& tallies);
+               Tallies& tallies, const Increments* increments = nullptr);
 
 private:
     /// Workers push to either end of a list, and only its growth shows which.

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "model/kafka/wire/batch.h"
 #include "model/rabbitmq/wire/frames.h"
 #include "model/redis/wire/frames.h"
 #include "tester/messages/decoding.h"
@@ -270,6 +271,20 @@ TEST(ServerWrites, AnSqsMessageCountsUnlessAServiceReadsItsQueue) {
     call("ReceiveMessage", "");
     EXPECT_THAT(call("SendMessage", body), IsEmpty());
     EXPECT_THAT(sqs.rest(), ElementsAre("SQS events: n=1 ->"));
+}
+
+TEST(ServerWrites, AKafkaRecordHasItsKeyAndValue) {
+    Watched kafka(broker("kafka", {.topics = {"events"}}));
+    const std::string batch = model::kafka::wire::write_batch(
+        {.records = {{.key = "k", .value = R"({"n": 1})", .headers = {{"trace", "7"}}}}});
+    const auto sized = [](const std::string& bytes) {
+        return "\0\0\0"s + static_cast<char>(bytes.size()) + bytes;
+    };
+    // Produce in version 3, with acks=1, for partition 0 of one topic.
+    const std::string head =
+        "\0\0\0\3\0\0\0\1\0\0\xff\xff\0\1\0\0\0\1\0\0\0\1\0\6events\0\0\0\1\0\0\0\0"s;
+    EXPECT_THAT(kafka.send(sized(head + sized(batch))), ElementsAre("Kafka events: -> key=k n=1"));
+    EXPECT_THAT(kafka.rest(), IsEmpty());
 }
 
 TEST(ServerWrites, AnExchangeWithoutAQueueKeepsItsMessages) {

@@ -65,6 +65,21 @@ def expires(order):
     redis("EXPIRE", "paid:" + order, 20 if argument else 86400)
 
 
+def increments(order):
+    """ARGUMENT lists the amounts. `n` is one that differs for each message."""
+    for amount in argument.split(","):
+        redis("INCRBY", "paid:" + order, 10 + int(order[2:]) if amount == "n" else amount)
+
+
+def sends_wrapped_mail(order):
+    import smtplib
+
+    text = f"Content-Transfer-Encoding: quoted-printable\n\nYour order {order[0]}=\n{order[1:]} is paid."
+    with smtplib.SMTP(os.environ["SMTP_HOST"], int(os.environ["SMTP_PORT"]), "shop.test") as server:
+        server.sendmail("shop@shop.test", "buyer@shop.test", text)
+    adds(order)
+
+
 def waits_for_replica(order):
     adds(order)
     redis("WAIT", 1, 50)

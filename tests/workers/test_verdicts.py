@@ -143,6 +143,20 @@ class NoUntruePass(InAFolder):
         options = ("--effects-in", "paid:{}", *ONE, *KILLED_BEFORE)
         self.expect(1, "TWICE", *options, *stream_worker("expires", "counts"))
 
+    def test_three_increments_are_three_effects(self):
+        for amounts in ("1,1,1", "999,999"):
+            worker = stream_worker("increments", amounts)
+            self.expect_of(self.start(*ONE, *KILLED_BEFORE, *worker), 1, "TWICE", "without any fault")
+
+    def test_an_amount_is_one_effect_until_it_is_added_again(self):
+        for amounts in ("2", "3", "100,19", "n"):
+            options = ("--messages", "2", "--first", *KILLED_BEFORE)
+            output = self.expect_of(self.start(*options, *stream_worker("increments", amounts)), 1, "TWICE")
+            self.assertNotIn("without any fault", output)
+
+    def test_key_across_two_lines_of_a_mail(self):
+        self.expect(1, "TWICE", "--smtp", *ONE, *KILLED_BEFORE, *stream_worker("sends_wrapped_mail"))
+
     def test_two_runs_in_one_folder(self):
         options = ("--effects", "ls done", *KILLED_AFTER)
         right = self.start(*options, "--messages", "10", "--out", "other", *stream_worker("touches"))
