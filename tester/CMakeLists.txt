@@ -31,6 +31,7 @@ add_folder_library(tester
         effects/effect_choice.cpp
         effects/effect_counter.cpp
         effects/effects.cpp
+        effects/increments.cpp
         history/fault.cpp
         history/plan.cpp
         history/record.cpp

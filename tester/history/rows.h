@@ -47,10 +47,15 @@ struct TableDifference {
 /// `payments has 2 new rows where the baseline has 1`
 std::string difference_text(const TableDifference& difference);
 
+inline constexpr std::uint32_t no_http_reply = 599;
+
 /// What a trial shows about an application.
 struct ApplicationResult {
     /// `exit code 22`. Empty if the request has succeeded, or if there is none.
     std::string request_failure = {};
+    /// Of the last HTTP/1 reply that the request command got from a service. 0 if it made no such
+    /// call, and `no_http_reply` if its last call got no reply.
+    std::uint32_t http_status = 0;
     /// Without what is ignored. Empty if the user names the effects.
     Changes changes = {};
     std::vector<TableDifference> differences = {};

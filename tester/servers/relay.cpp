@@ -215,4 +215,18 @@ std::unique_ptr<model::Server> relay_to_port(std::uint16_t port) {
     return relay({.name = fmt::format("port {}", port), .connect = connect, .usual_ports = {port}});
 }
 
+bool starts_http_call(const model::Request& request) {
+    const std::string_view bytes = request.texts.at(0);
+    const std::string_view line = bytes.substr(0, bytes.find_first_of("\r\n"));
+    return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0");
+}
+
+std::optional<std::uint32_t> http_status_of(const Response& reply) {
+    const std::string& status = reply.content;
+    if (status.size() != 3 || status.find_first_not_of("0123456789") != std::string::npos ||
+        reply.bytes.find("HTTP/1.") == std::string::npos)
+        return {};
+    return static_cast<std::uint32_t>(std::stoul(status));
+}
+
 }  // namespace redeliver::tester

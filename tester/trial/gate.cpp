@@ -14,9 +14,11 @@
 
 #include <fmt/format.h>
 
+#include "tester/history/rows.h"
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/server_socket.h"
+#include "tester/servers/relay.h"
 
 namespace redeliver::tester {
 namespace {
@@ -305,6 +307,8 @@ const model::Request* Gate::request(ConnectionId id) try {
         socket.number = ++last_request_;
         socket.asked_at = time_.now();
         socket.skipped = {};
+        if (socket.server->leads_to_service() && starts_http_call(*request))
+            clients_.at(socket.client).http_status = no_http_reply;
     }
     if (!request) socket.number = 0;
     if (!request && socket.has_left) {
@@ -331,12 +335,19 @@ void Gate::answer(ConnectionId id) {
     Socket& socket = sockets_.at(id);
     socket.state = State::reading;
     socket.number = 0;
+    if (socket.server->leads_to_service() && !socket.has_left)
+        if (const auto status = http_status_of(socket.reply))
+            clients_.at(socket.client).http_status = *status;
     send(id, std::exchange(socket.reply, {}));
 }
 
 void Gate::send(ConnectionId id, const model::Response& reply) {
     Socket& socket = sockets_.at(id);
     socket.tls.send(reply.bytes);
+    // A service that is down closes the connection before any request can be read.
+    if (reply.closes && socket.server->leads_to_service() && socket.asked_at == Moment() &&
+        !socket.has_left)
+        clients_.at(socket.client).http_status = no_http_reply;
     socket.is_closing |= reply.closes;
     if (socket.is_closing) socket.tls.close();
     socket.output += socket.tls.take_output();

@@ -81,6 +81,8 @@ public:
     /// Resets the client's connections and closes its ports.
     void remove_client(ClientId client);
     bool has_connected(ClientId client, const model::Server& server) const;
+    /// As `ApplicationResult::http_status`.
+    std::uint32_t http_status(ClientId client) const { return clients_.at(client).http_status; }
 
     void record_input(ClientId client) { clients_.at(client).input.emplace(); }
     std::vector<Input> take_input(ClientId client) {
@@ -149,6 +151,7 @@ private:
         std::vector<Listener> listeners = {};
         std::map<int, std::function<void()>> watched = {};
         std::size_t received = 0;
+        std::uint32_t http_status = 0;
         std::optional<std::vector<Input>> input = {};
     };
 

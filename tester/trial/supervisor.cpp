@@ -46,6 +46,7 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
     if (worker.is_request) {
         const bool has_failed = end.code != 0 || end.signal != 0;
         trial_.record.application.value().request_failure = has_failed ? text(end) : "";
+        trial_.record.application.value().http_status = trial_.gate.http_status(worker.client);
         timeline_.log(Event::Kind::stopped, worker.name, 1,
                       has_failed ? "fails with " + text(end) : "succeeds");
         trial_.progress.moved = trial_.now();

@@ -11,6 +11,7 @@ add_layer_tests(tester
         effect_order_test.cpp
         env_file_test.cpp
         fault_choice_test.cpp
+        http_status_test.cpp
         http_stub_test.cpp
         message_tracker_test.cpp
         namers_test.cpp

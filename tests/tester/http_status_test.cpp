@@ -1,0 +1,76 @@
+// The status that a client has got from a service, through the gate and the relay.
+
+#include <gtest/gtest.h>
+
+#include <sys/socket.h>
+
+#include "tester/history/rows.h"
+#include "tester/servers/relay.h"
+#include "tester/trial/gate.h"
+
+namespace redeliver::tester {
+namespace http_status_test {
+
+using namespace std::chrono_literals;
+
+class HttpStatusTest : public testing::Test {
+protected:
+    ConnectionId send(std::string_view request) {
+        socket.send(request);
+        while (gate.connections_of(client).empty() ||
+               !gate.request(gate.connections_of(client).front()))
+            gate.poll(1ms, {});
+        return gate.connections_of(client).front();
+    }
+    void serve(ConnectionId id, std::string_view reply) {
+        gate.execute(id);
+        while (!service.is_open()) service = Descriptor(::accept(listener.get(), nullptr, nullptr));
+        ASSERT_EQ(::send(service.get(), reply.data(), reply.size(), 0), std::ssize(reply));
+        while (gate.find(id)->state != Gate::Connection::State::answered) gate.poll(1ms, {});
+    }
+
+    bool is_up = true;
+    std::uint16_t port = 0;
+    Descriptor listener = listen_on_loopback(port);
+    Descriptor service = Descriptor();
+    std::unique_ptr<model::Server> network =
+        relay({.name = "services",
+               .connect =
+                   [this](std::uint16_t) {
+                       return is_up ? ServerSocket::to_loopback("127.0.0.1", port) : std::nullopt;
+                   },
+               .is_service = true});
+    SharedTime time;
+    Gate gate{time};
+    ClientId client = gate.add_client(std::make_shared<WorkerLog>("request"));
+    ServerSocket socket =
+        ServerSocket::to_loopback("127.0.0.1", gate.listen(client, *network)).value();
+};
+
+TEST_F(HttpStatusTest, OnlyAReplyThatArrivesCounts) {
+    const std::string call = "GET / HTTP/1.1\r\nHost: api.test\r\n\r\n";
+    const ConnectionId id = send(call);
+    serve(id, "HTTP/1.1 500 Error\r\n\r\n");
+    gate.answer(id);
+    EXPECT_EQ(gate.http_status(client), 500U);
+
+    serve(send(call), "HTTP/1.1 200 OK\r\n\r\n");
+    gate.cut(id);
+    EXPECT_EQ(gate.http_status(client), no_http_reply);
+}
+
+TEST_F(HttpStatusTest, AnotherProtocolHasNoStatus) {
+    const ConnectionId id = send("hello\n");
+    serve(id, "500");
+    gate.answer(id);
+    EXPECT_EQ(gate.http_status(client), 0U);
+}
+
+TEST_F(HttpStatusTest, AServiceThatIsDownGivesNoReply) {
+    is_up = false;
+    while (socket.receive().empty() && !socket.has_ended()) gate.poll(1ms, {});
+    EXPECT_EQ(gate.http_status(client), no_http_reply);
+}
+
+}  // namespace http_status_test
+}  // namespace redeliver::tester
