@@ -153,7 +153,16 @@ void RedisWrites::compare(const RedisKey& key, RedisValue found) {
     Use& use = uses_[key];
     if (redis_.is_queue(key.database, key.name) && !use.is_reported) return;
     RedisValue old = std::exchange(known_[key], found);
-    if (has_expired(old)) old = {};
+    const auto counted_part = [&](RedisValue value) {
+        if (value.expires_at)
+            std::erase_if(value.entries,
+                          [&](const auto& entry) { return !use.counts(entry.first); });
+        return value;
+    };
+    if (has_expired(old)) {
+        if (use.is_reported) use.expired.push_back(counted_part(old));
+        old = {};
+    }
 
     std::map<std::string, std::string> changed;
     std::ranges::set_symmetric_difference(old.entries, found.entries,
@@ -171,14 +180,17 @@ void RedisWrites::compare(const RedisKey& key, RedisValue found) {
     std::erase_if(use.hidden, [&](const std::string& entry) { return use.counts(entry); });
     update_left_out(key, use);
 
-    for (RedisValue* const value : {&old, &found})
-        if (value->expires_at)
-            std::erase_if(value->entries,
-                          [&](const auto& entry) { return !use.counts(entry.first); });
-    for (Write& write : writes_between(key, old, found)) {
-        writes_.push_back(std::move(write));
-        use.is_reported = true;
-    }
+    const auto report = [&](const RedisValue& before, const RedisValue& after) {
+        for (Write& write : writes_between(key, before, after)) {
+            writes_.push_back(std::move(write));
+            use.is_reported = true;
+        }
+    };
+    // A delete would also have removed what has expired, such as a dead holder's count in a
+    // reentrant lock.
+    if (found.entries.empty() && !old.entries.empty())
+        for (const RedisValue& value : std::exchange(use.expired, {})) report(value, {});
+    report(counted_part(std::move(old)), counted_part(std::move(found)));
 }
 
 void RedisWrites::update_left_out(const RedisKey& key, const Use& use) {

@@ -41,6 +41,8 @@ private:
         std::set<std::string> growing_fields;
         /// Entries whose change was not reported, because the key expires.
         std::set<std::string> hidden;
+        /// What counted of it each time that it expired.
+        std::vector<RedisValue> expired;
         /// It has expired before it could be read again.
         bool is_missed = false;
         /// The trial has reported rows of it, so it must report their removal too.

@@ -46,6 +46,11 @@ Write write_of_call(const std::string& name, const model::Item& call) {
             .after = std::move(row)};
 }
 
+/// Celery announces there that a worker starts or stops, so every restart would be a finding.
+bool is_for_monitoring(std::string_view exchange) {
+    return exchange == "celeryev" || exchange == "celery.pidbox";
+}
+
 Write write_of_message(std::string_view broker, const model::OutgoingMessage& message) {
     Row row = cells_of_body(message.body);
     if (!message.key.empty()) add_beside_body(row, "key", message.key);
@@ -75,6 +80,7 @@ void ServerWrites::begin() {
         else
             take(*server, Extent::trial);
         source.reported_messages.clear();
+        source.left_out.clear();
     }
     left_out_.clear();
 }
@@ -92,11 +98,17 @@ std::vector<Write> ServerWrites::rest() {
 
 std::vector<Write> ServerWrites::take(model::Server& server, Extent extent) {
     Source& source = sources_[&server];
-    if (!source.redis)
-        return server.inbox() ? take_messages(server, source, extent) : take_calls(server, source);
-    std::vector<Write> writes =
-        extent == Extent::trial ? source.redis->take_all() : source.redis->take_recent();
-    left_out_ = source.redis->left_out();
+    std::vector<Write> writes;
+    if (source.redis) {
+        writes = extent == Extent::trial ? source.redis->take_all() : source.redis->take_recent();
+        source.left_out = source.redis->left_out();
+    } else {
+        writes =
+            server.inbox() ? take_messages(server, source, extent) : take_calls(server, source);
+    }
+    left_out_.clear();
+    for (const auto& [other, each] : sources_)
+        left_out_.insert(each.left_out.begin(), each.left_out.end());
     return writes;
 }
 
@@ -125,6 +137,10 @@ std::vector<Write> ServerWrites::take_messages(model::Server& server, Source& so
             (message.is_in_transit && extent == Extent::request) ||
             !source.seen_messages.emplace(message.place, message.id).second)
             continue;
+        if (!is_queued && is_for_monitoring(message.place)) {
+            source.left_out.insert(fmt::format("{} {}", server.name(), message.place));
+            continue;
+        }
         writes.push_back(write_of_message(server.name(), message));
         if (is_queued) source.reported_messages.emplace(message.place, writes.back());
     }

@@ -30,7 +30,8 @@ public:
     /// service has turned out to read its queue.
     std::vector<Write> rest();
     /// Places that were written since `begin` and that it leaves out on purpose, other than the
-    /// queues that services read: keys that expire and were only set (`Redis lock:*`).
+    /// queues that services read: keys that expire and were only set (`Redis lock:*`), and Celery's
+    /// monitoring exchanges.
     const std::set<std::string>& left_out() const { return left_out_; }
 
 private:
@@ -44,6 +45,7 @@ private:
         std::multimap<std::string, Write> reported_messages;
         /// A broker forgets its readers when it is reset.
         std::set<std::string> inputs;
+        std::set<std::string> left_out;
     };
 
     std::vector<Write> take(model::Server& server, Extent extent);

@@ -141,6 +141,15 @@ TEST_P(RedisWritesTest, AKeyThatExpiresCountsOnlyIfItGrows) {
     EXPECT_THAT(writes.left_out(), ElementsAre("Redis cache", "Redis lock:*"));
 }
 
+TEST_P(RedisWritesTest, ReleasingALockAlsoRemovesTheCountOfADeadHolder) {
+    ask({"HINCRBY", "lock", "ann", "1"});
+    ask({"EXPIRE", "lock", "30"});
+    server->set_time(now + 1h);
+    ask({"HINCRBY", "lock", "bob", "1"});
+    EXPECT_THAT(ask({"DEL", "lock"}),
+                ElementsAre("Redis lock: ann=1 key!=lock ->", "Redis lock: bob=1 key!=lock ->"));
+}
+
 TEST_P(RedisWritesTest, ANumberThatIsReadAndSetAgainGrows) {
     ask({"SET", "n", "1", "EX", "9"});
     EXPECT_THAT(ask({"SET", "n", "2", "EX", "9"}), IsEmpty());
@@ -315,8 +324,10 @@ TEST(ServerWrites, AnExchangeWithoutAQueueKeepsItsMessages) {
 
     EXPECT_THAT(publish("", "audit"), ElementsAre("RabbitMQ audit: -> @key=audit key=1"));
     publish("amq.topic", "gossip.hello");
+    publish("celeryev", "worker.online");
     publish("amq.topic", "order.paid");
     EXPECT_THAT(rabbit.rest(), ElementsAre("RabbitMQ amq.topic: -> @key=order.paid key=1"));
+    EXPECT_THAT(rabbit.writes.left_out(), ElementsAre("RabbitMQ celeryev"));
 }
 
 TEST(FileWrites, APatternIsAPathAFolderOrAGlob) {
