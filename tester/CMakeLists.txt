@@ -36,6 +36,7 @@ add_folder_library(tester
         history/plan.cpp
         history/record.cpp
         history/rows.cpp
+        messages/cells.cpp
         messages/decoding.cpp
         messages/message_numbers.cpp
         messages/message_template.cpp
@@ -137,7 +138,6 @@ add_folder_library(tester
         trial/trial_state.cpp
         trial/worker_pool.cpp
         trial/write_trap.cpp
-        writes/cells.cpp
         writes/file_writes.cpp
         writes/redis_values.cpp
         writes/redis_writes.cpp

@@ -2,34 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <exception>
 
 #include <fmt/format.h>
 
 #include "scenarios/json/parse.h"
 
 namespace redeliver::tester {
-namespace {
-
-using scenarios::json::Value;
-
-void add_members(Row& row, const std::string& column, const Value& value) {
-    if (value.children.empty()) row[column] = value.kind == Value::Kind::null ? "NULL" : value.text;
-    for (std::size_t i = 0; i < value.children.size(); ++i) {
-        const Value& member = value.children[i];
-        const std::string name = value.kind == Value::Kind::list ? std::to_string(i) : member.key;
-        add_members(row, column.empty() ? name : fmt::format("{}.{}", column, name), member);
-    }
-}
-
-}  // namespace
-
-void add_cell(Row& row, const std::string& column, std::string value) try {
-    if (value.starts_with('{')) return add_members(row, column, scenarios::json::parse(value, {}));
-    row[column.empty() ? "value" : column] = std::move(value);
-} catch (const std::exception&) {
-    row[column.empty() ? "value" : column] = std::move(value);
-}
 
 std::string difference_text(const TableDifference& difference) {
     const std::string& table = difference.table;

@@ -6,14 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "tester/messages/cells.h"
+
 /// The data of an application. Mail, HTTP calls and the keys of a cache are tables too.
 namespace redeliver::tester {
-
-/// The cells by the names of their columns.
-using Row = std::map<std::string, std::string>;
-
-/// A value that is a JSON object becomes one cell for each member: `payload.order.id`.
-void add_cell(Row& row, const std::string& column, std::string value);
 
 /// An update removes one row and adds another.
 struct TableChange {

@@ -10,8 +10,8 @@
 
 #include "model/http/request_reader.h"
 #include "model/http/response.h"
+#include "tester/messages/cells.h"
 #include "tester/messages/decoding.h"
-#include "tester/writes/cells.h"
 
 namespace redeliver::tester {
 namespace {

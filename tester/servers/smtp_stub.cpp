@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/messages/cells.h"
 #include "tester/messages/mime.h"
-#include "tester/writes/cells.h"
 
 namespace redeliver::tester {
 namespace {

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <unordered_map>
 
+#include "tester/messages/cells.h"
 #include "tester/sandbox/view_plan.h"
-#include "tester/writes/cells.h"
 
 namespace redeliver::tester {
 namespace {

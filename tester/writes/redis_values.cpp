@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/messages/cells.h"
 #include "tester/messages/request_history.h"
-#include "tester/writes/cells.h"
 
 namespace redeliver::tester {
 namespace {

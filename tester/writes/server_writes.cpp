@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "model/outlet.h"
+#include "tester/messages/cells.h"
 #include "tester/messages/request_history.h"
-#include "tester/writes/cells.h"
 #include "tester/writes/redis_writes.h"
 
 namespace redeliver::tester {
@@ -146,7 +146,7 @@ std::vector<Write> ServerWrites::take_messages(model::Server& server, Source& so
     }
     if (extent == Extent::trial)
         for (const std::string& input : source.inputs)
-            while (auto reported = source.reported_messages.extract(input)) {
+            while (const auto reported = source.reported_messages.extract(input)) {
                 Write& write = writes.emplace_back(std::move(reported.mapped()));
                 std::swap(write.before, write.after);
             }

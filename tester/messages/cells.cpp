@@ -1,17 +1,30 @@
-#include "tester/writes/cells.h"
+#include "tester/messages/cells.h"
 
 #include <zlib.h>
 
 #include <algorithm>
+#include <exception>
 
 #include <fmt/format.h>
 
+#include "scenarios/json/parse.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/json/value.h"
 #include "tester/messages/decoding.h"
 
 namespace redeliver::tester {
 namespace {
+
+using scenarios::json::Value;
+
+void add_members(Row& row, const std::string& column, const Value& value) {
+    if (value.children.empty()) row[column] = value.kind == Value::Kind::null ? "NULL" : value.text;
+    for (std::size_t i = 0; i < value.children.size(); ++i) {
+        const Value& member = value.children[i];
+        const std::string name = value.kind == Value::Kind::list ? std::to_string(i) : member.key;
+        add_members(row, column.empty() ? name : fmt::format("{}.{}", column, name), member);
+    }
+}
 
 /// A name may come several times.
 using NamedValues = std::map<std::string, std::vector<std::string>>;
@@ -60,6 +73,13 @@ Row cells_of_json(std::string text) {
 }
 
 }  // namespace
+
+void add_cell(Row& row, const std::string& column, std::string value) try {
+    if (value.starts_with('{')) return add_members(row, column, scenarios::json::parse(value, {}));
+    row[column.empty() ? "value" : column] = std::move(value);
+} catch (const std::exception&) {
+    row[column.empty() ? "value" : column] = std::move(value);
+}
 
 Row cells_of_body(std::string body) {
     if (std::string plain = inflated(body); !plain.empty()) body = std::move(plain);

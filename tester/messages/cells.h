@@ -1,15 +1,21 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/http/request_reader.h"
-#include "tester/history/rows.h"
 #include "tester/messages/mime.h"
 
 /// Messages, calls and mails as rows, so that a part that varies does not hide the other parts.
 namespace redeliver::tester {
+
+/// The cells by the names of their columns.
+using Row = std::map<std::string, std::string>;
+
+/// A value that is a JSON object becomes one cell for each member: `payload.order.id`.
+void add_cell(Row& row, const std::string& column, std::string value);
 
 /// The members of a JSON object, `value.0` and so on for a JSON array, or else `value`. The body
 /// may be compressed, and JSON may be in base64.
