@@ -87,16 +87,28 @@ add_folder_library(tester
         servers/server_clock.cpp
         servers/smtp_stub.cpp
         servers/stub_answers.cpp
+        stores/binlog.cpp
+        stores/binlog_values.cpp
+        stores/change_log.cpp
         stores/compared_store.cpp
+        stores/logged_store.cpp
         stores/mongodb_connection.cpp
         stores/mongodb_sessions.cpp
         stores/mongodb_store.cpp
+        stores/mysql_connection.cpp
+        stores/mysql_log.cpp
+        stores/mysql_mirror.cpp
         stores/mysql_store.cpp
+        stores/mysql_table.cpp
+        stores/postgres_connection.cpp
+        stores/postgres_database.cpp
+        stores/postgres_log.cpp
         stores/postgres_server.cpp
         stores/postgres_store.cpp
+        stores/postgres_triggers.cpp
         stores/programs.cpp
         stores/row_pairs.cpp
-        stores/sql_store.cpp
+        stores/sql_connection.cpp
         stores/sqlite_store.cpp
         stores/store_address.cpp
         stores/store_clock.cpp

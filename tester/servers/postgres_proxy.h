@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -18,8 +19,10 @@ enum class DatabaseClock : std::uint8_t {
 };
 
 /// Passes the workers' statements on to their own PostgreSQL, on one connection for each of theirs.
-std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database,
-                                              DatabaseClock clock = DatabaseClock::real);
+/// `before_send` sees the bytes of each request just before the server does.
+std::unique_ptr<model::Server> postgres_proxy(
+    DatabaseAddress database, DatabaseClock clock = DatabaseClock::real,
+    std::function<void(std::string_view)> before_send = {});
 
 /// Prints the rows of a query with psql.
 ShellCommand command_of_query(const std::string& query, const DatabaseAddress& database);

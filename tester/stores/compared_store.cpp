@@ -71,7 +71,7 @@ void ComparedStore::reset(const std::string& dump) {
     if (!first_) return;
     begun_ = first_;
     if (undo()) return;
-    reload(dump);
+    load(dump);
     taken_ = std::make_shared<const Contents>(read());
 }
 

@@ -34,7 +34,6 @@ protected:
     virtual void drop_leftovers() {}
     /// Replaces the rows of these tables while clients stay connected. False if that fails.
     virtual bool restore(const Contents& tables) = 0;
-    virtual void reload(const std::string& dump) { load(dump); }
 
 private:
     static const StoredTable& table_in(const Contents& contents, const std::string& name);

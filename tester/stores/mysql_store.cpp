@@ -3,37 +3,25 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/predicate.hpp>
 
 #include "tester/process/not_testable.h"
 #include "tester/servers/namers.h"
 #include "tester/servers/relay.h"
+#include "tester/stores/logged_store.h"
+#include "tester/stores/mysql_log.h"
 #include "tester/stores/programs.h"
-#include "tester/stores/sql_store.h"
 #include "tester/stores/store_address.h"
 
 namespace redeliver::tester {
 namespace {
 
-/// Text is read and written in UTF-8, whatever the column's character set. MySQL cannot quote
-/// bytes, and both servers print a FLOAT with only six digits.
-constexpr const char* mysql_columns = R"(
-select concat_ws(',', hex(table_name), hex(concat('`', replace(table_name, '`', '``'), '`')),
-    hex(column_name), hex(concat('`', replace(column_name, '`', '``'), '`')),
-    if(column_key = 'PRI', '01', ''),
-    hex(case when data_type regexp 'blob|binary|vector|geom|point|linestring|polygon'
-                 then 'hex(coalesce(concat(''X'', quote(hex({0})), if({0} is null, null, '''')), ''NULL''))'
-             when data_type = 'bit' then 'hex(coalesce(concat({0} + 0), ''NULL''))'
-             when data_type = 'float' then 'hex(quote({0} + 0e0))'
-             else '' end))
-from information_schema.columns
-where table_schema = database() and extra not like '%VIRTUAL%' and extra not like '%STORED%'
-    and table_name in (select table_name from information_schema.tables
-                       where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED'))
-order by table_name, ordinal_position;)";
+/// MySQL would take sizes and counters from a cache, and write them to it.
+constexpr const char* fresh_statistics =
+    "set autocommit = 1 /*!80000 , information_schema_stats_expiry = 0 */;\n";
 
 constexpr const char* mysql_size = R"(
-select coalesce(sum(data_length), 0) from information_schema.tables
-where table_schema = database() and data_length > 65536;)";
+select coalesce(sum(data_length), 0) from information_schema.tables where data_length > 65536 and table_schema )";
 
 /// The settings that change the results of statements, the socket, and the scheduled events.
 constexpr const char* mysql_settings = R"(
@@ -46,31 +34,27 @@ select 'collation_server', @@collation_database;
 select 'events', group_concat(event_name) from information_schema.events
 where event_schema = database() having count(*) > 0;)";
 
-/// No setting keeps triggers from firing, or a versioned table from recording its history.
-constexpr const char* mysql_side_effects = R"(
-select 1 from information_schema.triggers where trigger_schema = database();
-select 1 from information_schema.tables where table_schema = database() and table_type = 'SYSTEM VERSIONED';)";
-
 constexpr const char* mysql_counters = R"(
-/*!80000 set information_schema_stats_expiry = 0 */;
-select replace(table_name, '`', '``'), auto_increment from information_schema.tables
-where table_schema = database() and auto_increment is not null and table_type = 'BASE TABLE';)";
+select table_schema, table_name, auto_increment from information_schema.tables
+where auto_increment is not null and table_type = 'BASE TABLE' and table_schema )";
 
-class MysqlStore final : public SqlStore {
+/// Without grant tables, MariaDB gives triggers, views and routines a definer that it does not
+/// accept.
+void blank_empty_definers(std::string& dump) {
+    constexpr std::string_view definer = "DEFINER=``";
+    for (std::size_t at = dump.find(definer); at != std::string::npos;
+         at = dump.find(definer, at + 1)) {
+        const std::string_view line = std::string_view(dump).substr(dump.rfind('\n', at) + 1);
+        if ((line.starts_with("/*!") || line.starts_with("CREATE")) &&
+            dump[at + definer.size()] != '@')
+            dump.replace(at, definer.size(), definer.size(), ' ');
+    }
+}
+
+class MysqlStore final : public LoggedStore {
 public:
     MysqlStore(const std::string& url, const StoreContext& context)
-        : SqlStore({.columns = mysql_columns,
-                    .cell = "hex(quote(convert({0} using utf8mb4)))",
-                    .concatenation = "concat({0})",
-                    .separator = ", ",
-                    .begin = "set foreign_key_checks = 0, innodb_lock_wait_timeout = 1, "
-                             "lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'; begin;\n",
-                    .commit = "commit;",
-                    .source = "{0}",
-                    .insert = "insert into {0} ({1})",
-                    .read_only = "set session transaction read only;\n",
-                    .has_backslash_escapes = true}),
-          programs_("--mysql", "MariaDB or MySQL, such as Debian's package mariadb-server",
+        : programs_("--mysql", "MariaDB or MySQL, such as Debian's package mariadb-server",
                     context),
           has_original_(url != empty_store),
           original_(StoreAddress::of_mysql(url)),
@@ -107,31 +91,43 @@ public:
     }
 
     std::string dump_original() override {
-        if (!has_original_) return {};
-        return dump_of(original_login(), "read " + original_.url_at(original_.port));
+        std::string dump = fmt::format("create database {};\n{}", mysql_name({original_.database}),
+                                       use_database());
+        if (!has_original_) return dump;
+        const std::string task = "read " + original_.url_at(original_.port);
+        check_size(original_login(), "= database()", task);
+        programs_.append_dump(dump_command(original_login(), {original_.database}), folder_, task,
+                              dump);
+        return dump;
     }
-    std::string dump() override { return dump_of(own_login(), "read the private copy"); }
+
+    std::string dump() override {
+        const std::string task = "read the private copy";
+        check_size(own_login(), is_mysql_user_database, task);
+        std::vector<std::string> arguments = databases();
+        arguments.insert(arguments.begin(), {"--databases", "--"});
+        std::string dump;
+        programs_.append_dump(dump_command(own_login(), arguments), folder_, task, dump);
+        blank_empty_definers(dump);
+        return dump;
+    }
 
     void load(const std::string& dump) override {
-        run(own_login(),
-            fmt::format("drop database if exists `{0}`; create database `{0}`; use `{0}`;\n{1}",
-                        original_.database, dump),
-            "fill the private copy");
+        log_.reset();
+        for (const std::string& name : databases()) own_.ask("drop database " + mysql_name({name}));
+        Login login = own_login();
+        login.words.insert(login.words.end(),
+                           {"--max-allowed-packet=1G",
+                            "--init-command=set sql_mode = '', autocommit = 1, sql_log_bin = 0"});
+        programs_.load_dump(client_command(login), folder_, dump);
     }
 
-    void reload(const std::string& dump) override {
-        const Settings counters = settings_in(query(mysql_counters), '\t');
-        load(dump);
-        std::string statements;
-        for (const auto& [table, next] : settings_in(query(mysql_counters), '\t'))
-            if (counters.contains(table) && counters.at(table) != next)
-                statements += fmt::format("alter table `{}` auto_increment = {};\n", table,
-                                          counters.at(table));
-        query(statements);
-    }
-
-    bool restore(const Contents& tables) override {
-        return query(mysql_side_effects).empty() && SqlStore::restore(tables);
+    std::optional<std::vector<std::string>> select(const std::string& query) override {
+        return MysqlConnection(programs_, socket_,
+                               use_database() +
+                                   "set names utf8mb4; set autocommit = 1, lock_wait_timeout = 5; "
+                                   "set session transaction read only")
+            .lines(query);
     }
 
     std::unique_ptr<model::Server> server() override {
@@ -156,7 +152,12 @@ public:
                           [=](std::uint16_t port) {
                               return Texts{{"{mysql}", address.url_at(port)}};
                           },
-                      .before_send = skip_mysql_account_statement,
+                      .before_send =
+                          [this](std::string& packet) {
+                              skip_mysql_account_statement(packet);
+                              if (log_ && boost::icontains(packet, "sql_log_bin"))
+                                  log_->compare_all_from_now();
+                          },
                       .accepts_any_password = true});
     }
 
@@ -167,6 +168,34 @@ private:
     using Login = Child::Command;
 
     using Settings = std::map<std::string, std::string>;
+
+    MysqlLog& log() override {
+        if (!log_) log_.emplace(programs_, folder_, socket_, original_.database);
+        return *log_;
+    }
+
+    void reload(const std::string& dump) override {
+        const Settings before = counters();
+        load(dump);
+        for (const auto& [table, next] : counters())
+            if (before.contains(table) && before.at(table) != next)
+                own_.ask(
+                    fmt::format("alter table {} auto_increment = {}", table, before.at(table)));
+    }
+
+    Settings counters() {
+        Settings all;
+        for (const Cells& row : own_.ask(
+                 fmt::format("{}{}{}", fresh_statistics, mysql_counters, is_mysql_user_database)))
+            all[mysql_name({*row[0], *row[1]})] = *row[2];
+        return all;
+    }
+
+    std::vector<std::string> databases() {
+        return own_.lines(
+            fmt::format("select schema_name from information_schema.schemata where schema_name {}",
+                        is_mysql_user_database));
+    }
 
     bool is_mariadb() const { return program_.filename() == "mariadbd"; }
 
@@ -197,8 +226,10 @@ private:
             install.emplace_back("--initialize-insecure");
         programs_.run(programs_.confined({.words = install}), "create a private server");
         words.insert(words.end(),
-                     {"--skip-grant-tables", "--skip-networking", "--skip-log-bin",
-                      "--loose-mysqlx=OFF", "--socket=" + socket_, "--log-error=" + folder_ / "log",
+                     {"--skip-grant-tables", "--skip-networking", "--log-bin=" + folder_ / "binlog",
+                      "--server-id=1", "--binlog-format=ROW", "--binlog-checksum=NONE",
+                      "--sync-binlog=0", "--log-bin-trust-function-creators", "--loose-mysqlx=OFF",
+                      "--socket=" + socket_, "--log-error=" + folder_ / "log",
                       "--character-set-server=utf8mb4", "--max-connections=500"});
         server_ = programs_.start(programs_.confined({.words = words}),
                                   [&] { return ServerSocket::to_path(socket_).has_value(); });
@@ -233,31 +264,37 @@ private:
         return {.words = {"--protocol=socket", "--host=localhost", "--socket=" + socket_}};
     }
 
-    std::string query(const std::string& statements) override {
-        return run(own_login(), use_database() + statements, "read the private copy");
+    Child::Command client_command(Login login) const {
+        login.words.insert(login.words.begin(),
+                           {client_, "--no-defaults", "--batch", "--skip-column-names",
+                            "--binary-mode", "--default-character-set=utf8mb4"});
+        return login;
     }
 
-    std::string run(Login command, const std::string& statements, std::string_view task) const {
+    std::string run(Login login, const std::string& statements, std::string_view task) const {
+        Child::Command command = client_command(std::move(login));
         command.words.insert(
             command.words.begin(),
             {"/bin/sh", "-c", R"(exec "$@" <"$0")",
-             folder_.write("statements.sql", "set sql_mode = '', autocommit = 1;\n" + statements),
-             client_, "--no-defaults", "--batch", "--skip-column-names", "--binary-mode",
-             "--default-character-set=utf8mb4"});
+             folder_.write("statements.sql", "set sql_mode = '', autocommit = 1;\n" + statements)});
         return programs_.run(std::move(command), task);
     }
 
-    std::string dump_of(Login command, const std::string& task) const {
-        programs_.check_size(std::stoull(run(command, use_database() + mysql_size, task)));
+    void check_size(Login login, const char* which_databases, std::string_view task) const {
+        const std::string query = use_database() + fresh_statistics + mysql_size + which_databases;
+        programs_.check_size(std::stoull(run(std::move(login), query, task)), most_logged_bytes);
+    }
+
+    Child::Command dump_command(Login command, const std::vector<std::string>& arguments) const {
         command.words.insert(
             command.words.begin(),
             {find_tool("mariadb-dump", "mysqldump"), "--no-defaults", "--single-transaction",
              "--routines", "--hex-blob", "--no-tablespaces"});
         // To record its position, the dump would lock the whole original.
-        command.words.insert(
-            command.words.end(),
-            {"--loose-set-gtid-purged=OFF", "--loose-column-statistics=0", original_.database});
-        return programs_.run(std::move(command), task);
+        command.words.insert(command.words.end(),
+                             {"--loose-set-gtid-purged=OFF", "--loose-column-statistics=0"});
+        command.words.insert(command.words.end(), arguments.begin(), arguments.end());
+        return command;
     }
 
     StorePrograms programs_;
@@ -269,6 +306,10 @@ private:
     std::string socket_ = folder_ / "mysql.sock";
     std::vector<std::string> notes_;
     std::unique_ptr<Child> server_;
+    MysqlConnection own_{programs_, socket_,
+                         "set sql_mode = '', autocommit = 1, foreign_key_checks = 0"};
+    /// Each load starts a new one.
+    std::optional<MysqlLog> log_;
 };
 
 }  // namespace

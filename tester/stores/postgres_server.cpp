@@ -133,7 +133,7 @@ void PostgresServer::start(std::uint16_t port, const Query& original) {
     std::ofstream(data_ + "/postgresql.conf", std::ios::app)
         << "listen_addresses = ''\nfsync = off\nautovacuum = off\njit = off\n"
            "max_connections = 500\nshared_buffers = 32MB\ndynamic_shared_memory_type = mmap\n"
-           "logging_collector = on\n";
+           "logging_collector = on\nfull_page_writes = off\nmax_wal_size = 256MB\n";
     Settings settings = original ? settings_in(original(settings_query), '=') : Settings();
     if (settings.erase("hidden") > 0)
         notes_.emplace_back(
@@ -149,7 +149,6 @@ void PostgresServer::start(std::uint16_t port, const Query& original) {
         notes_.push_back(fmt::format("the private PostgreSQL cannot take over these settings: {}",
                                      fmt::join(missing, ", ")));
     }
-    allows_prepared_transactions_ = settings.contains("max_prepared_transactions");
     start_with(port, settings);
 }
 

@@ -32,7 +32,6 @@ public:
     /// It holds the server's socket.
     const PrivateFolder& folder() const { return folder_; }
     StoreClock& clock() { return clock_; }
-    bool allows_prepared_transactions() const { return allows_prepared_transactions_; }
     /// How it differs from the original.
     const std::vector<std::string>& notes() const { return notes_; }
 
@@ -52,7 +51,6 @@ private:
     std::string data_ = folder_ / "data";
     StoreClock clock_;
     std::vector<std::string> notes_;
-    bool allows_prepared_transactions_ = false;
     std::unique_ptr<Child> process_;
 };
 

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <thread>
 
@@ -18,6 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto timeout = 120s;
+constexpr auto dump_timeout = 3600s;
 
 /// Programs often print warnings first.
 std::string telling_line(const std::string& errors) {
@@ -57,10 +59,45 @@ std::string StorePrograms::find(const std::vector<std::string>& names,
 std::string StorePrograms::run(Child::Command command, std::string_view task) const {
     const std::string name = std::filesystem::path(command.words.front()).filename();
     Printed printed = run_program(std::move(command), name, timeout, attend_);
+    check_exit(printed, task);
+    return std::move(printed.text);
+}
+
+void StorePrograms::check_exit(const Printed& printed, std::string_view task) const {
     if (printed.exit_code != 0)
         fail(fmt::format("cannot {}: {}", task,
                          telling_line(printed.errors + printed.text.substr(0, 4096))));
-    return std::move(printed.text);
+}
+
+void StorePrograms::append_dump(Child::Command command, const PrivateFolder& folder,
+                                std::string_view task, std::string& dump) const {
+    // Bytes take two digits each, and a server may store its data compressed.
+    constexpr std::size_t most_dump_bytes = 3 * most_logged_bytes;
+    const std::string name = std::filesystem::path(command.words.front()).filename();
+    const std::string path = folder.write("dump.sql", "");
+    command.words.insert(command.words.begin(), {"/bin/sh", "-c", R"(exec "$@" >"$0")", path});
+    const std::size_t start = dump.size();
+    const auto size = [&] { return start + std::filesystem::file_size(path); };
+    const auto watch_size = [&] {
+        attend_();
+        if (size() > most_dump_bytes) check_size(size(), most_logged_bytes);
+    };
+    check_exit(run_program(std::move(command), name, dump_timeout, watch_size), task);
+    dump.resize(size());
+    if (!std::ifstream(path).read(&dump[start], static_cast<std::streamsize>(dump.size() - start)))
+        fail(fmt::format("cannot {}: {}", task, system_error_text()));
+    std::filesystem::remove(path);
+}
+
+void StorePrograms::load_dump(Child::Command command, const PrivateFolder& folder,
+                              const std::string& dump) const {
+    const std::string name = std::filesystem::path(command.words.front()).filename();
+    const std::string path = folder.write("dump.sql", dump);
+    command.words.insert(command.words.begin(),
+                         {"/bin/sh", "-c", R"(exec "$@" <"$0" >/dev/null)", path});
+    check_exit(run_program(std::move(command), name, dump_timeout, attend_),
+               "fill the private copy");
+    std::filesystem::remove(path);
 }
 
 bool StorePrograms::succeeds(Child::Command command) const try {
@@ -91,12 +128,12 @@ std::unique_ptr<Child> StorePrograms::start(const Child::Command& command,
     return server;
 }
 
-void StorePrograms::check_size(std::size_t bytes) const {
-    if (bytes > most_store_bytes)
+void StorePrograms::check_size(std::size_t bytes, std::size_t limit) const {
+    if (bytes > limit)
         fail(fmt::format(
             "found {} MiB of data, expected at most {} MiB: name a smaller database, or fill an "
             "empty one with --set-up",
-            (bytes >> 20U) + 1, most_store_bytes >> 20U));
+            (bytes >> 20U) + 1, limit >> 20U));
 }
 
 void StorePrograms::fail(const std::string& why) const {

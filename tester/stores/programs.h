@@ -13,6 +13,11 @@
 /// The servers and client programs of databases. Every function may throw NotTestable.
 namespace redeliver::tester {
 
+/// A larger database is refused. Every trial reads all of a store without a change log, and every
+/// job loads all of one that has it.
+inline constexpr std::size_t most_compared_bytes = std::size_t{32} << 20U;
+inline constexpr std::size_t most_logged_bytes = std::size_t{1} << 30U;
+
 /// Runs the programs of one kind of store, and words their errors.
 class StorePrograms {
 public:
@@ -34,16 +39,25 @@ public:
                      const std::vector<std::string>& folders = {}) const;
     /// Returns what it has printed. If it fails, the error says that redeliver cannot do `task`.
     std::string run(Child::Command command, std::string_view task) const;
+    /// Runs a program that prints a dump, which may be large, and appends that to `dump`.
+    void append_dump(Child::Command command, const PrivateFolder& folder, std::string_view task,
+                     std::string& dump) const;
+    /// Runs a program that reads a dump from its standard input.
+    void load_dump(Child::Command command, const PrivateFolder& folder,
+                   const std::string& dump) const;
     bool succeeds(Child::Command command) const;
     /// Returns when `is_ready` does.
     std::unique_ptr<Child> start(const Child::Command& command,
                                  const std::function<bool()>& is_ready) const;
 
-    void check_size(std::size_t bytes) const;
+    void check_size(std::size_t bytes, std::size_t limit = most_compared_bytes) const;
+    const std::string& option() const { return option_; }
     [[noreturn]] void fail(const std::string& why) const;
     void attend() const { attend_(); }
 
 private:
+    void check_exit(const Printed& printed, std::string_view task) const;
+
     std::string option_;
     std::string packages_;
     std::function<void()> attend_;

@@ -1,13 +1,17 @@
 // The copy of an SQLite database lies in the sandbox, at the path of the original.
 
+#include <algorithm>
 #include <array>
+#include <charconv>
 #include <filesystem>
+#include <sstream>
 
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
+#include "tester/stores/compared_store.h"
 #include "tester/stores/programs.h"
-#include "tester/stores/sql_store.h"
+#include "tester/stores/sql_connection.h"
 
 namespace redeliver::tester {
 namespace {
@@ -15,8 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* sqlite_columns = R"(
-select hex(t.name) || ',' || hex(printf('"%w"', t.name)) || ',' || hex(c.name) || ',' || hex(printf('"%w"', c.name))
-    || ',' || hex(nullif(c.pk, 0))
+select hex(t.name) || ',' || hex(c.name) || ',' || hex(c.pk)
 from sqlite_master t, pragma_table_info(t.name) c
 where t.type = 'table' and t.name not like 'sqlite\_%' escape '\' and t.sql not like 'create virtual %'
 order by t.name, c.cid;)";
@@ -24,19 +27,39 @@ order by t.name, c.cid;)";
 /// SQLite's names for the files that belong to a database.
 constexpr std::array endings = {"", "-wal", "-shm", "-journal"};
 
-class SqliteStore final : public SqlStore {
+/// The parts between commas, decoded from hexadecimal.
+std::vector<std::string> cells_of(std::string_view line) {
+    std::vector<std::string> cells(1);
+    for (std::size_t at = 0; at < line.size(); at += line[at] == ',' ? 1 : 2) {
+        unsigned byte = 0;
+        if (line[at] == ',')
+            cells.emplace_back();
+        else if (std::from_chars(&line[at], &line[at] + std::min<std::size_t>(2, line.size() - at),
+                                 byte, 16)
+                     .ec == std::errc())
+            cells.back() += static_cast<char>(byte);
+    }
+    return cells;
+}
+
+/// `it's` of `'it''s'`. Numbers, blobs and NULL stay as they are.
+std::string value_of(std::string_view literal) {
+    if (!literal.starts_with('\'')) return std::string(literal);
+    std::string value;
+    for (std::size_t at = 1; at + 1 < literal.size(); ++at) {
+        if (literal[at] == '\'') ++at;
+        value += literal[at];
+    }
+    return value;
+}
+
+/// Each cell is stored as the SQL literal that gives it back, in hexadecimal, so no value can be
+/// taken for a separator. A rowid is no key, because SQLite gives that of a deleted row to the
+/// next.
+class SqliteStore final : public ComparedStore {
 public:
     SqliteStore(const std::string& path, const StoreContext& context)
-        : SqlStore({.columns = sqlite_columns,
-                    .cell = "hex(quote({0}))",
-                    .concatenation = "{0}",
-                    .separator = " || ",
-                    .begin = ".dbconfig enable_trigger off\nbegin immediate;\n",
-                    .commit = "commit;",
-                    .source = "{0}",
-                    .insert = "insert into {0} ({1})",
-                    .read_only = "pragma query_only = on;\n"}),
-          programs_("--sqlite", "Debian's package sqlite3", context),
+        : programs_("--sqlite", "Debian's package sqlite3", context),
           client_(programs_.find({"sqlite3"})),
           files_(context.sandbox->files()),
           folder_(folder_in(context.sandbox, "sqlite")),
@@ -78,14 +101,71 @@ public:
 
     std::unique_ptr<model::Server> server() override { return nullptr; }
 
+    std::optional<std::vector<std::string>> select(const std::string& text) override {
+        // In the first column, a dot would start a command of the client.
+        return query(".nullvalue NULL\npragma query_only = on; " + text + "\n");
+    }
+
 private:
-    std::string query(const std::string& statements) override {
-        return programs_.run(
+    Contents read() override {
+        Contents contents;
+        for (const std::string& line : query(sqlite_columns)) {
+            const std::vector<std::string> cells = cells_of(line);
+            StoredTable& table = contents[cells[0]];
+            table.columns.push_back(cells.at(1));
+            if (cells.at(2) != "0") table.key.push_back(cells[1]);
+        }
+        std::string statements;
+        std::vector<StoredTable*> tables;
+        columns_.clear();
+        for (auto& [name, table] : contents) {
+            std::vector<std::string>& columns = columns_[name];
+            for (const std::string& column : table.columns)
+                columns.push_back(sql_quoted(column, '"'));
+            statements += fmt::format("select {}, hex(quote({})) from {};\n", tables.size(),
+                                      fmt::join(columns, ")), hex(quote("), sql_quoted(name, '"'));
+            tables.push_back(&table);
+        }
+        for (const std::string& line : query(".separator ,\n" + statements))
+            tables.at(std::stoul(line))->rows.insert(line.substr(line.find(',') + 1));
+        return contents;
+    }
+
+    Row row_of(const StoredTable& table, const std::string& stored) const override {
+        const std::vector<std::string> cells = cells_of(stored);
+        Row row;
+        for (std::size_t i = 0; i < cells.size(); ++i)
+            add_cell(row, table.columns.at(i), value_of(cells[i]));
+        return row;
+    }
+
+    bool restore(const Contents& tables) override try {
+        std::string statements = ".dbconfig enable_trigger off\nbegin immediate;\n";
+        for (const auto& [name, table] : tables) {
+            statements += fmt::format("delete from {};\n", sql_quoted(name, '"'));
+            for (const std::string& row : table.rows)
+                statements +=
+                    fmt::format("insert into {} ({}) values ({});\n", sql_quoted(name, '"'),
+                                fmt::join(columns_[name], ", "), fmt::join(cells_of(row), ", "));
+        }
+        query(statements + "commit;");
+        return true;
+    } catch (const NotTestable&) {
+        // A worker holds a lock, or the schema has changed.
+        return false;
+    }
+
+    /// Returns a line for each selected row.
+    std::vector<std::string> query(const std::string& statements) {
+        std::istringstream output(programs_.run(
             programs_.confined(
                 {.words = {"/bin/sh", "-c", R"(exec "$@" <"$0")",
                            folder_.write("statements.sql", ".timeout 1000\n" + statements), client_,
                            "-init", "/dev/null", "-batch", "-bail", path_}}),
-            "read the private copy");
+            "read the private copy"));
+        std::vector<std::string> lines;
+        for (std::string line; std::getline(output, line);) lines.push_back(line);
+        return lines;
     }
 
     StorePrograms programs_;
@@ -93,6 +173,8 @@ private:
     PrivateFiles& files_;
     PrivateFolder folder_;
     std::string path_;
+    /// The quoted columns of each table, as of the last `read`.
+    std::map<std::string, std::vector<std::string>> columns_;
 };
 
 }  // namespace

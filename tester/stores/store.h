@@ -17,9 +17,6 @@
 
 namespace redeliver::tester {
 
-/// A larger database is refused, because every trial reads all of it.
-inline constexpr std::size_t most_store_bytes = std::size_t{32} << 20U;
-
 /// A private copy of a database. It starts empty, and is removed with this object. The original is
 /// only ever read. Every member may throw NotTestable.
 class Store {

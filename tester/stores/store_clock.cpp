@@ -32,6 +32,11 @@ StoreClock::StoreClock(const PrivateFolder& folder, std::optional<uid_t> owner) 
 
 StoreClock::~StoreClock() { ::munmap(page_, sizeof last_); }
 
+std::optional<std::chrono::system_clock::time_point> StoreClock::time() const {
+    if (last_ == 0) return {};
+    return std::chrono::system_clock::time_point(std::chrono::microseconds{last_});
+}
+
 void StoreClock::set(std::optional<std::chrono::system_clock::time_point> now) {
     const long time =
         now ? std::chrono::floor<std::chrono::microseconds>(now->time_since_epoch()).count() : 0;

@@ -22,6 +22,8 @@ public:
     std::map<std::string, std::string> environment() const { return environment_; }
     /// Without a time, and before the first call, it shows the machine's.
     void set(std::optional<std::chrono::system_clock::time_point> now);
+    /// What `set` was given last.
+    std::optional<std::chrono::system_clock::time_point> time() const;
 
 private:
     std::map<std::string, std::string> environment_;

@@ -23,6 +23,7 @@ add_layer_tests(tester
         queue_trial_test.cpp
         real_streams_test.cpp
         redis_protocol_test.cpp
+        row_pairs_test.cpp
         server_writes_test.cpp
         several_faults_test.cpp
         statements_test.cpp
@@ -30,3 +31,9 @@ add_layer_tests(tester
         worker_log_test.cpp
         worker_state_test.cpp
         ../cli/program.cpp)
+
+# It needs database servers, so `./dev judge workers/schemas` runs it, and ctest does not.
+add_executable(store_writes EXCLUDE_FROM_ALL store_writes_test.cpp)
+resolve_layers(store_libraries tester)
+target_link_libraries(store_writes PRIVATE ${store_libraries} redeliver_parts GTest::gmock_main)
+target_compile_options(store_writes PRIVATE -O0)

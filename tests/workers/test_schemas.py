@@ -4,10 +4,11 @@ A copy must behave as its original, show each write in the baseline, and go back
 """
 
 import os
+import unittest
 from dataclasses import dataclass
 from unittest import mock
 
-from originals import Mysql, Postgres, WithOriginals
+from originals import Mysql, Postgres, WithOriginals, output_of
 from test_applications import only, service
 from test_verdicts import HERE
 
@@ -95,7 +96,6 @@ ROWS = [
         "totals",
         "create materialized view totals as select * from counted",
         "refresh materialized view totals",
-        restarts=True,
     ),
     Row(
         BOTH_MYSQL,
@@ -104,6 +104,12 @@ ROWS = [
         insert into watched values (1);
         create trigger watch after insert on watched for each row insert into audit values (new.id)""",
         "insert into watched values (2)",
+    ),
+    Row(
+        POSTGRES,
+        "late",
+        "select 1",
+        "create table late (id int);\ninsert into late values (1)",
         restarts=True,
     ),
     Row(
@@ -169,3 +175,45 @@ class Schemas(WithOriginals):
 
     def test_mysql_9(self):
         self.check_own_installation("9")
+
+
+class WholeServer(WithOriginals):
+    def test_a_blind_retry_in_a_partitioned_table_of_a_second_database(self):
+        schema = """create database billing; \\connect billing
+            create table payments (id uuid default gen_random_uuid(), cents int) partition by hash (id);
+            create table even partition of payments for values with (modulus 2, remainder 0);
+            create table odd partition of payments for values with (modulus 2, remainder 1);"""
+        (self.folder / "schema.sql").write_text(schema)
+        script = "until psql -X billing -c 'insert into payments (cents) values (9)'; do :; done"
+        options = ("--postgres", "empty", "--set-up", "psql -Xf schema.sql", *only("answer-lost"))
+        self.request_gives(1, ["TWICE", "billing.payments"], script, *options)
+
+    def test_a_service_may_copy_and_drop_a_database(self):
+        script = "createdb -T app shadow; dropdb shadow; psql -Xc 'insert into paid values (1)'"
+        options = ("--postgres", "empty", "--set-up", "psql -Xc 'create table paid (n int primary key)'")
+        self.request_gives(0, ["paid"], script, *options, "--ignore", "pg_database", *only("killed-before"))
+
+    def test_a_session_without_the_binary_log(self):
+        client = "mysql --no-defaults app -e"
+        script = f"{client} 'set sql_log_bin = 0; insert into paid values (1)'"
+        options = ("--mysql", "empty", "--set-up", f"{client} 'create table paid (n int primary key)'")
+        self.request_gives(0, ["paid"], script, *options, *only("killed-before"))
+
+    def request_gives(self, code, texts, script, *options):
+        api = service("api", "shell_service.py", script)
+        self.gives(code, texts, *api, "--request", "curl -sf localhost:5000", "--jobs", "1", *options)
+
+
+class Writes(unittest.TestCase):
+    """Runs tests/tester/store_writes_test.cpp, which CMake builds as `store_writes`, with each server."""
+
+    PROGRAM = HERE.parents[1] / "build/release/store_writes"
+
+    def test_postgresql_and_mariadb(self):
+        output_of(self.PROGRAM, "--gtest_brief=1")
+
+    def test_mysql(self):
+        for version in ("8.4", "9"):
+            path = f"{os.environ['MYSQL_SERVERS']}/{version}/bin:{os.environ['PATH']}"
+            with self.subTest(version), mock.patch.dict(os.environ, PATH=path):
+                output_of(self.PROGRAM, "--gtest_brief=1", "--gtest_filter=Mysql*")

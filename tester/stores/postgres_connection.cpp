@@ -1,0 +1,56 @@
+#include "tester/stores/postgres_connection.h"
+
+#include <algorithm>
+
+#include "tester/stores/byte_cursor.h"
+
+namespace redeliver::tester {
+namespace {
+
+std::string with_postgres_length(const std::string& body) {
+    std::string length = little_endian_bytes(body.size() + 4, 4);
+    std::ranges::reverse(length);
+    return length + body;
+}
+
+Cells cells_of_data_row(ByteCursor message) {
+    constexpr std::uint64_t null_size = 0xFFFF'FFFF;
+    Cells cells(message.big(2));
+    for (auto& cell : cells)
+        if (const std::uint64_t size = message.big(4); size != null_size) cell = message.take(size);
+    return cells;
+}
+
+std::string_view text_of_error_response(ByteCursor message) {
+    while (message.take(1) != "M") message.take(message.rest.find('\0') + 1);
+    return message.take(message.rest.find('\0'));
+}
+
+}  // namespace
+
+void PostgresConnection::log_in() {
+    std::string startup("\0\3\0\0", 4);
+    for (const auto& [name, setting] : parameters_)
+        startup.append(name + '\0').append(setting + '\0');
+    send(with_postgres_length(startup + '\0'));
+    read_until_ready({});
+}
+
+void PostgresConnection::run(const std::string& statements, const OnRow& on_row) {
+    send('Q' + with_postgres_length(statements + '\0'));
+    read_until_ready(on_row);
+}
+
+void PostgresConnection::read_until_ready(const OnRow& on_row) {
+    while (true) {
+        const char type = receive(1).front();
+        const ByteCursor message{receive(ByteCursor{receive(4)}.big(4) - 4)};
+        if (type == 'Z') return;
+        if (type == 'E') fail(text_of_error_response(message));
+        if (type != 'D') continue;
+        Cells cells = cells_of_data_row(message);
+        on_row(cells);
+    }
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "tester/stores/sql_connection.h"
+
+namespace redeliver::tester {
+
+/// Source: "Frontend/Backend Protocol" in PostgreSQL's manual.
+class PostgresConnection final : public SqlConnection {
+public:
+    /// `user`, `database`, and any setting of the session.
+    using Parameters = std::map<std::string, std::string>;
+
+    PostgresConnection(const StorePrograms& programs, std::string path, Parameters parameters)
+        : SqlConnection(programs, std::move(path)), parameters_(std::move(parameters)) {}
+
+private:
+    void log_in() override;
+    void run(const std::string& statements, const OnRow& on_row) override;
+    void read_until_ready(const OnRow& on_row);
+
+    Parameters parameters_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,150 @@
+#include "tester/stores/postgres_log.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+namespace {
+
+constexpr const char* postgres_sequences = R"(
+select format('select setval(to_regclass(%L), %s);', format('%I.%I', schemaname, sequencename), last_value)
+from pg_sequences where last_value is not null)";
+
+/// A limit on waiting for a client's lock needs a clock that runs.
+class RunningClock {
+public:
+    explicit RunningClock(StoreClock* clock) : clock_(clock) {
+        if (clock_ == nullptr) return;
+        before_ = clock_->time();
+        clock_->set({});
+    }
+    ~RunningClock() {
+        if (clock_ != nullptr) clock_->set(before_);
+    }
+    RunningClock(const RunningClock&) = delete;
+    RunningClock& operator=(const RunningClock&) = delete;
+
+private:
+    StoreClock* clock_;
+    std::optional<TimeOfDay> before_;
+};
+
+}  // namespace
+
+PostgresLog::PostgresLog(const StorePrograms& programs, std::string socket,
+                         std::string main_database, StoreClock* clock)
+    : programs_(programs),
+      socket_(std::move(socket)),
+      main_database_(std::move(main_database)),
+      clock_(clock),
+      control_(programs, socket_, "postgres", "") {}
+
+std::vector<RowChange> PostgresLog::list_databases() {
+    const std::vector<Cells> listed = control_.connection().ask(
+        "select datname, oid from pg_database where datallowconn and datname !~ '^template[01]$'");
+    RowBalance names;
+    auto gone = std::exchange(databases_, {});
+    for (const Cells& row : listed) {
+        const std::string& name = *row[0];
+        const std::pair id(name, *row[1]);
+        if (databases_.insert(gone.extract(id)).inserted) continue;
+        databases_.try_emplace(id, programs_, socket_, name,
+                               name == main_database_ ? "" : name + ".");
+        add_to(names, name, 1);
+    }
+    for (const auto& [id, database] : gone) add_to(names, id.first, -1);
+    const auto decode = [](const std::string& name) { return Row{{"datname", name}}; };
+    return changes_of(names, {.table = {}, .write = {.place = "pg_database", .key = {"datname"}}},
+                      decode, decode);
+}
+
+/// A new database inherits the triggers from its template.
+void PostgresLog::install() {
+    if (std::exchange(is_installed_, true)) return;
+    control_.connection().ask("alter database template0 allow_connections true");
+    for (const char* const name : {"template0", "template1"})
+        PostgresDatabase(programs_, socket_, name, "").install();
+    control_.connection().ask("alter database template0 allow_connections false");
+    list_databases();
+    for (auto& [id, database] : databases_) database.install();
+}
+
+void PostgresLog::start() {
+    list_databases();
+    for (auto& [id, database] : databases_) database.start();
+}
+
+std::vector<RowChange> PostgresLog::read() {
+    const std::string snapshot = control_.connection().value("select txid_current_snapshot()");
+    if (std::exchange(snapshot_, snapshot) == snapshot) return {};
+    std::vector<RowChange> changes = list_databases();
+    // Orders the writes of different databases by time, and keeps the order within each.
+    std::multimap<TimeOfDay, RowChange> by_time;
+    for (auto& [id, database] : databases_) {
+        TimeOfDay latest;
+        for (RowChange& change : database.read()) {
+            latest = std::max(latest, change.write.clock.value_or(latest));
+            if (clock_ == nullptr) change.write.clock.reset();
+            by_time.emplace(latest, std::move(change));
+        }
+        if (database.is_behind()) snapshot_.clear();
+    }
+    for (auto& [time, change] : by_time) changes.push_back(std::move(change));
+    return changes;
+}
+
+Schema PostgresLog::schema() {
+    Schema all;
+    for (auto& [id, database] : databases_) {
+        all.definitions += id.second;
+        database.describe(all);
+    }
+    return all;
+}
+
+bool PostgresLog::revert(const TableBalances& tables) {
+    const RunningClock running(clock_);
+    return std::ranges::all_of(databases_, [&](auto& each) { return each.second.revert(tables); });
+}
+
+void PostgresLog::drop(const TableId& table) {
+    const RunningClock running(clock_);
+    if (table.name.empty()) {
+        disconnect();
+        control_.connection().ask(
+            fmt::format("drop database {} with (force)", sql_quoted(table.database, '"')));
+        return;
+    }
+    for (auto& [id, database] : databases_)
+        if (id.first == table.database) database.drop(table.name);
+}
+
+void PostgresLog::roll_back_prepared() {
+    for (const Cells& row : control_.connection().ask(
+             "select database, format('rollback prepared %L', gid) from pg_prepared_xacts"))
+        PostgresDatabase(programs_, socket_, *row[0], "").connection().ask(*row[1]);
+}
+
+void PostgresLog::disconnect() {
+    control_.connection().close();
+    for (auto& [id, database] : databases_) database.connection().close();
+}
+
+std::map<std::string, std::string> PostgresLog::sequence_values() {
+    list_databases();
+    std::map<std::string, std::string> statements;
+    for (auto& [id, database] : databases_)
+        statements[id.first] =
+            fmt::to_string(fmt::join(database.connection().lines(postgres_sequences), ""));
+    return statements;
+}
+
+void PostgresLog::set_sequences(std::map<std::string, std::string> statements) {
+    list_databases();
+    for (auto& [id, database] : databases_) database.connection().ask(statements[id.first]);
+}
+
+}  // namespace redeliver::tester
