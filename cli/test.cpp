@@ -139,7 +139,7 @@ private:
                                         ? ""
                                         : record.keys.at(breach.message - 1) + "  ";
             display_.print(info_of(breach.promise).breach, key + reports::sentence(finding));
-            display_.print(reports::rows_and_ignores(finding));
+            display_.print(reports::rows_and_questions(finding));
         }
         for (const tester::EndedWorker& ended : record.ended)
             display_.print(reports::output_lines(*ended.log));
@@ -212,9 +212,10 @@ private:
         const tester::KnownBreaches all = accepting_everything(campaign);
         write_file(std::filesystem::absolute(*options_.accepted),
                    all.text(options_.fault_generation));
-        words_.notes.push_back(fmt::format("wrote {} to {}: the next run accepts these violations",
-                                           reports::counted(all.size(), "line"),
-                                           *options_.accepted));
+        words_.notes.push_back(
+            fmt::format("wrote {} to {}: the next run accepts these violations",
+                        reports::counted(all.size(), words_.endings.empty() ? "line" : "item"),
+                        *options_.accepted));
     }
 
     void write_failure(const tester::NotTestable& error) {

@@ -1,19 +1,25 @@
 add_folder_library(tester
     COLD
         campaign/application_data.cpp
-        campaign/application_trials.cpp
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/coverage.cpp
         campaign/effects_command.cpp
+        campaign/ending_baselines.cpp
+        campaign/ending_evaluator.cpp
+        campaign/ending_follow_ups.cpp
+        campaign/ending_gaps.cpp
+        campaign/evaluator.cpp
         campaign/findings.cpp
+        campaign/message_evaluator.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
         campaign/process_runner.cpp
         campaign/run.cpp
         campaign/set_up_command.cpp
+        campaign/user_checks.cpp
+        checks/accepted_endings.cpp
         checks/checks.cpp
-        checks/data_comparison.cpp
         checks/known.cpp
         decide/application.cpp
         decide/calibration.cpp
@@ -32,6 +38,17 @@ add_folder_library(tester
         effects/effect_counter.cpp
         effects/effects.cpp
         effects/increments.cpp
+        endings/background.cpp
+        endings/blind_spots.cpp
+        endings/cell_pattern.cpp
+        endings/changes.cpp
+        endings/comparison.cpp
+        endings/matching.cpp
+        endings/reference.cpp
+        endings/row_pattern.cpp
+        endings/text_pattern.cpp
+        endings/values.cpp
+        history/ending.cpp
         history/fault.cpp
         history/plan.cpp
         history/record.cpp
@@ -149,6 +166,7 @@ add_folder_library(tester
         trial/trial.cpp
         trial/trial_state.cpp
         trial/worker_pool.cpp
+        trial/write_recorder.cpp
         trial/write_trap.cpp
         writes/file_writes.cpp
         writes/redis_values.cpp

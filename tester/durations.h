@@ -224,6 +224,10 @@ inline constexpr std::chrono::microseconds event_gap = 1us;
 inline constexpr Milliseconds application_start = 30s;
 /// Skipped before the baselines, to see what timers do. It covers jobs that run every hour.
 inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
+/// A write within this time after a step probably follows from it.
+inline constexpr Milliseconds right_after = 1s;
+/// Real time for the controls that tell a random value from a race.
+inline constexpr Milliseconds longest_controls = 3min;
 /// Skipped between a break of the connections and the request.
 inline constexpr Milliseconds application_recovery = 5min;
 /// A timer that is set for longer than this starts a scheduled job, and is no poll or heartbeat.

@@ -160,17 +160,24 @@ std::string_view advice_for(const tester::Finding& finding) {
                "when they fail. If they are on, try the library's latest version.";
     if (record.application && promise == Promise::none_lost)
         return "Write what must follow into the same transaction as the change, as in an outbox. "
-               "Acknowledge a message only when its work is committed, and retry after an error.";
+               "Acknowledge a message only when its work is committed, and retry after an error. "
+               "If this ending is intended, store it with --accept.";
+    if (record.application && promise == Promise::none_twice && window.faults.empty())
+        return "Look for a job that runs in several processes, or for longer than its timeout. Let "
+               "it claim its work in one statement, or under a unique constraint.";
     if (record.application && promise == Promise::none_twice)
         return "Give the work an id, and record that id under a unique constraint in the same "
-               "transaction. A mail cannot be sent exactly once: accept that one duplicate.";
+               "transaction. Send it as an idempotency key with calls to other systems.";
     switch (promise) {
     case Promise::none_half_done:
         return "Make all changes of a request in one transaction, and write the messages that must "
                "follow into an outbox in that transaction.";
     case Promise::none_different:
         return "Make the update idempotent: set a value, or record the id of the work in the same "
-               "transaction. Counters of attempts and tables of jobs belong in --ignore.";
+               "transaction. If this ending is intended, store it with --accept.";
+    case Promise::checks_hold:
+        return "Make the writes that this check relates in one transaction, or finish them after a "
+               "failure.";
     case Promise::none_late:
         return "A message that nobody settles waits for the broker's timeout. Give back what you "
                "will not process, also on SIGTERM, and keep that timeout and your retry delays "

@@ -7,6 +7,7 @@
 
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/topology/setup.h"
 
 namespace redeliver::reports {
 namespace {
@@ -16,6 +17,14 @@ using tester::Row;
 using tester::TableDifference;
 
 constexpr std::size_t longest_cell = 60;
+
+struct OperationWords {
+    std::string_view verb;
+    std::string_view preposition;
+    std::string_view state;
+};
+constexpr std::array<OperationWords, 3> operation_words = {
+    {{"adds", "to", "new"}, {"updates", "in", "updated"}, {"removes", "from", "deleted"}}};
 
 std::string with_and(const std::vector<std::string>& parts) {
     std::string text;
@@ -30,52 +39,40 @@ std::string rows_text(std::size_t count, std::string_view preposition, const std
     return fmt::format("{} {} {}", counted(count, "row"), preposition, table);
 }
 
-std::string cell_in(const Row& row, const std::string& column) {
-    return row.contains(column) ? scenarios::printable(row.at(column), longest_cell) : "nothing";
-}
-
-std::string row_text(const Row& row) {
+/// `status=new (baseline: paid)`, for the columns that `others` has.
+std::string row_text(const Row& row, const Row& others = {}, std::string_view mark = "baseline:") {
     std::vector<std::string> cells;
-    for (const auto& [column, value] : row)
-        cells.push_back(fmt::format("{}={}", scenarios::printable(column), cell_in(row, column)));
+    for (const auto& [column, value] : row) {
+        // Long values that differ only near their end must not look equal.
+        std::string_view own = value;
+        std::string_view other = others.contains(column) ? std::string_view(others.at(column)) : "";
+        const auto same =
+            static_cast<std::size_t>(std::ranges::mismatch(own, other).in1 - own.begin());
+        const std::size_t skipped =
+            same > longest_cell / 2 ? own.rfind(' ', same - longest_cell / 4) + 1 : 0;
+        const auto shown = [&](std::string_view text) {
+            return (skipped > 0 ? "... " : "") +
+                   scenarios::printable(text.substr(skipped), longest_cell);
+        };
+        cells.push_back(fmt::format("{}={}", scenarios::printable(column), shown(own)));
+        if (others.contains(column)) cells.back() += fmt::format(" ({} {})", mark, shown(other));
+    }
     return fmt::format("{}", fmt::join(cells, " "));
 }
 
-std::set<std::string> differing_columns(const Row& one, const Row& other) {
-    std::set<std::string> columns;
-    for (const Row* const row : {&one, &other})
-        for (const auto& [column, value] : *row)
-            if (!one.contains(column) || !other.contains(column) ||
-                one.at(column) != other.at(column))
-                columns.insert(column);
-    return columns;
-}
-
-std::string change_text(const Row& wanted, const Row& found) {
-    std::vector<std::string> cells;
-    for (const std::string& column : differing_columns(wanted, found))
-        cells.push_back(fmt::format("{}={} (baseline: {})", scenarios::printable(column),
-                                    cell_in(found, column), cell_in(wanted, column)));
-    return fmt::format("{}", fmt::join(cells, " "));
-}
-
-/// What is wrong with each row, and the row.
-std::vector<std::pair<std::string, std::string>> wrong_rows(const TableDifference& difference) {
-    std::vector<std::pair<std::string, std::string>> rows;
-    rows.reserve(difference.missing.size() + difference.extra.size() + difference.changed.size());
-    for (const Row& row : difference.missing) rows.emplace_back("missing", row_text(row));
-    for (const Row& row : difference.extra) rows.emplace_back("extra", row_text(row));
-    for (const auto& [wanted, found] : difference.changed)
-        rows.emplace_back("different", change_text(wanted, found));
-    return rows;
+std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t most,
+                                     std::string_view rest) {
+    if (lines.size() > most) {
+        lines[most - 1] = fmt::format("{} more {}", lines.size() - most + 1, rest);
+        lines.resize(most);
+    }
+    return lines;
 }
 
 /// Those that explain the finding come first.
 std::vector<TableDifference> differences_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
-    constexpr std::array about_data = {Promise::none_lost, Promise::none_twice,
-                                       Promise::none_half_done, Promise::none_different};
-    if (!finding.record.application || std::ranges::count(about_data, promise) == 0) return {};
+    if (!finding.record.application || !is_about_data(promise)) return {};
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
     std::ranges::stable_partition(differences, [&](const TableDifference& each) {
@@ -93,57 +90,89 @@ std::string application_baseline(const tester::Record& first) {
             services.push_back(step.service);
     std::string text = counted(first.steps.size(), "step");
     if (!services.empty()) text += " in " + with_and(services);
-    std::vector<std::string> added;
-    std::vector<std::string> updated;
-    std::vector<std::string> removed;
-    for (const auto& [table, change] : first.application.value().changes) {
-        const std::size_t both = std::min(change.added.size(), change.removed.size());
-        if (change.added.size() > both)
-            added.push_back(rows_text(change.added.size() - both, "to", table));
-        if (both > 0) updated.push_back(rows_text(both, "in", table));
-        if (change.removed.size() > both)
-            removed.push_back(rows_text(change.removed.size() - both, "from", table));
+    std::map<tester::Operation, std::map<std::string, std::size_t>> counts;
+    for (const tester::RowChange& row : first.application.value().changes)
+        ++counts[row.operation][row.table];
+    for (const auto& [operation, tables] : counts) {
+        const OperationWords& words = operation_words.at(static_cast<std::size_t>(operation));
+        std::vector<std::string> parts;
+        for (const auto& [table, count] : tables)
+            parts.push_back(rows_text(count, words.preposition, table));
+        text += fmt::format("; {} {}", words.verb, with_and(parts));
     }
-    for (const auto& [verb, parts] : {std::pair("adds", &added), std::pair("updates", &updated),
-                                      std::pair("removes", &removed)})
-        if (!parts->empty()) text += fmt::format("; {} {}", verb, with_and(*parts));
     return text;
 }
 
+std::vector<std::string> change_lines(const tester::Record& record) {
+    constexpr std::size_t most_per_table = 4;
+    std::map<std::string, std::vector<std::string>> tables;
+    if (record.application)
+        for (const tester::RowChange& row : record.application->changes)
+            tables[row.table].push_back(fmt::format(
+                "{} in {}: {}", operation_words.at(static_cast<std::size_t>(row.operation)).state,
+                row.table, row_text(row.cells, row.old, "was")));
+    std::vector<std::string> lines;
+    for (const auto& [table, rows] : tables)
+        std::ranges::move(first_lines(rows, most_per_table, "in " + table),
+                          std::back_inserter(lines));
+    return lines;
+}
+
+std::string row_line(const tester::RowDifference& row) {
+    return fmt::format("{} in {}: {}", how_text(row), row.table, row_text(row.cells, row.baseline));
+}
+
+std::string ending_text(const tester::EndingGroup& group) {
+    constexpr std::size_t most_parts = 4;
+    std::map<std::string, std::size_t> counts;
+    for (const tester::RowDifference& row : group.ending.rows)
+        ++counts[row.how == tester::RowDifference::How::different
+                     ? row_line(row)
+                     : fmt::format("{} in {}", how_text(row), row.table)];
+    std::vector<std::string> parts;
+    if (group.ending.has_failed) parts.emplace_back("the request fails");
+    for (const auto& [text, count] : counts)
+        parts.push_back(count == 1 ? text : fmt::format("{} {}", count, text));
+    return fmt::format("{}{}: {}", counted(group.trials, "trial"),
+                       group.is_accepted ? ", accepted" : "",
+                       fmt::join(first_lines(parts, most_parts, "differences"), "; "));
+}
+
 std::string data_consequence(const tester::Finding& finding) {
+    if (finding.breach.promise == Promise::checks_hold) {
+        const auto& failed = finding.record.application.value().failed_checks.front();
+        return fmt::format("the check '{}' {}", scenarios::printable(failed.check, longest_cell),
+                           failed.how);
+    }
     const std::vector<TableDifference> differences = differences_of(finding);
     if (differences.empty()) return {};
     std::vector<std::string> parts;
     if (finding.breach.promise == Promise::none_half_done) {
         std::vector<std::string> done;
-        for (const auto& [table, change] : finding.record.application.value().changes)
-            if (std::ranges::count(differences, table, &TableDifference::table) == 0)
-                done.push_back(table);
-        parts.emplace_back("the request fails");
-        if (!done.empty())
-            parts.push_back(with_and(done) + (done.size() == 1 ? " is" : " are") +
-                            " as in the baseline");
+        for (const tester::RowChange& row : finding.record.application.value().changes)
+            if (done.empty() || done.back() != row.table) done.push_back(row.table);
+        parts.push_back("the request fails and leaves changes in " + with_and(done));
     }
     constexpr std::size_t most_tables = 2;
     for (std::size_t i = 0; i < std::min(differences.size(), most_tables); ++i)
         parts.push_back(difference_text(differences[i]));
     if (differences.size() > most_tables)
         parts.push_back("and " + counted(differences.size() - most_tables, "more difference"));
-    return fmt::format("{}", fmt::join(parts, ", "));
+    const std::string text = fmt::format("{}", fmt::join(parts, ", "));
+    // Without a fault, the trial is the baseline.
+    return finding.plan.fault ? text
+                              : tester::replaced(text, "where the baseline has", "in place of");
 }
 
 std::vector<std::string> row_lines(const tester::Finding& finding) {
     constexpr std::size_t most_lines = 8;
     std::vector<std::string> lines;
+    if (finding.breach.promise == Promise::checks_hold)
+        return first_lines(finding.record.application.value().failed_checks.front().lines,
+                           most_lines, "lines");
     for (const TableDifference& difference : differences_of(finding))
-        for (const auto& [how, row] : wrong_rows(difference))
-            lines.push_back(fmt::format("{} in {}: {}", how, difference.table, row));
-    if (lines.size() > most_lines) {
-        lines[most_lines - 1] =
-            fmt::format("{} more are on the page", lines.size() - most_lines + 1);
-        lines.resize(most_lines);
-    }
-    return lines;
+        for (const tester::RowDifference& row : difference.details) lines.push_back(row_line(row));
+    return first_lines(lines, most_lines, "are on the page");
 }
 
 std::vector<model::Table> row_tables(const tester::ApplicationResult& result) {
@@ -152,26 +181,50 @@ std::vector<model::Table> row_tables(const tester::ApplicationResult& result) {
     for (const TableDifference& difference : result.differences) {
         model::Table& table = tables.emplace_back(model::Table{
             difference.table + ", compared with the baseline", {{"number"}, {"row"}, {"cells"}}});
-        for (const auto& [how, row] : wrong_rows(difference))
+        for (const tester::RowDifference& row : difference.details)
             if (table.rows.size() < most_rows)
-                table.rows.push_back({std::to_string(table.rows.size() + 1), how, row});
+                table.rows.push_back({std::to_string(table.rows.size() + 1), how_text(row),
+                                      row_text(row.cells, row.baseline)});
     }
     return tables;
 }
 
 std::vector<std::string> suggested_ignores(const tester::Finding& finding) {
-    if (finding.breach.promise != Promise::none_different) return {};
-    std::set<std::string> names;
-    for (const TableDifference& difference : differences_of(finding)) {
-        if (!difference.missing.empty() || !difference.extra.empty()) {
-            names.insert(difference.table);
-            continue;
-        }
-        for (const auto& [wanted, found] : difference.changed)
-            for (const std::string& column : differing_columns(wanted, found))
-                names.insert(fmt::format("{}.{}", difference.table, column));
-    }
+    if (differences_of(finding).empty()) return {};
+    const std::set<std::string>& names = finding.record.application.value().ignorable;
     return {names.begin(), names.end()};
+}
+
+std::vector<std::string> doubts_about(const tester::Finding& finding) {
+    const tester::Record& record = finding.record;
+    if (!record.application || !is_about_data(finding.breach.promise)) return {};
+    const tester::ApplicationResult& result = *record.application;
+    std::vector<std::string> doubts;
+    constexpr std::uint32_t first_error = 400;
+    if (result.request_failure.empty() && result.http_status >= first_error)
+        doubts.push_back(
+            fmt::format("The request got {}, and its command still succeeded. Should it fail then, "
+                        "as with curl -f?",
+                        result.http_status == tester::no_http_reply
+                            ? "no reply"
+                            : fmt::format("HTTP {}", result.http_status)));
+    if (result.lacks_writes || finding.breach.promise == Promise::none_lost ||
+        finding.breach.promise == Promise::none_half_done)
+        for (const auto& [service, left] : record.later_timers)
+            doubts.push_back(
+                fmt::format("A timer in {} was due {} after the end of the trial. Does it finish "
+                            "the work? Then raise --horizon.",
+                            service.empty() ? "the worker" : service, tester::time_text(left)));
+    const std::vector<std::string> names = suggested_ignores(finding);
+    std::string options;
+    for (const std::string& name : names) options += " --ignore " + shell_word(name);
+    if (!names.empty())
+        doubts.push_back(
+            fmt::format("{} {} just a log, a cache or a count of attempts? Only then, add{}",
+                        names.size() == 1 ? "Is" : "Are", with_and(names), options));
+    if (!names.empty() && finding.breach.promise == Promise::none_half_done)
+        doubts.emplace_back("Does the request command log in first? Then move that to --prepare.");
+    return doubts;
 }
 
 }  // namespace redeliver::reports

@@ -12,6 +12,14 @@ namespace redeliver::reports {
 /// `18 steps in api and billing; adds 1 row to orders and 1 mail`
 std::string application_baseline(const tester::Record& first);
 
+/// `new in orders: cents=999 id=1`, for the first few rows of each table that the trial has
+/// changed.
+std::vector<std::string> change_lines(const tester::Record& record);
+/// `different in orders: status=new (baseline: paid)`
+std::string row_line(const tester::RowDifference& row);
+/// `3 trials: extra in payments`
+std::string ending_text(const tester::EndingGroup& group);
+
 /// `the request fails, orders has its row, payments has none`. Empty unless the finding is about
 /// the data.
 std::string data_consequence(const tester::Finding& finding);
@@ -21,7 +29,9 @@ std::vector<std::string> row_lines(const tester::Finding& finding);
 /// The same for a page.
 std::vector<model::Table> row_tables(const tester::ApplicationResult& result);
 
-/// The arguments of --ignore with which a finding of the kind DIFFERENT would go away.
+/// The arguments of --ignore with which the finding would go away, if they could be harmless.
 std::vector<std::string> suggested_ignores(const tester::Finding& finding);
+/// Questions that only the user can answer, and whose answer could clear the application.
+std::vector<std::string> doubts_about(const tester::Finding& finding);
 
 }  // namespace redeliver::reports

@@ -105,7 +105,7 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
         : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
                                                        : nullptr;
     if (log) lines += output_lines(*log);
-    lines += rows_and_ignores(finding);
+    lines += rows_and_questions(finding);
     if (!place_of(finding.breach, finding.record).empty())
         lines += labelled(
             "", "If that place does not show an effect, choose one with --effects-in.", look);
@@ -281,8 +281,9 @@ std::string labelled(std::string_view label, const std::string& text, const Look
 }
 
 std::string baseline_line(const Record& first, const tester::Summary& words, const Look& look) {
-    if (first.application && !first.application->changes.empty())
-        return labelled("baseline", application_baseline(first), look);
+    std::string changes;
+    for (const std::string& line : change_lines(first)) changes += whole_line("", line);
+    if (!changes.empty()) return labelled("baseline", application_baseline(first), look) + changes;
     std::uint64_t effects = 0;
     for (const auto& [message, times] : first.effects) effects += times;
     return labelled(
@@ -310,6 +311,13 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look) {
     std::string text = trial_tables(result, words, look);
     if (result.slowest) text += labelled("delay", delay_text(*result.slowest), look);
+    constexpr std::size_t most_endings = 8;
+    for (std::size_t i = 0; i < std::min(words.endings.size(), most_endings); ++i)
+        text += labelled(i == 0 ? "endings" : "", ending_text(words.endings[i]), look);
+    if (words.endings.size() > most_endings)
+        text += labelled(
+            "", fmt::format("and {} more, which --json lists", words.endings.size() - most_endings),
+            look);
     std::string_view label = "not tested";
     for (const tester::Gap& gap : words.gaps)
         if (gap.kind != tester::Gap::Kind::option && !gap.limits_result)
@@ -370,14 +378,14 @@ std::string finding_text(const ToldFinding& told) {
     return text;
 }
 
-std::string rows_and_ignores(const tester::Finding& finding) {
+std::string rows_and_questions(const tester::Finding& finding) {
     std::string text;
     for (const std::string& line : row_lines(finding))
         text += whole_line(text.empty() ? "rows" : "", line);
-    std::string options;
-    for (const std::string& name : suggested_ignores(finding))
-        options += " --ignore " + shell_word(name);
-    return options.empty() ? text : text + whole_line("", "if that is expected, add" + options);
+    std::string_view label = "question";
+    for (const std::string& doubt : doubts_about(finding))
+        text += whole_line(std::exchange(label, ""), doubt);
+    return text;
 }
 
 std::string output_lines(const tester::WorkerLog& log) {

@@ -62,7 +62,7 @@ std::string file_name(const tester::Finding& finding, const std::string& key);
 /// One line for each event of a trial.
 std::string timeline(const tester::Record& record, const Look& look);
 
-/// The rows that differ from the baseline, and what to ignore if they may. It may be empty.
-std::string rows_and_ignores(const tester::Finding& finding);
+/// The rows that differ from the baseline, and what could explain them. It may be empty.
+std::string rows_and_questions(const tester::Finding& finding);
 
 }  // namespace redeliver::reports

@@ -72,6 +72,7 @@ Json json_of(const ToldFinding& told) {
     if (const auto rows = row_lines(finding); !rows.empty()) json.add("rows", rows);
     if (const auto names = suggested_ignores(finding); !names.empty())
         json.add("suggested_ignores", names);
+    if (const auto doubts = doubts_about(finding); !doubts.empty()) json.add("questions", doubts);
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));
@@ -110,6 +111,15 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
         json.add("longest_delay",
                  {{"seconds", std::chrono::duration<double>(slowest->delay()).count()},
                   {"faults", json_of(faults_of(slowest->plan))}});
+    if (const auto lines = change_lines(result.calm); !lines.empty())
+        json.add("baseline_changes", lines);
+    if (!words.endings.empty())
+        json.add("endings", json_list(words.endings, [](const tester::EndingGroup& group) {
+                     return Json{{"trials", group.trials},
+                                 {"accepted", group.is_accepted},
+                                 {"request_failed", group.ending.has_failed},
+                                 {"rows", json_list(group.ending.rows, row_line)}};
+                 }));
     if (!words.stopped.empty()) json.add("stopped", words.stopped);
     if (result.starts.planned > 0)
         json.add("starts", {{"planned", result.starts.planned},

@@ -114,6 +114,7 @@ std::string_view sentence_of(Promise promise) {
     case Promise::none_late: return "Every message takes effect in time.";
     case Promise::none_half_done: return "A request that fails makes all of its changes, or none.";
     case Promise::none_different: return "The data ends as it does without faults.";
+    case Promise::checks_hold: return "Every --check holds at the end.";
     }
     return "";
 }
@@ -130,6 +131,7 @@ std::string_view evidence_of(Promise promise) {
     case Promise::none_late: return "takes effect too late";
     case Promise::none_half_done: return "is half done";
     case Promise::none_different: return "leaves other data behind";
+    case Promise::checks_hold: return "leaves data that a check rejects";
     }
     return "";
 }
@@ -146,6 +148,7 @@ std::string_view name_of(Promise promise) {
     case Promise::none_late: return "none_is_late";
     case Promise::none_half_done: return "none_is_half_done";
     case Promise::none_different: return "data_is_as_in_the_baseline";
+    case Promise::checks_hold: return "checks_hold";
     }
     return "";
 }

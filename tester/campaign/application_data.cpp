@@ -1,50 +1,12 @@
 #include "tester/campaign/application_data.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "tester/messages/request_history.h"
 #include "tester/sandbox/restore_files.h"
+#include "tester/writes/file_writes.h"
 
 namespace redeliver::tester {
-namespace {
-
-using model::Place;
-
-void add_or_cancel(const Row& row, std::vector<Row>& rows, std::vector<Row>& opposites) {
-    if (const auto found = std::ranges::find(opposites, row); found != opposites.end())
-        opposites.erase(found);
-    else
-        rows.push_back(row);
-}
-
-template <class Tables>
-std::set<std::string> names_in(const Tables& some, const Tables& others) {
-    std::set<std::string> names;
-    for (const Tables* const tables : {&some, &others})
-        for (const auto& [name, table] : *tables) names.insert(name);
-    return names;
-}
-
-/// Which key of a pattern holds the data is a cell, so that its number is compared if it is stable.
-std::vector<Row> rows_of(const Place& place) {
-    std::vector<Row> rows;
-    if (place.kind == Place::Kind::map) rows.push_back({{"key", place.name}});
-    for (const model::Item& item : place.items) {
-        if (place.kind == Place::Kind::map)
-            add_cell(rows.front(), masked(item.text), item.value);
-        else if (place.kind == Place::Kind::calls)
-            add_cell(rows.emplace_back(), "", item.value);
-        else
-            add_cell(rows.emplace_back(Row{{"key", place.name}}), "value", item.text);
-    }
-    return rows;
-}
-
-}  // namespace
 
 void ApplicationData::copy_originals() {
     for (Store* const store : servers_.stores()) store->load(store->dump_original());
@@ -66,7 +28,7 @@ void ApplicationData::use_seed(std::shared_ptr<const Seed> seed) {
 }
 
 void ApplicationData::reset() {
-    in_stores_.clear();
+    prepared_files_.reset();
     if (first_files_) reset_files(*files_, *first_files_);
     for (std::size_t i = 0; i < seed_->dumps.size(); ++i)
         servers_.stores()[i]->reset(seed_->dumps[i]);
@@ -92,7 +54,7 @@ void ApplicationData::replay(const std::vector<Gate::Input>& requests) const {
 }
 
 void ApplicationData::begin() {
-    in_stores_.clear();
+    prepared_files_.reset();
     for (Store* const store : servers_.stores()) store->begin();
     if (files_) {
         begun_files_ = files_->save(first_files_ ? *first_files_ : seed_->files);
@@ -102,61 +64,33 @@ void ApplicationData::begin() {
         server->next_trial();
         server->keep_start_state();
     }
-    begun_in_servers_ = tables_of_servers();
 }
 
 bool ApplicationData::restore(const std::set<std::string>& used_servers,
                               const std::vector<pid_t>& processes) {
     bool is_restored = !files_ || restore_files(*files_, begun_files_, processes);
     for (Store* const store : servers_.stores()) is_restored = is_restored && store->undo();
-    in_stores_.clear();
+    prepared_files_.reset();
     for (model::Server* const server : servers_.all())
         if (is_restored && used_servers.contains(std::string(server->name())))
             is_restored = server->restore_start_state();
     return is_restored;
 }
 
-ApplicationData::Tables ApplicationData::tables_of_servers() const {
-    Tables tables;
-    for (model::Server* const server : servers_.all()) {
-        const std::vector<std::string> inputs =
-            server->inbox() ? server->inbox()->inputs() : std::vector<std::string>();
-        for (const Place& place : server->places()) {
-            // What expires is a cache or a lock, and what services consume is on its way.
-            if (place.expires_in || place.is_internal || place.items.empty() ||
-                std::ranges::count(inputs, place.name) > 0)
-                continue;
-            const std::string name = place.kind == Place::Kind::calls
-                                         ? without_path_ids(place.name)
-                                         : fmt::format("{} {}", server->name(), masked(place.name));
-            // No producer can avoid sending a message again.
-            if (place.kind == Place::Kind::queue || place.kind == Place::Kind::topic)
-                tables[name] = {{{"messages", "at least one"}}};
-            else
-                std::ranges::move(rows_of(place), std::back_inserter(tables[name]));
-        }
-    }
-    for (auto& [name, rows] : tables) std::ranges::sort(rows);
-    return tables;
+void ApplicationData::skip_writes() {
+    for (Store* const store : servers_.stores()) store->take_writes();
+    if (files_) prepared_files_ = files_->save(begun_files_);
 }
 
-Changes ApplicationData::changes() {
-    for (Store* const store : servers_.stores())
-        for (const Write& write : store->take_writes()) {
-            auto& [added, removed] = in_stores_[write.place];
-            if (write.before) add_or_cancel(*write.before, removed, added);
-            if (write.after) add_or_cancel(*write.after, added, removed);
-            if (added.empty() && removed.empty()) in_stores_.erase(write.place);
-        }
-    Changes all = in_stores_;
-    Tables now = tables_of_servers();
-    for (const std::string& name : names_in(begun_in_servers_, now)) {
-        const std::vector<Row>& before = begun_in_servers_[name];
-        if (before == now[name]) continue;
-        std::ranges::set_difference(now[name], before, std::back_inserter(all[name].added));
-        std::ranges::set_difference(before, now[name], std::back_inserter(all[name].removed));
-    }
-    return all;
+std::vector<Write> ApplicationData::file_writes(const std::vector<std::string>& patterns) const {
+    if (!files_ || patterns.empty()) return {};
+    return tester::file_writes(*files_, prepared_files_ ? *prepared_files_ : begun_files_,
+                               patterns);
+}
+
+std::vector<std::string> ApplicationData::changed_files() const {
+    if (!files_) return {};
+    return tester::changed_files(*files_, prepared_files_ ? *prepared_files_ : begun_files_);
 }
 
 std::map<std::string, std::string> ApplicationData::written_files() const {
@@ -175,7 +109,7 @@ std::vector<ApplicationData::Leftover> ApplicationData::leftovers() const {
     };
     std::vector<Leftover> all;
     for (model::Server* const broker : servers_.brokers())
-        for (const Place& place : broker->places())
+        for (const model::Place& place : broker->places())
             if (std::ranges::any_of(place.items, is_unfinished))
                 all.push_back({place.name, servers_.style_of(*broker).has_groups});
     return all;

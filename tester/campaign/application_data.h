@@ -42,8 +42,10 @@ public:
     void begin();
     /// Goes back to the data of `begin` while the services run. False if they must start again.
     bool restore(const std::set<std::string>& used_servers, const std::vector<pid_t>& processes);
-    /// Since `begin`.
-    Changes changes();
+    /// What was written since `begin` is not compared. `restore` still takes it back.
+    void skip_writes();
+    std::vector<Write> file_writes(const std::vector<std::string>& patterns) const;
+    std::vector<std::string> changed_files() const;
     std::map<std::string, std::string> written_files() const;
     bool has_left_files(const std::vector<pid_t>& processes) const;
 
@@ -56,19 +58,14 @@ public:
     std::vector<Leftover> leftovers() const;
 
 private:
-    using Tables = std::map<std::string, std::vector<Row>>;
-
     void replay(const std::vector<Gate::Input>& requests) const;
-    Tables tables_of_servers() const;
 
     const ServerSet& servers_;
     const PrivateFiles* files_;
     std::shared_ptr<const Seed> seed_;
     std::optional<FileState> first_files_;
     FileState begun_files_;
-    /// The sum of the writes that were taken from the stores since `begin`.
-    Changes in_stores_;
-    Tables begun_in_servers_;
+    std::optional<FileState> prepared_files_;
 };
 
 }  // namespace redeliver::tester

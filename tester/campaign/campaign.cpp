@@ -286,6 +286,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         tried.outcome = Outcome::not_reached;
     } else {
         tried.breaches = judge(record, plan_.expected);
+        if (record.application) tried.tolerated = record.application->tolerated;
         const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
         if (!tried.breaches.empty())
             tried.outcome =
@@ -339,6 +340,27 @@ std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& res
     for (const Tried& tried : every_trial(result))
         for (const Breach& breach : tried.breaches) all.emplace_back(breach, plan_of(tried));
     return all;
+}
+
+std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known) {
+    std::vector<EndingGroup> groups;
+    for (const Tried& tried : every_trial(result)) {
+        EndingGroup own = {.ending = {}, .is_accepted = true};
+        for (const Breach& breach : tried.breaches)
+            if (!breach.ending.rows.empty()) {
+                own.ending = breach.ending;
+                own.is_accepted &= known.has(breach, plan_of(tried));
+            }
+        if (own.ending.rows.empty()) continue;
+        const auto same = std::ranges::find_if(groups, [&](const EndingGroup& each) {
+            return each.is_accepted == own.is_accepted && covers(each.ending, own.ending);
+        });
+        ++(same == groups.end() ? groups.emplace_back(own) : *same).trials;
+    }
+    std::ranges::stable_sort(groups, std::greater(), [](const EndingGroup& each) {
+        return std::pair(!each.is_accepted, each.trials);
+    });
+    return groups;
 }
 
 KnownBreaches accepting_everything(const CampaignResult& result) {

@@ -30,6 +30,8 @@ struct Tried {
     std::string why = {};  ///< Why it is undecided.
     /// Further faults in the same trial.
     std::vector<PlannedFault> then = {};
+    /// See `Comparison::tolerated`.
+    std::set<std::string> tolerated = {};
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.
@@ -143,6 +145,14 @@ TableCell cell_of(const TrialPlan& trial);
 std::vector<Tried> every_trial(const CampaignResult& result);
 /// Each with its trial, and first those without faults. Accepted ones are included.
 std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& result);
+/// The trials with faults whose data differs from the baseline's in the same way.
+struct EndingGroup {
+    Ending ending;
+    std::size_t trials = 0;
+    bool is_accepted = false;
+};
+/// Those that are not accepted come first, and then the most frequent.
+std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known);
 /// The lines of an --accept file with which this campaign would have passed.
 KnownBreaches accepting_everything(const CampaignResult& result);
 

@@ -15,96 +15,6 @@ namespace {
 using Names = std::set<std::string>;
 using Skipped = RequestHistory::Skipped;
 
-std::string listed(const Names& names) {
-    constexpr std::size_t most = 12;
-    std::string text;
-    std::size_t count = 0;
-    for (const std::string& name : names)
-        if (++count <= most) text += (text.empty() ? "" : ", ") + name;
-    return count > most ? fmt::format("{} and {} more", text, count - most) : text;
-}
-
-bool has_step(const Record& points,
-              const std::function<bool(const Step&, const StepTraits&)>& test) {
-    return std::ranges::any_of(points.steps, [&](const Step& step) {
-        const auto traits = points.traits.find(step);
-        return test(step, traits == points.traits.end() ? StepTraits() : traits->second);
-    });
-}
-
-/// The window between the work and its acknowledgement is what redeliver exists to test.
-void check_settlement(const Baseline& baseline, std::vector<Gap>& gaps) {
-    const auto add = [&](std::string text) {
-        gaps.push_back({Gap::Kind::settlement, std::move(text), true});
-    };
-    const Record& points = baseline.points;
-    if (points.steps.empty())
-        return add("no request of the workers is a step of a message, so no fault was injected");
-    const auto writes = [](const Step&, const StepTraits& traits) { return traits.changes_broker; };
-    if (baseline.settling.empty() && !has_step(points, writes))
-        return add(
-            "no step settles a message in the broker, so no fault was injected between the work "
-            "and its acknowledgement");
-    for (const std::string& name : baseline.settling) {
-        const bool is_point = has_step(points, [&](const Step& step, const StepTraits& traits) {
-            return step.command == name && (!traits.is_late || traits.can_undo || traits.is_fetch);
-        });
-        if (!is_point)
-            add(fmt::format(
-                "the request that settles a message ({}) is not a step, so no fault was "
-                "injected between the work and its acknowledgement",
-                name));
-    }
-}
-
-void check_database(const Record& points, const Usage& usage, std::vector<Gap>& gaps) {
-    const auto is_statement = [](const Step&, const StepTraits& traits) {
-        return traits.server == "PostgreSQL";
-    };
-    if (has_step(points, is_statement)) return;
-    gaps.push_back({Gap::Kind::database,
-                    usage.servers.contains("PostgreSQL")
-                        ? "--postgres is given, but no statement is a step of a message"
-                        : "--postgres is given, but no worker connected through redeliver: the "
-                          "address is in DATABASE_URL, in PGHOST and PGPORT, and in {database}",
-                    true});
-}
-
-void check_application(const Record& points, const Setup& setup, const Usage& usage,
-                       std::vector<Gap>& gaps) {
-    if (points.steps.empty())
-        gaps.push_back({Gap::Kind::settlement,
-                        "no service sends a request that redeliver sees, so no fault was injected",
-                        true});
-    for (const auto& [is_given, server] : {std::pair(setup.postgres.has_value(), "PostgreSQL"),
-                                           std::pair(setup.mysql.has_value(), "MySQL"),
-                                           std::pair(setup.mongodb.has_value(), "MongoDB")})
-        if (is_given && !usage.servers.contains(server))
-            gaps.push_back(
-                {Gap::Kind::database, fmt::format("no service connected to {}", server), true});
-    const auto add = [&](Gap::Kind kind, const Names& names, std::string_view which) {
-        if (names.empty()) return;
-        gaps.push_back({.kind = kind,
-                        .text = fmt::format("{}: {}", which, listed(names)),
-                        .limits_result = kind == Gap::Kind::inputs});
-    };
-    add(Gap::Kind::inputs, usage.idle_services, "services that take no step and get no call");
-    add(Gap::Kind::effects, usage.background_data, "data that changes without any request");
-    add(Gap::Kind::effects, usage.unstable_data,
-        "values that differ between trials without faults");
-    if (setup.sqlite)
-        gaps.push_back(
-            {Gap::Kind::database, "faults at the statements of SQLite, which is no server"});
-    if (usage.polls_database)
-        gaps.push_back(
-            {Gap::Kind::database,
-             "work that waits for a time on the database's clock, which is not skipped"});
-    if (!usage.is_probed)
-        gaps.push_back({Gap::Kind::faults,
-                        "whether services go deaf, because their data cannot be restored while "
-                        "they run, or they then answer differently"});
-}
-
 void list_requests(const CampaignResult& result, const CampaignPlan& plan, const Usage& usage,
                    std::vector<Gap>& gaps) {
     Names steps;
@@ -201,23 +111,6 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
         "no further fault could show anything new");
 }
 
-void list_inputs(const Setup& setup, const Usage& usage, std::vector<Gap>& gaps) {
-    if (usage.untested_inputs.empty()) return;
-    Names names;
-    std::string hint;
-    const char* const option = setup.is_kafka() ? "topic" : setup.is_redis() ? "stream" : "queue";
-    for (const auto& [name, is_in_broker] : usage.untested_inputs) {
-        names.insert(fmt::format("'{}'", name));
-        if (hint.empty() && is_in_broker && !setup.publish)
-            hint = fmt::format(" (use --{} '{}', or add it with --input)", option, name);
-    }
-    gaps.push_back(
-        {.kind = Gap::Kind::inputs,
-         .text = fmt::format("the workers also read {}, where redeliver put no message{}",
-                             listed(names), hint),
-         .limits_result = true});
-}
-
 /// A name may choose a default, but the output must show it.
 void list_choices_by_name(const Usage& usage, std::vector<Gap>& gaps) {
     for (const EffectPlace& place : usage.disputed_effects)
@@ -251,6 +144,23 @@ void list_accepted(const CampaignResult& result, const KnownBreaches& known,
 
 }  // namespace
 
+std::string listed(const Names& names) {
+    constexpr std::size_t most = 12;
+    std::string text;
+    std::size_t count = 0;
+    for (const std::string& name : names)
+        if (++count <= most) text += (text.empty() ? "" : ", ") + name;
+    return count > most ? fmt::format("{} and {} more", text, count - most) : text;
+}
+
+bool has_step(const Record& points,
+              const std::function<bool(const Step&, const StepTraits&)>& test) {
+    return std::ranges::any_of(points.steps, [&](const Step& step) {
+        const auto traits = points.traits.find(step);
+        return test(step, traits == points.traits.end() ? StepTraits() : traits->second);
+    });
+}
+
 std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,
                          const Usage& usage, const std::string& left_out) {
     std::vector<Gap> gaps;
@@ -261,10 +171,7 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (!result.baseline.problem.empty())
         gaps.push_back({Gap::Kind::baseline,
                         "a trial without faults was undecided: " + result.baseline.problem, true});
-    if (setup.is_application())
-        check_application(result.baseline.points, setup, usage, gaps);
-    else
-        check_settlement(result.baseline, gaps);
+    gaps.insert(gaps.end(), usage.own_gaps.begin(), usage.own_gaps.end());
     if (usage.commits_by_timer &&
         plan_singles(result.baseline.points, {Fault{"killed late"}}, plan.expected).empty())
         gaps.push_back(
@@ -276,12 +183,9 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (setup.within && !usage.has_worker_clock)
         gaps.push_back({Gap::Kind::faults,
                         "--within cannot be checked, because the workers run in real time", true});
-    if (setup.postgres && !setup.is_application())
-        check_database(result.baseline.points, usage, gaps);
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});
     list_choices_by_name(usage, gaps);
-    if (!setup.is_application()) list_inputs(setup, usage, gaps);
     if (!usage.other_servers.empty())
         gaps.push_back(
             {Gap::Kind::servers,

@@ -54,18 +54,16 @@ struct Usage {
     bool commits_by_timer = false;
     bool has_worker_clock = true;
 
-    // Only for an application.
-    /// Those without a step in the baseline.
-    std::set<std::string> idle_services = {};
-    /// Tables and columns that change without a request, and those that differ between baselines.
-    std::set<std::string> background_data = {};
-    std::set<std::string> unstable_data = {};
-    /// Whether services can serve a second request after their data was restored.
-    bool is_probed = true;
-    bool polls_database = false;
+    /// Those that the evaluator knows.
+    std::vector<Gap> own_gaps = {};
     /// The background requests that use a table or function of a database.
     std::set<std::string> background_statements = {};
 };
+
+/// The first few, with commas between them.
+std::string listed(const std::set<std::string>& names);
+bool has_step(const Record& points,
+              const std::function<bool(const Step&, const StepTraits&)>& test);
 
 /// `left_out` says which usual kinds of fault are not in the plan, and why. It may be empty.
 std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,

@@ -38,14 +38,6 @@ std::unique_ptr<Sandbox> make_sandbox(const ProcessRunner::Options& options) {
 
 }  // namespace
 
-std::shared_ptr<const WorkerLog> ProcessRunner::telling_log(const Record& record) {
-    for (const auto& log : record.logs)
-        if (record.why.starts_with(log->worker() + " ") && !log->text().empty()) return log;
-    for (const auto& log : record.logs)
-        if (!log->text().empty()) return log;
-    return {};
-}
-
 ProcessRunner::ProcessRunner(Options options)
     : options_(std::move(options)),
       message_(options_.setup.message, options_.setup.key),
@@ -66,6 +58,9 @@ ProcessRunner::ProcessRunner(Options options)
              .allowed_ports = allowed_ports(options_.setup),
              .is_application = options_.setup.is_application()}),
       numbers_(message_, options_.folder) {
+    evaluator_ = options_.setup.is_application()
+                     ? ending_evaluator(*this, context(), servers_, sandbox_.get())
+                     : message_evaluator(*this, context());
     if (sandbox_)
         options_.attend = [this, attend = options_.attend](std::string_view waiting_for) {
             report_refusals();
@@ -83,6 +78,36 @@ ProcessRunner::ProcessRunner(Options options)
     }
 }
 
+TrialContext ProcessRunner::context() {
+    return {
+        options_.setup, options_.topology, message_, poison_,      servers_,   time_,        gate_,
+        pool_,          effects_,          numbers_, calibration_, shortcuts_, *recoveries_, seen_,
+        options_.attend};
+}
+
+void ProcessRunner::report_refusals() {
+    constexpr std::size_t most_refusals = 10;
+    const auto is_served = [&](std::uint16_t port) {
+        return gate_.has_listened_on(port) ||
+               std::ranges::count(network_.ports(), port, &PrivateNetwork::Route::port) > 0;
+    };
+    std::vector<Sandbox::Refusal> refusals = sandbox_->take_refusals(is_served);
+    for (const std::string& host : network_.take_unserved())
+        refusals.push_back({host, PrivateNetwork::refusal_of(host)});
+    for (const auto& [server, text] : refusals) {
+        if (!server.empty()) refused_.insert(server);
+        if (text.empty()) continue;
+        if (!server.empty()) seen_.other_servers.insert(server);
+        if (other_refusals_.size() < most_refusals && other_refusals_.insert(text).second)
+            options_.on_refusal(text);
+    }
+}
+
+std::set<std::string> ProcessRunner::take_refused() {
+    if (sandbox_) sandbox_->forget_refusals();
+    return std::exchange(refused_, {});
+}
+
 void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     calibration_ = other.calibration_;
     shortcuts_ = other.shortcuts_;
@@ -91,7 +116,7 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     effects_.copy_choice(other.effects_);
     numbers_.start_after(other.numbers_);
     has_checked_clock_ = true;
-    application_ = other.application_;
+    evaluator_->copy_baseline(*other.evaluator_);
 }
 
 void ProcessRunner::end_baseline() {
@@ -112,7 +137,6 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
         auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
         shortest = std::min(shortest, delay);
     }
-    application_.has_skipped_probe |= other.application_.has_skipped_probe;
     seen_.has_resent |= theirs.has_resent;
     seen_.was_restarted |= theirs.was_restarted;
     seen_.polls_database |= theirs.polls_database;
@@ -197,13 +221,12 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
         prepare(which);
         record = run_trial(plan, messages, true);
     }
-    if (record.application && record.was_struck && !must_repeat_) probe_application(record);
+    if (!must_repeat_) evaluator_->follow_up(plan, record);
     return record;
 }
 
 Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
-    const bool is_application = options_.setup.is_application();
-    if (is_application && !std::exchange(has_loaded_seed_, true)) copy_data();
+    evaluator_->set_up();
     const std::string existing =
         effects_.existing_effects([&] { options_.attend("the --effects command"); });
     numbers_.start_after(existing, message_);
@@ -213,7 +236,7 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
         prepare(Processes::fresh);
     else
         start_and_check_clock();
-    Record record = is_application ? learn_application() : run_trial(plan, messages);
+    Record record = evaluator_->learn(plan, messages);
     if (must_repeat_) return record;
     calibration_.needs_single_messages |= effects_.needs_single_messages();
     if (calibration_.needs_single_messages && record.unpublished.empty() && messages > 1) {
@@ -233,17 +256,6 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     calibration_.has_baseline = true;
     calibration_.has_free_sleep = record.has_free_sleep;
     return record;
-}
-
-void ProcessRunner::refuse_broken_baseline(const Record& record) {
-    if (!record.ended.empty()) {
-        const EndedWorker& ended = record.ended.front();
-        throw NotTestable(
-            fmt::format("{} exited with {} in a trial without faults", ended.name, ended.how),
-            ended.log);
-    }
-    if (record.ending == Record::Ending::undecided)
-        throw NotTestable("in a trial without faults, " + record.why, telling_log(record));
 }
 
 void ProcessRunner::start_and_check_clock() {
@@ -289,30 +301,29 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
 
 Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches) {
-    Trial trial(
-        {options_.setup, options_.topology, message_, poison_, servers_, time_, gate_, pool_,
-         effects_, numbers_, calibration_, shortcuts_, *recoveries_, seen_, options_.attend},
-        plan, messages);
-    if (matches_batches) trial.match_batches();
-    Record record = trial.run();
-    must_repeat_ |= trial.must_be_repeated();
+    Record record =
+        evaluator_->observe(plan, messages, [&](const TrialPlan& exact, WriteRecorder* writes) {
+            TrialContext parts = context();
+            parts.writes = writes;
+            Trial trial(parts, exact, messages);
+            if (matches_batches) trial.match_batches();
+            Record result = trial.run();
+            must_repeat_ |= trial.must_be_repeated();
+            if (messages > 0) used_places_ = trial.used_places();
+            if (messages > 0 && trial.has_marked_workers()) can_keep_ = false;
+            return result;
+        });
     if (sandbox_) report_refusals();
     describe_servers(record);
     if (!message_.is_ordered()) record.order.clear();
     if (messages == 0) return record;
     record.start = start_;
-    if (record.application) {
-        conclude_application(record);
-        if (plan.confirms) record.application->files = data_.written_files();
-    }
     if (has_outrun_a_timer(record, messages)) {
         must_repeat_ = true;
         can_keep_ = false;
     } else if (record.ending != Record::Ending::undecided) {
         seen_.disputed_effects.insert(effects_.disputed().begin(), effects_.disputed().end());
     }
-    used_places_ = trial.used_places();
-    if (trial.has_marked_workers()) can_keep_ = false;
     return record;
 }
 
@@ -344,20 +355,18 @@ bool ProcessRunner::has_outrun_a_timer(const Record& record, std::uint32_t messa
     return !pool_.has_clock();
 }
 
-void ProcessRunner::start_all() {
+void ProcessRunner::start_all(Milliseconds ahead) {
     stop();
     pool_.restore_names();
     time_.reset();
+    if (pool_.has_clock()) time_.set_ahead(ahead);
     // Message numbers never repeat, and no message needs this many ids.
     constexpr std::uint64_t ids_per_message = 100;
     for (model::Server* const broker : servers_.brokers())
         broker->inbox()->start_ids_at(ids_per_message * numbers_.next());
     for (model::Server* const server : servers_.all()) server->reset();
     used_places_.clear();
-    if (options_.setup.is_application()) {
-        if (!std::exchange(has_loaded_seed_, true)) data_.use_seed(application_.seed);
-        data_.reset();
-    }
+    evaluator_->before_start();
     start_missing();
 }
 
@@ -367,36 +376,17 @@ void ProcessRunner::start_missing() {
             pool_.start(worker);
 }
 
-/// Returns when no broker holds a message and every worker waits for one.
-void ProcessRunner::prepare(Processes which) {
-    const bool is_application = options_.setup.is_application();
-    if (which == Processes::kept && can_keep_ && is_application) {
-        const auto has_ended = [](const Worker& each) { return !each.child && !each.is_spare; };
-        if (!application_.needs_fresh_processes &&
-            std::ranges::none_of(pool_.workers(), has_ended) && restore_data())
-            return;
-    } else if (which == Processes::kept && can_keep_) {
-        for (model::Server* const broker : servers_.brokers()) {
-            std::vector<model::Place>& used = used_places_[servers_.index_of(*broker)];
-            // A library's own records must stay, because its workers rely on them. So must locks.
-            if (!options_.setup.publish || broker != &servers_.entry())
-                for (const model::Place& place : broker->places())
-                    if (!place.expires_in && !start_places_.contains(place.name))
-                        used.push_back(place);
-            broker->clear(std::exchange(used, {}));
-        }
-        start_missing();
-        // What ends a worker here may have come from the last trial, so a fresh start decides.
-        const Record record = run_trial({}, 0);
-        if (record.ended.empty() && record.ending != Record::Ending::undecided) return;
-    }
-    start_all();
+void ProcessRunner::prepare(Processes which, Milliseconds ahead) {
+    if (which == Processes::kept && can_keep_ &&
+        evaluator_->clean_up(std::exchange(used_places_, {})))
+        return;
+    start_all(ahead);
     const Record record = run_trial({}, 0);
     if (!record.ended.empty()) {
         const EndedWorker& ended = record.ended.front();
         // Another service may have the same port, which redeliver had opened on its localhost.
         const std::string output = ended.log ? ended.log->text() : "";
-        if (is_application &&
+        if (record.application &&
             (output.find("already in use") != std::string::npos ||
              output.find("EADDRINUSE") != std::string::npos) &&
             network_.let_bind_first(ended.name.substr(0, ended.name.rfind('-'))))
@@ -409,32 +399,9 @@ void ProcessRunner::prepare(Processes which) {
         check_guess();
         throw NotTestable(record.why, telling_log(record));
     }
-    if (is_application) {
-        choose_entry(record);
-        begin_data();
-    }
+    evaluator_->after_start(record);
     start_ = record.steps;
-    start_places_.clear();
-    for (model::Server* const broker : servers_.brokers())
-        for (const model::Place& place : broker->places()) start_places_.insert(place.name);
     can_keep_ = true;
-}
-
-/// An application's entry is a broker that it uses, and without a request one that it reads.
-void ProcessRunner::choose_entry(const Record& start) {
-    const auto fits = [&](model::Server* broker) {
-        return options_.setup.request ? seen_.servers.contains(std::string(broker->name()))
-                                      : broker->inbox()->can_publish();
-    };
-    if (fits(&servers_.entry())) return;
-    const auto broker = std::ranges::find_if(servers_.brokers(), fits);
-    if (broker != servers_.brokers().end() && !options_.setup.broker)
-        return servers_.choose_entry(**broker);
-    if (!options_.setup.request)
-        throw NotTestable(
-            "no service reads a topic, queue or stream to which redeliver can publish: give the "
-            "application its work with --request",
-            telling_log(start));
 }
 
 /// Some consumers join no group and read no lasting queue. Only their own broker can tell, by
@@ -467,7 +434,7 @@ bool ProcessRunner::is_hasty() const {
            calibration_.shortest_threshold && calibration_.hold >= *calibration_.shortest_threshold;
 }
 
-Usage ProcessRunner::usage() const {
+Usage ProcessRunner::usage(const Baseline& baseline) const {
     std::map<std::string, bool> untested = seen_.inputs;
     std::erase_if(untested, [&](const auto& input) { return seen_.reached.contains(input.first); });
     Usage usage = {.skipped = seen_.requests.skipped(),
@@ -479,19 +446,9 @@ Usage ProcessRunner::usage() const {
                    .was_restarted = seen_.was_restarted,
                    .unchecked_effects = effects_.unchecked(),
                    .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
-                   .has_worker_clock = pool_.has_clock()};
-    if (!options_.setup.is_application()) return usage;
-    for (const Service& service : options_.topology.services)
-        if (!service.is_request && !pool_.called_services().contains(service.name) &&
-            std::ranges::count(application_.steps, service.name, &Step::service) == 0)
-            usage.idle_services.insert(service.name.empty() ? "the worker" : service.name);
-    usage.is_probed = !application_.needs_fresh_processes && !application_.has_skipped_probe;
-    usage.polls_database = seen_.polls_database;
-    usage.background_statements = seen_.background_statements;
-    if (const auto& comparison = application_.comparison) {
-        usage.background_data = comparison->background();
-        usage.unstable_data = comparison->unstable();
-    }
+                   .has_worker_clock = pool_.has_clock(),
+                   .background_statements = seen_.background_statements};
+    usage.own_gaps = evaluator_->gaps(baseline, usage);
     return usage;
 }
 

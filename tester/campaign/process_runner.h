@@ -7,17 +7,17 @@
 #include <string_view>
 #include <vector>
 
-#include "tester/campaign/application_data.h"
 #include "tester/campaign/coverage.h"
-#include "tester/checks/data_comparison.h"
+#include "tester/campaign/evaluator.h"
 #include "tester/history/record.h"
+#include "tester/sandbox/sandbox.h"
 #include "tester/trial/trial_context.h"
 
 namespace redeliver::tester {
 
 /// Runs trials of real worker processes, one after the other. It keeps the processes between trials
 /// unless a plan asks for fresh ones. Every member may throw NotTestable.
-class ProcessRunner {
+class ProcessRunner final : TrialHost {
 public:
     struct Options {
         Topology topology;
@@ -47,8 +47,7 @@ public:
     Record run(const TrialPlan& plan);
     /// Starts the workers for the next trial, and returns when they wait for a message.
     void start() { prepare(Processes::kept); }
-    /// Kills the workers, and throws if one survives.
-    void stop();
+    void stop() override;
 
     /// How often each message of a full trial must take effect.
     Effects expected() const;
@@ -60,43 +59,36 @@ public:
     bool has_worker_clock() const { return pool_.has_clock(); }
     /// Whether work takes longer than the idle threshold of the workers' claims.
     bool is_hasty() const;
-    Usage usage() const;
+    Usage usage(const Baseline& baseline) const;
     std::vector<std::string> notes() const;
     /// Requests that a server refused. They often explain why a worker fails.
     std::vector<std::string> refusals() const;
 
 private:
+    void prepare(Processes which, Milliseconds ahead) override;
+    Record run_trial(const TrialPlan& plan, std::uint32_t messages) override {
+        return run_trial(plan, messages, false);
+    }
+    void start_missing() override;
+    void discard_processes() override { can_keep_ = false; }
+    bool must_repeat() const override { return must_repeat_; }
+    std::set<std::string> take_refused() override;
+
+    TrialContext context();
     Record confirm(const TrialPlan& plan);
     Record run_until_unspoilt(const TrialPlan& plan);
     Record run_once(const TrialPlan& plan);
     void start_and_check_clock();
-    Record run_trial(const TrialPlan& plan, std::uint32_t messages, bool matches_batches = false);
+    Record run_trial(const TrialPlan& plan, std::uint32_t messages, bool matches_batches);
     Record run_first(const TrialPlan& plan, std::uint32_t messages);
     Record run_with_faults_at_start(const TrialPlan& plan, std::uint32_t messages);
     void describe_servers(Record& record);
     bool has_outrun_a_timer(const Record& record, std::uint32_t messages);
-    void prepare(Processes which);
+    void prepare(Processes which) { prepare(which, {}); }
     /// Throws WrongGuess if workers that have not started talk only to another broker.
     void check_guess() const;
-    void start_all();
-    void start_missing();
-    void choose_entry(const Record& start);
-    /// Throws unless a trial without faults has run to its end.
-    static void refuse_broken_baseline(const Record& record);
-    /// The log that is most likely to explain a failed trial.
-    static std::shared_ptr<const WorkerLog> telling_log(const Record& record);
-
-    // application_trials.cpp
-    void copy_data();
-    void begin_data();
-    /// False if the services must start again.
-    bool restore_data();
+    void start_all(Milliseconds ahead = {});
     void report_refusals();
-    Record learn_application();
-    std::vector<Changes> watch_background();
-    Record run_baseline();
-    void conclude_application(Record& record);
-    void probe_application(Record& record);
 
     Options options_;
     MessageTemplate message_;
@@ -121,19 +113,8 @@ private:
     };
     std::optional<Knowledge> before_faults_;
 
-    ApplicationData data_{servers_, sandbox_.get()};
-    /// What the baselines have shown about an application.
-    struct Application {
-        std::shared_ptr<const ApplicationData::Seed> seed;
-        std::shared_ptr<const DataComparison> comparison;
-        std::vector<Step> steps;
-        bool needs_fresh_processes = false;
-        /// A new process leaves files of its own, such as a token, which a restore would take away.
-        bool has_files_per_process = false;
-        bool has_skipped_probe = false;
-    } application_;
-    bool has_loaded_seed_ = false;
-    std::uint64_t starts_at_begin_ = 0;
+    std::unique_ptr<Evaluator> evaluator_;
+    std::set<std::string> refused_;
 
     std::set<std::string> other_refusals_;
     bool has_checked_clock_ = false;
@@ -142,9 +123,8 @@ private:
     std::uint32_t crew_ = 0;
     /// Whether the next trial can use the processes that are running.
     bool can_keep_ = false;
-    /// The requests of the last start-up, and the places that it made.
+    /// The requests of the last start-up.
     std::vector<Step> start_;
-    std::set<std::string> start_places_;
     /// Where the last trial has left something, in each server.
     std::map<std::size_t, std::vector<model::Place>> used_places_;
 };

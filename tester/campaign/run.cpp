@@ -228,8 +228,16 @@ private:
         const ProcessRunner& runner = runner_->alone();
         result_.broker = runner.entry_description();
         result_.effect_places = runner.effects().chosen();
-        summary_.gaps = gaps_of(campaign, plan, options_.setup, runner.usage(), faults_.left_out);
+        summary_.gaps = gaps_of(campaign, plan, options_.setup, runner.usage(campaign.baseline),
+                                faults_.left_out);
         summary_.passes = passes(campaign, summary_.gaps);
+        summary_.endings = endings_of(campaign, plan.known);
+        std::map<std::string, std::size_t> tolerated;
+        for (const Tried& tried : every_trial(campaign))
+            for (const std::string& text : tried.tolerated) ++tolerated[text];
+        for (const auto& [text, trials] : tolerated)
+            summary_.notes.push_back(
+                fmt::format("in {} trial{}, {}", trials, trials > 1 ? "s" : "", text));
         for (std::string& note : runner.notes()) summary_.notes.push_back(std::move(note));
         if (!runner_->why_serial().empty())
             summary_.notes.push_back(

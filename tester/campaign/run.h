@@ -26,6 +26,7 @@ struct Summary {
     double on_random = 0;
     std::vector<std::string> notes;
     std::vector<Gap> gaps;
+    std::vector<EndingGroup> endings;
     bool passes = false;
     /// Why it ended early, if it did.
     std::string stopped;

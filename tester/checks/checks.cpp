@@ -24,9 +24,13 @@ bool differs(const Record& record, TableDifference::Kind kind) {
            std::ranges::count(record.application->differences, kind, &TableDifference::kind) > 0;
 }
 
+bool is_any_down(const Record& record) {
+    return !std::ranges::all_of(record.ended, &EndedWorker::is_restarted);
+}
+
 /// A service that is down or deaf, or a message that is stuck, explains work that is not done.
 bool has_work_pending(const Record& record) {
-    return !record.left.empty() || !record.ended.empty() ||
+    return !record.left.empty() || is_any_down(record) ||
            (!record.deaf.empty() && !record.is_deafness_hidden);
 }
 
@@ -81,7 +85,7 @@ Violations stuck(const History& history) {
     // If no worker is there to take a message, the finding is about the workers.
     const bool are_all_deaf = !record.deaf.empty() && !record.is_deafness_hidden;
     for (const std::uint32_t message : record.left)
-        if (record.ended.empty() && (!are_all_deaf || message == record.poison))
+        if (!is_any_down(record) && (!are_all_deaf || message == record.poison))
             messages.push_back(message);
     return messages;
 }
@@ -110,6 +114,11 @@ Violations overtaken(const History& history) {
 
 Violations deafness(const History& history) {
     return history.record.deaf.empty() ? Violations() : Violations{0};
+}
+
+Violations failed_checks(const History& history) {
+    const auto& result = history.record.application;
+    return result && !result->failed_checks.empty() ? Violations{1} : Violations();
 }
 
 Violations late(const History& history) {
@@ -165,6 +174,7 @@ constexpr std::array promises = {
                 "the request fails, and leaves a part of its changes behind", half_done},
     PromiseInfo{Promise::none_different, "DIFFERENT", "the data differs from the baseline's",
                 different},
+    PromiseInfo{Promise::checks_hold, "CHECK", "a --check fails", failed_checks},
 };
 
 }  // namespace
@@ -173,6 +183,11 @@ std::span<const PromiseInfo> every_promise() { return promises; }
 
 const PromiseInfo& info_of(Promise promise) {
     return promises.at(static_cast<std::size_t>(promise));
+}
+
+bool is_about_data(Promise promise) {
+    return promise == Promise::none_lost || promise == Promise::none_twice ||
+           promise == Promise::none_half_done || promise == Promise::none_different;
 }
 
 std::string place_of(const Breach& breach, const Record& record) {
@@ -194,7 +209,10 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
                                 .is_about_poison = record.poison != 0 && message == record.poison,
                                 .service = check.service && !record.application
                                                ? check.service(record, message)
-                                               : ""});
+                                               : "",
+                                .ending = record.application && is_about_data(check.promise)
+                                              ? record.application->ending()
+                                              : Ending()});
     return breaches;
 }
 

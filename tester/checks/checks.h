@@ -22,7 +22,8 @@ enum class Promise : std::uint8_t {
     none_deaf,
     none_late,
     none_half_done,
-    none_different
+    none_different,
+    checks_hold
 };
 
 /// What a trial did, and how often each message was to take effect.
@@ -46,6 +47,8 @@ struct PromiseInfo {
 
 std::span<const PromiseInfo> every_promise();
 const PromiseInfo& info_of(Promise promise);
+/// Whether a comparison of the data can show its violation.
+bool is_about_data(Promise promise);
 
 struct Breach {
     Promise promise = Promise::none_lost;
@@ -54,6 +57,8 @@ struct Breach {
     bool is_about_poison = false;
     /// See `PromiseInfo::service`.
     std::string service = {};
+    /// Has rows only if the violation is in the data of an application.
+    Ending ending = {};
     friend auto operator<=>(const Breach&, const Breach&) = default;
 };
 

@@ -95,13 +95,13 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
-        if (number != "1" && number != "2" && number != "3" && number != "4" && number != "5")
-            throw scenarios::BadInput(place,
-                                      fmt::format("found version '{}', expected 1, 2, 3, 4 or 5",
-                                                  scenarios::printable(number, 60)));
+        if (number.size() != 1 || number < "1" || number > "6")
+            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 6",
+                                                         scenarios::printable(number, 60)));
         fault_generation_ = number == "1" ? 1 : number >= "4" ? 3 : 2;
         return;
     }
+    if (endings_.read(line, place)) return;
     all_.emplace(parse(content, place), line);
     // A # can also belong to a step, as in `basic.ack #orders`. So the line counts in both ways.
     for (std::size_t end = content.size(), marks = 0; end < line.size() && marks < 8; ++marks) {
@@ -157,8 +157,9 @@ std::string KnownBreaches::Rule::text() const {
 }
 
 bool KnownBreaches::has(const Breach& breach, const TrialPlan& plan) const {
-    return std::ranges::any_of(all_,
-                               [&](const auto& each) { return each.first.matches(breach, plan); });
+    return endings_.has(breach.ending) || std::ranges::any_of(all_, [&](const auto& each) {
+               return each.first.matches(breach, plan);
+           });
 }
 
 bool KnownBreaches::can_accept(const Breach& breach, const TrialPlan& plan) {
@@ -166,6 +167,7 @@ bool KnownBreaches::can_accept(const Breach& breach, const TrialPlan& plan) {
 }
 
 void KnownBreaches::add(const Breach& breach, const TrialPlan& plan) {
+    if (!breach.ending.rows.empty()) return endings_.add(breach.ending, plan);
     Rule rule = {.promise = breach.promise, .is_for_poison = !plan.fault && breach.is_about_poison};
     for (const PlannedFault& each : faults_of(plan))
         rule.faults.emplace_back(each.fault, each.at.name());
@@ -183,6 +185,9 @@ std::vector<std::string> KnownBreaches::unmatched(
         (std::ranges::any_of(seen, fits) ? matched : lines).insert(entry.second);
     }
     std::erase_if(lines, [&](const std::string& line) { return matched.contains(line); });
+    std::set<Ending> endings;
+    for (const auto& [breach, plan] : seen) endings.insert(breach.ending);
+    lines.merge(endings_.unmatched(endings));
     return {lines.begin(), lines.end()};
 }
 
@@ -196,8 +201,15 @@ std::vector<Promise> KnownBreaches::given_up() const {
 std::string KnownBreaches::text(int fault_generation) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
     // The oldest version that can hold the lines.
-    if (std::ranges::any_of(
-            all_, [](const auto& each) { return each.first.promise >= Promise::none_half_done; }))
+    if (endings_.size() > 0 ||
+        (!all_.empty() && all_.rbegin()->first.promise == Promise::checks_hold))
+        text =
+            "# Accepted violations. An ending lists all that differs from the baseline, and is "
+            "valid under\n# any fault. Read each one, and delete those that are wrong. * stands "
+            "for any text.\nversion 6\n";
+    else if (std::ranges::any_of(all_, [](const auto& each) {
+                 return each.first.promise >= Promise::none_half_done;
+             }))
         text += "version 5\n";
     else if (fault_generation > 2)
         text += "version 4\n";
@@ -206,7 +218,7 @@ std::string KnownBreaches::text(int fault_generation) const {
     else if (fault_generation == 2)
         text += "version 2\n";
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
-    return text;
+    return text + endings_.text();
 }
 
 }  // namespace redeliver::tester

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "scenarios/json/bad_input.h"
+#include "tester/checks/accepted_endings.h"
 #include "tester/checks/checks.h"
 #include "tester/history/plan.h"
 
@@ -21,7 +22,8 @@ namespace redeliver::tester {
 ///     LOST   poison message
 ///     TAKEN  no fault
 ///
-/// A line also covers trials with further faults, so the last two cover every trial.
+/// A line also covers trials with further faults, so the last two cover every trial. For the data
+/// of an application, it has endings in place of faults.
 class KnownBreaches {
 public:
     KnownBreaches() = default;
@@ -38,8 +40,8 @@ public:
     /// The newest kinds of fault that a file of this version knows. Newer ones are not injected
     /// unless an option names them.
     int fault_generation() const { return fault_generation_; }
-    bool empty() const { return all_.empty(); }
-    std::size_t size() const { return all_.size(); }
+    bool empty() const { return size() == 0; }
+    std::size_t size() const { return all_.size() + endings_.size(); }
 
     /// The lines that match none of these violations.
     std::vector<std::string> unmatched(const std::vector<std::pair<Breach, TrialPlan>>& seen) const;
@@ -63,6 +65,7 @@ private:
 
     /// Each with the line that it comes from.
     std::map<Rule, std::string> all_;
+    AcceptedEndings endings_;
     int fault_generation_ = 1;
 };
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "model/table.h"
+#include "tester/history/ending.h"
 #include "tester/history/plan.h"
-#include "tester/history/rows.h"
 #include "tester/process/worker_log.h"
 
 namespace redeliver::tester {
@@ -84,6 +84,8 @@ struct EndedWorker {
     std::string name;
     std::string how;  ///< `exit code 1`
     std::shared_ptr<const WorkerLog> log = {};
+    /// A service is started again, so that its data can be judged too.
+    bool is_restarted = false;
 };
 
 /// A worker that is alive and takes no messages.

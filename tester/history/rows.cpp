@@ -6,29 +6,32 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/parse.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::tester {
 
-std::string difference_text(const TableDifference& difference) {
-    const std::string& table = difference.table;
-    const std::int64_t rows = difference.rows;
-    const std::int64_t wanted = difference.baseline_rows;
-    if (rows == wanted)
-        return table + (difference.kind == TableDifference::Kind::lost ? " is not updated"
-                                                                       : " has other values");
-    if (rows < 0 || wanted < 0)
-        return fmt::format("the rows of {} change by {} where the baseline has {}", table, rows,
-                           wanted);
-    const std::string count = rows == 0 ? "no" : std::to_string(rows);
-    const bool is_mail = table == "mail";
-    if (holds_calls(table))
-        return fmt::format("{} gets {} call{} where the baseline has {}", table, count,
-                           rows > 1 ? "s" : "", wanted);
-    return fmt::format("{} where the baseline has {}",
-                       is_mail
-                           ? fmt::format("{} mail{} sent", count, rows > 1 ? "s are" : " is")
-                           : fmt::format("{} has {} new row{}", table, count, rows > 1 ? "s" : ""),
-                       wanted == 0 ? "none" : std::to_string(wanted));
+std::string quoted_if_needed(std::string_view text, std::string_view separators) {
+    // Bytes that are not printable UTF-8 would not survive an editor.
+    const bool is_printable = scenarios::printable(text) == text;
+    std::string quoted;
+    for (const char c : text)
+        if (c == '"' || c == '\\' || c == '\n')
+            quoted += {'\\', c == '\n' ? 'n' : c};
+        else if (is_printable || (c >= ' ' && c <= '~'))
+            quoted += c;
+        else
+            quoted += fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
+    const bool is_plain = quoted == text && !text.empty() && !text.starts_with('#') &&
+                          text.find_first_of(separators) == std::string_view::npos;
+    return is_plain ? quoted : fmt::format("\"{}\"", quoted);
+}
+
+std::string cells_text(const Row& row) {
+    std::string text;
+    for (const auto& [column, value] : row)
+        text += fmt::format("{}{}={}", text.empty() ? "" : " ", quoted_if_needed(column, " ="),
+                            quoted_if_needed(value, " "));
+    return text;
 }
 
 bool holds_calls(std::string_view table) {

@@ -12,6 +12,8 @@ namespace redeliver::tester {
 
 using TimeOfDay = std::chrono::system_clock::time_point;
 
+enum class Operation : std::uint8_t { insert, update, remove };
+
 /// One committed change of one row. An insert has no `before`, and a delete has no `after`.
 struct Write {
     enum class Kind : std::uint8_t {
@@ -34,6 +36,31 @@ struct Write {
     std::optional<Row> after = {};
     /// What the services' clock showed, if the source knows that.
     std::optional<TimeOfDay> clock = {};
+
+    enum class Cause : std::uint8_t {
+        /// It was found at the end of the trial, and may be the sum of several writes.
+        unknown,
+        step,
+        /// Its statement is also sent while idle, but it came right after the request or a step.
+        near_step,
+        timer
+    };
+    Cause cause = Cause::unknown;
+    /// Equal for the writes of one process for one delivery. Empty if that is not known.
+    std::string writer = {};
+    /// A fault came between this mail and its sender's next write.
+    bool is_unrecorded = false;
+};
+
+struct TrialWrites {
+    std::vector<Write> writes = {};
+    /// What `{key}` has become.
+    std::string key = {};
+    /// On the services' clock, and on the machine's.
+    TimeOfDay began = {};
+    TimeOfDay ended = {};
+    TimeOfDay machine_began = {};
+    TimeOfDay machine_ended = {};
 };
 
 }  // namespace redeliver::tester

@@ -156,9 +156,13 @@ std::optional<Sandbox::Refusal> Sandbox::check_port(const Access& access, const 
         return Refusal{peer.text(), fmt::format("{} may not connect to {}: give it a host name, "
                                                 "and serve that with --host",
                                                 access.program.data(), peer.text())};
-    if (open_ports_.contains(peer.port) || !is_port_in_use(::gettid(), peer.port) ||
-        is_port_in_use(access.keeper, peer.port))
-        return {};
+    if (open_ports_.contains(peer.port) || is_port_in_use(access.keeper, peer.port)) return {};
+    if (!is_port_in_use(::gettid(), peer.port)) {
+        // A program may connect to itself at a port that it has closed by now.
+        constexpr std::uint16_t first_temporary_port = 32'768;
+        if (peer.port >= first_temporary_port) return {};
+        return Refusal{fmt::format("127.0.0.1:{}", peer.port), ""};
+    }
     return Refusal{fmt::format("127.0.0.1:{}", peer.port),
                    fmt::format("{0} may not connect to the real server at port {1}: point it at a "
                                "server of the test, or allow real writes with --allow-port {1}",

@@ -55,11 +55,14 @@ public:
     struct Refusal {
         /// What a connection was meant for. Empty for a write.
         std::string server;
+        /// Empty if the machine would refuse it too.
         std::string text;
     };
     /// What was refused for the first time since the last call. `is_served` knows the loopback
     /// ports of the test.
     std::vector<Refusal> take_refusals(const std::function<bool(std::uint16_t)>& is_served);
+    /// The next attempt at anything counts as the first.
+    void forget_refusals() { checked_.clear(); }
 
 private:
     std::optional<Refusal> check_write(const Access& access, const std::string& path) const;

@@ -110,6 +110,13 @@ void refuse_combinations(const Options& options) {
     refuse(setup.effects && (setup.mysql || setup.mongodb) && setup.is_isolated == false,
            "--no-isolation",
            "--effects would read the original database, and not the private copy");
+    refuse(!setup.checks.empty() && setup.is_isolated == false, "--no-isolation",
+           "--check could read the original database, and not the private copy");
+    refuse(!setup.compared_files.empty() && setup.is_isolated == false, "--no-isolation",
+           "--compare-file needs private files");
+    if (!setup.compared_files.empty() && !setup.compares_data())
+        throw std::invalid_argument(
+            "--compare-file: no data is compared if an option names the effects");
     refuse(setup.sqlite && setup.is_isolated == false, "--no-isolation",
            "the services would write to the original SQLite file");
     for (const auto* const faults : {&options.only, &options.with})
@@ -211,6 +218,9 @@ void check_application(Options& options) {
     if (!setup.is_application()) {
         for (const auto& [option, is_given] :
              {std::pair("--ignore", !setup.ignored.empty()),
+              std::pair("--prepare", setup.prepare.has_value()),
+              std::pair("--check", !setup.checks.empty()),
+              std::pair("--compare-file", !setup.compared_files.empty()),
               std::pair("--replicas", !setup.replicas.empty()),
               std::pair("--env-file", setup.env_file.has_value()),
               std::pair("--allow-path", !setup.allowed_paths.empty())})
@@ -241,7 +251,7 @@ std::vector<Service> services_of(const Options& options) {
     std::vector<Service> services;
     for (const std::string& line : setup.services) try {
             Service service = service_of(line);
-            if (service.name == request_name ||
+            if (service.name == request_name || (setup.prepare && service.name == prepare_name) ||
                 std::ranges::count(services, service.name, &Service::name) > 0)
                 throw std::invalid_argument(fmt::format(
                     "found the name '{}', which is taken, expected another", service.name));
@@ -268,6 +278,10 @@ std::vector<Service> services_of(const Options& options) {
     if (setup.request)
         services.push_back({.name = std::string(request_name),
                             .command = {"/bin/sh", "-c", *setup.request},
+                            .is_request = true});
+    if (setup.prepare)
+        services.push_back({.name = std::string(prepare_name),
+                            .command = {"/bin/sh", "-c", *setup.prepare},
                             .is_request = true});
     return services;
 }

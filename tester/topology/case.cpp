@@ -76,13 +76,14 @@ bool came_with_kafka(Fault fault) {
 /// Version 6 adds producers, values from files, brokers with queues, and the fence. Version 7 adds
 /// the third generation of faults, several inputs, a chosen key and LATE. Version 8 adds
 /// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
-/// `allow_paths`.
+/// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (setup.prepare || !setup.checks.empty() || !setup.compared_files.empty()) return 10;
     if (setup.env_file || !setup.allowed_paths.empty()) return 9;
     if (setup.wants_private_network()) return 8;
     if (generation > 2 || !setup.inputs.empty() || setup.key || setup.within) return 7;

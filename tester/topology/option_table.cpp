@@ -141,6 +141,11 @@ const std::vector<OptionInfo>& option_table() {
          "a shell command that gives the application its work, and fails if that is refused; {key} "
          "becomes a word that is new in each trial",
          R"("curl -sf -d @order.json localhost:5000/orders")", field(&Setup::request, Type::text)},
+        {"--prepare", "COMMAND", "prepare",
+         "a shell command that runs before each request, such as a login; it gets no faults, and "
+         "its writes are not compared",
+         R"("curl -sf -c cookies -d user=ann localhost:5000/login")",
+         field(&Setup::prepare, Type::text)},
         {"--set-up", "COMMAND", "set_up",
          "a shell command that runs once before the services, to create the data that they need",
          R"("python3 manage.py migrate")", field(&Setup::set_up, Type::text)},
@@ -160,8 +165,17 @@ const std::vector<OptionInfo>& option_table() {
         {"--sqlite", "FILE", "sqlite", "the same for SQLite", R"("db.sqlite3")",
          field(&Setup::sqlite, Type::text)},
         {"--ignore", "TABLE[.COLUMN]", "ignore",
-         "leave this out when the data is compared; * stands for any text",
+         "leave this out when the data is compared; * stands for any text; HOST:PORT dismisses a "
+         "refused connection",
          R"(["outbox.attempts"])", field(&Setup::ignored, Type::texts)},
+        {"--compare-file", "PATH", "compare_files",
+         "also compare the lines of this file, or of the files in this folder; * stands for any "
+         "text",
+         R"(["payouts.csv"])", field(&Setup::compared_files, Type::texts)},
+        {"--check", "QUERY", "checks",
+         "a query that must return no row, or a shell command that must succeed, at the end of "
+         "each trial",
+         R"(["select * from accounts where balance < 0"])", field(&Setup::checks, Type::texts)},
         {"--effects", "COMMAND", "effects",
          "a shell command that prints one line with the message's key for each effect; "
          "with --postgres it can be a query (default: effects are HTTP calls and data in"
@@ -240,7 +254,7 @@ const std::vector<OptionInfo>& option_table() {
         {"--first", "[N]", "first", "stop at the first finding, or at N different ones", "1",
          field(&Options::enough_findings, Type::count, 1, 100), Scope::campaign},
         {"--accept", "FILE", "accept",
-         "violations to accept; a missing file is written, and a worker file may list "
+         "violations and endings to accept; a missing file is written, and a worker file may list "
          "the lines itself",
          R"(["TWICE  killed before  XACK"])", field(&Options::accepted, Type::accepted),
          Scope::campaign},

@@ -18,6 +18,7 @@ inline constexpr std::uint32_t most_horizon = 30 * 24 * 3600;
 
 /// What logs and timelines call the --request command.
 inline constexpr std::string_view request_name = "request";
+inline constexpr std::string_view prepare_name = "prepare";
 
 /// What a command is tested with.
 struct Setup {
@@ -102,8 +103,14 @@ struct Setup {
     std::optional<std::string> sqlite = {};
     /// `billing=2`
     std::vector<std::string> replicas = {};
-    /// Tables and columns that are not compared.
+    /// Tables and columns that are not compared, and hosts that the request does not need.
     std::vector<std::string> ignored = {};
+    /// Paths, folders and globs.
+    std::vector<std::string> compared_files = {};
+    /// Queries that must return no row, and commands that must succeed, at the end of each trial.
+    std::vector<std::string> checks = {};
+    /// A shell command that runs without faults before each request.
+    std::optional<std::string> prepare = {};
     /// A file with variables. Cases hold its name and not its values, which may be secret.
     std::optional<std::string> env_file = {};
     /// Files, folders and sockets that stay real in the sandbox.

@@ -17,7 +17,8 @@ std::vector<Location> lasting(const Locations& locations, std::uint32_t message)
 
 Messages Ledger::name_messages() {
     if (trial_.is_start_up()) return {};
-    const std::uint64_t first = trial_.numbers.reserve(trial_.message_count);
+    const std::uint64_t first =
+        trial_.plan.number > 0 ? trial_.plan.number : trial_.numbers.reserve(trial_.message_count);
     trial_.message.begin_anew(first);
     if (trial_.poison) trial_.poison->begin_anew(first);
     const bool wants_single =

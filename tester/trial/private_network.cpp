@@ -202,9 +202,9 @@ void PrivateNetwork::note_attempts(const Member& member) {
         const auto is_its_name = [&](const Service& each) {
             return host_name_for(each.name) == name;
         };
-        if (attempts_.emplace(name, port).second &&
-            std::ranges::none_of(topology_.services, is_its_name))
-            new_attempts_.push_back(fmt::format("{}:{}", scenarios::printable(name), port));
+        attempts_.emplace(name, port);
+        if (std::ranges::none_of(topology_.services, is_its_name))
+            new_attempts_.insert(fmt::format("{}:{}", scenarios::printable(name), port));
     }
 }
 

@@ -59,7 +59,7 @@ public:
         return "a connection to " + host + " was refused: serve it with --host " + host;
     }
     /// Those since the last call, without the names of services, which may listen later.
-    std::vector<std::string> take_unserved() { return std::exchange(new_attempts_, {}); }
+    std::set<std::string> take_unserved() { return std::exchange(new_attempts_, {}); }
     /// Names of which the programs have asked for SRV records, which nothing serves.
     const std::set<std::string>& service_lookups() const { return service_lookups_; }
 
@@ -103,7 +103,7 @@ private:
     std::vector<Host> routes_;
     std::vector<std::string> names_;
     std::set<std::pair<std::string, std::uint16_t>> attempts_;
-    std::vector<std::string> new_attempts_;
+    std::set<std::string> new_attempts_;
     std::set<std::string> service_lookups_;
 };
 

@@ -21,6 +21,7 @@ ServerSet::ServerSet(const Topology& topology, const Setup& setup, Sandbox* sand
         model::Server& server = *member.server;
         sim::ensure(server.name() == spec.name, "a server has the name of its specification");
         all_.push_back(&server);
+        if (spec.copy) member.store = stores_.back();
         member.faults = topology.faults_of(spec, setup);
         if (!topology.is_broker(spec)) continue;
         sim::ensure(server.inbox() != nullptr, "a server that carries messages has an inbox");

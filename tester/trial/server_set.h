@@ -31,6 +31,8 @@ public:
     /// An application shows its entry when it has started.
     void choose_entry(const model::Server& broker) { entry_ = index_of(broker); }
     const std::vector<Store*>& stores() const { return stores_; }
+    /// Null unless the server stands in front of a private copy.
+    Store* store_of(const model::Server& server) const { return members_[index_of(server)].store; }
     model::Server& at(std::size_t index) const { return *all_.at(index); }
     std::size_t index_of(std::string_view name) const;
     std::size_t index_of(const model::Server& server) const { return index_of(server.name()); }
@@ -50,6 +52,7 @@ private:
         std::unique_ptr<model::Server> server;
         model::DeliveryStyle style = {};
         std::vector<const WorkerFault*> faults = {};
+        Store* store = nullptr;
     };
 
     std::vector<std::unique_ptr<Store>> owned_stores_;

@@ -47,7 +47,7 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
         const bool has_failed = end.code != 0 || end.signal != 0;
         trial_.record.application.value().request_failure = has_failed ? text(end) : "";
         trial_.record.application.value().http_status = trial_.gate.http_status(worker.client);
-        timeline_.log(Event::Kind::stopped, worker.name, 1,
+        timeline_.log(Event::Kind::stopped, worker.name, trial_.message_count,
                       has_failed ? "fails with " + text(end) : "succeeds");
         trial_.progress.moved = trial_.now();
         return trial_.pool.stop(worker);
@@ -77,10 +77,11 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
         trial_.is_start_up() && (trial_.record.was_struck || trial_.topology.services.size() > 2) &&
         restarts_++ < max_failed_starts;
     trial_.seen.was_restarted |= is_supervised && !was_leaving;
-    if (was_leaving || is_supervised || may_start_again)
-        restart(worker);
-    else
-        trial_.record.ended.push_back({worker.name, text(end), worker.log});
+    if (was_leaving || is_supervised || may_start_again) return restart(worker);
+    const bool goes_on =
+        trial_.record.application && trial_.plan.fault && restarts_++ < max_failed_starts;
+    trial_.record.ended.push_back({worker.name, text(end), worker.log, goes_on});
+    if (goes_on) restart(worker);
 }
 
 std::optional<std::string> Supervisor::attend() {

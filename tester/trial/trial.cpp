@@ -8,6 +8,7 @@
 
 #include "sim/ensure.h"
 #include "tester/decide/conclude.h"
+#include "tester/trial/write_recorder.h"
 #include "tester/trial/write_trap.h"
 
 namespace redeliver::tester {
@@ -276,6 +277,7 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
         ledger_.relocate();
         return injector_.inject(*late_fault, id, worker);
     }
+    if (state_.writes) state_.writes->note(state_, connection, worker, exchange.step);
     if (exchange.step && !state_.is_start_up()) steps_.finish(id, worker, before, moved);
     if (late_fault) injector_.inject(*late_fault, id, worker);
     if (!gate.find(id)) return;

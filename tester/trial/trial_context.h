@@ -60,6 +60,8 @@ struct WrongGuess : std::exception {
 /// The --publish command has not used the broker, and a worker has a port that it may have called.
 struct PublishesThroughService : std::exception {};
 
+class WriteRecorder;
+
 /// Everything that outlives a trial.
 struct TrialContext {
     const Setup& setup;
@@ -78,6 +80,8 @@ struct TrialContext {
     Observations& seen;
     /// Called all the time, with what the trial is waiting for. It may throw.
     const std::function<void(std::string_view waiting_for)>& attend;
+    /// Null unless the writes of this trial are compared.
+    WriteRecorder* writes = nullptr;
 };
 
 }  // namespace redeliver::tester

@@ -148,9 +148,10 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
         // Some members work only together with another one.
         const std::string_view member = std::string_view(text).substr(at + mark.size());
         // These name the user's own programs and servers, as in tests/workers/test_applications.py.
-        const std::set<std::string_view> others = {"relays", "procfile", "services",    "replicas",
-                                                   "set_up", "mysql",    "mongodb",     "sqlite",
-                                                   "ignore", "ca_files", "allow_paths", "env_file"};
+        const std::set<std::string_view> others = {
+            "relays",      "procfile", "services", "replicas", "set_up",
+            "mysql",       "mongodb",  "sqlite",   "ignore",   "ca_files",
+            "allow_paths", "env_file", "prepare",  "checks",   "compare_files"};
         if (others.contains(member.substr(0, member.find('"')))) continue;
         if (member.starts_with("producer")) changed.insert(at, R"("publish": "true {keys}",)");
         if (member.starts_with("inputs")) changed.insert(at, R"("stream": "orders",)");

@@ -1,14 +1,16 @@
 add_layer_tests(tester
     SOURCES
+        accepted_endings_test.cpp
         campaign_test.cpp
         child_test.cpp
         checks_test.cpp
         conclude_test.cpp
-        data_comparison_test.cpp
         database_address_test.cpp
         decide_test.cpp
         decoding_test.cpp
         effect_order_test.cpp
+        endings_test.cpp
+        endings_property_test.cpp
         env_file_test.cpp
         fault_choice_test.cpp
         http_status_test.cpp

@@ -88,7 +88,7 @@ class Essentials(WithApplication):
         texts = [
             "2 steps in api; adds 1 row to orders and 1 row to outbox",
             "HALF DONE in 1 trial: api is killed before INSERT outbox; the request fails",
-            "missing in outbox: id=* order_id=orders(999, 1) sent_at=NULL",
+            "missing in outbox: id=* order_id=<new orders> sent_at=NULL",
         ]
         self.gives(1, texts, *api, "--postgres", secret_url, *SHOP_REQUEST, *only("killed-before"))
         count = subprocess.check_output([*psql, url, "--command", "select count(*) from orders"], text=True)
@@ -135,14 +135,13 @@ class Shop(WithApplication):
         kinds = {"HALF DONE", "LOST", "TWICE", "DIFFERENT", "STUCK", "ENDED", "DEAF"}
         found = self.finds(kinds, "--procfile", "Procfile", "--postgres", "empty", *SHOP_REQUEST)
         self.assertEqual(
-            found["DIFFERENT"]["rows"], ["different in customers: balance=8002 (baseline: 9001)"]
+            found["DIFFERENT"]["rows"], ["different in customers: balance=old-1998 (baseline: old-999)"]
         )
         self.assertIn("mailer-1 is alive", found["DEAF"]["sentence"])
 
     def test_repaired_form_passes(self):
         self.enter_shop("repaired")
-        output = self.gives(0, ["passed: no new violation"], "worker.json")
-        self.assertNotIn("matched no violation", output)
+        self.gives(0, ["passed: no violation", "a mail is sent again"], "worker.json")
 
 
 class Services(WithApplication):
@@ -164,7 +163,9 @@ class Services(WithApplication):
             )
 
         found = self.finds({"DIFFERENT"}, *options("counts"))
-        self.assertEqual(found["DIFFERENT"]["rows"], ["different in Redis stock: value=8 (baseline: 9)"])
+        self.assertEqual(
+            found["DIFFERENT"]["rows"], ["different in Redis stock: value=old-2 (baseline: old-1)"]
+        )
         self.assertIn("POST /reserve/{} in front", self.gives(0, ["passed"], *options("remembers")))
 
     def test_result_names_background_statements_beside_a_broker(self):

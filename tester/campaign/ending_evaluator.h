@@ -1,0 +1,111 @@
+#pragma once
+
+#include <mutex>
+
+#include "tester/campaign/application_data.h"
+#include "tester/campaign/evaluator.h"
+#include "tester/endings/reference.h"
+#include "tester/trial/write_recorder.h"
+
+namespace redeliver::tester {
+
+/// Judges an application by what its request has changed.
+class EndingEvaluator final : public Evaluator {
+public:
+    EndingEvaluator(TrialHost& host, const TrialContext& context, ServerSet& servers,
+                    const Sandbox* sandbox)
+        : host_(host), context_(context), servers_(servers), sandbox_(sandbox) {}
+
+    // ending_evaluator.cpp: one trial.
+    void copy_baseline(const Evaluator& other) override;
+    void set_up() override;
+    void before_start() override;
+    void after_start(const Record& start) override;
+    Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) override;
+    bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override;
+    // ending_baselines.cpp: the trials without faults.
+    Record learn(const TrialPlan& plan, std::uint32_t messages) override;
+    // ending_follow_ups.cpp: probes, controls and longer waits.
+    void follow_up(const TrialPlan& plan, Record& record) override;
+    // ending_gaps.cpp
+    std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const override;
+
+private:
+    using ReferencePointer = std::shared_ptr<const Reference>;
+
+    /// What the baselines have shown.
+    struct Facts {
+        std::shared_ptr<const ApplicationData::Seed> seed;
+        std::vector<Step> steps;
+        /// It has rows if the baseline itself repeats a write.
+        Ending ending;
+        bool needs_fresh_processes = false;
+        /// A new process leaves files of its own, such as a token, which a restore would take away.
+        bool has_files_per_process = false;
+        /// What the request writes, and nothing compares.
+        std::set<std::string> other_files;
+        std::set<std::string> temporary_data;
+        /// The services that sleep on a long timer.
+        std::set<std::string> scheduled;
+    };
+    /// What all jobs go on learning.
+    struct Shared {
+        std::mutex mutex;
+        /// Null if the user names the effects. The second is for trials that await later timers.
+        ReferencePointer reference;
+        ReferencePointer late_reference;
+        /// Endings that a control did not have.
+        std::set<Ending> blamed;
+        /// Those that later timers did not repair, and the timers that were still pending.
+        std::map<Ending, std::map<std::string, Milliseconds>> lasting;
+        /// Columns that many controls have shown to be stable.
+        std::set<std::string> sampled;
+        bool has_skipped_probe = false;
+    };
+
+    void begin_data();
+    bool restore_data();
+    /// Returns its trial if it has failed.
+    std::optional<Record> run_prepare_command(std::uint64_t number);
+    void conclude(const TrialPlan& plan, Record& record);
+    ReferencePointer reference(bool is_late = false) const;
+    void compare_writes(const TrialWrites& writes, Record& record, bool is_late = false) const;
+    Record run_again(const TrialPlan& plan, Milliseconds ahead = {});
+
+    std::vector<TrialWrites> watch_background();
+    Record run_baseline();
+    Record learn_by_key();
+    void try_kept_processes();
+    ReferencePointer learn_late_reference();
+
+    /// Returns whether the services have served one more request as they should.
+    bool probe(Record& record);
+    void blame_deaf_service(const Record& probe, Record& record);
+    /// Takes a trial without faults as more evidence of what varies, unless it has lost or repeated
+    /// a write.
+    bool widen_reference(const Record& control, const TrialWrites& writes);
+    void run_controls(const TrialPlan& plan, const TrialWrites& writes, Record& record);
+    void rule_out_chance(const TrialPlan& plan, const TrialWrites& writes, Record& record);
+    void await_later_timers(TrialPlan plan, Record& record);
+
+    TrialHost& host_;
+    TrialContext context_;
+    ServerSet& servers_;
+    const Sandbox* sandbox_;
+    const Setup& setup_ = context_.setup;
+    WorkerPool& pool_ = context_.pool;
+    ApplicationData data_{servers_, sandbox_};
+    WriteRecorder recorder_{servers_, context_.shared_time};
+
+    Facts facts_;
+    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+    bool has_loaded_seed_ = false;
+    bool are_processes_new_ = true;
+    bool is_watching_background_ = false;
+    std::uint64_t starts_at_begin_ = 0;
+    std::set<std::string> refused_while_idle_;
+    /// Of the last trial.
+    TrialWrites writes_;
+};
+
+}  // namespace redeliver::tester

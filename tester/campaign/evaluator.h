@@ -1,0 +1,71 @@
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+
+#include "tester/campaign/coverage.h"
+#include "tester/trial/trial_context.h"
+
+namespace redeliver::tester {
+
+/// What an evaluator can ask of the runner of the processes.
+class TrialHost {
+public:
+    virtual ~TrialHost() = default;
+
+    /// Returns when no broker holds a message and every worker waits for one. Fresh processes start
+    /// with a clock that is `ahead` of the machine's.
+    virtual void prepare(Processes which, Milliseconds ahead) = 0;
+    /// Runs a trial with the processes as they are. Without messages, it waits until they rest.
+    virtual Record run_trial(const TrialPlan& plan, std::uint32_t messages) = 0;
+    virtual void start_missing() = 0;
+    /// Kills the workers, and throws if one survives.
+    virtual void stop() = 0;
+    /// The next trial gets fresh processes.
+    virtual void discard_processes() = 0;
+    /// Whether redeliver's handling of time has spoilt a trial, so that all begins again.
+    virtual bool must_repeat() const = 0;
+    /// The hosts and sockets to which connections were refused since the last call.
+    virtual std::set<std::string> take_refused() = 0;
+};
+
+/// How trials are judged: by the keys of messages, or by the endings of an application. The members
+/// are in the order of their first call, and each may throw NotTestable.
+class Evaluator {
+public:
+    /// Runs the loop of a trial. The recorder may be null.
+    using Loop = std::function<Record(const TrialPlan&, WriteRecorder*)>;
+
+    virtual ~Evaluator() = default;
+
+    /// Another job, with the same kind of evaluator, has run the trials without faults.
+    virtual void copy_baseline(const Evaluator& /*other*/) {}
+    virtual void set_up() {}
+    /// No process runs, and the servers are empty.
+    virtual void before_start() {}
+    virtual void after_start(const Record& start) = 0;
+    /// Runs the first trials without faults, and returns one of them.
+    virtual Record learn(const TrialPlan& plan, std::uint32_t messages) = 0;
+    /// Runs a trial, and adds what the checks need to its record.
+    virtual Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) = 0;
+    /// Runs the further trials that the verdict on this one needs.
+    virtual void follow_up(const TrialPlan& /*plan*/, Record& /*record*/) {}
+    /// Takes back what the last trial has left in these places, and anywhere else. False if the
+    /// processes must start again.
+    virtual bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) = 0;
+    /// What this way of judging has not tested.
+    virtual std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const = 0;
+};
+
+std::unique_ptr<Evaluator> message_evaluator(TrialHost& host, const TrialContext& context);
+/// `servers` are those of the context. The sandbox is null with --no-isolation.
+std::unique_ptr<Evaluator> ending_evaluator(TrialHost& host, const TrialContext& context,
+                                            ServerSet& servers, const Sandbox* sandbox);
+
+/// Throws unless a trial without faults has run to its end.
+void refuse_broken_baseline(const Record& record);
+/// The log that is most likely to explain a failed trial.
+std::shared_ptr<const WorkerLog> telling_log(const Record& record);
+
+}  // namespace redeliver::tester

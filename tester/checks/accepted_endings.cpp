@@ -1,0 +1,202 @@
+#include "tester/checks/accepted_endings.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/printable.h"
+#include "tester/endings/matching.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::string_view ending_word = "ending";
+
+std::string_view outcome_words(bool has_failed) {
+    return has_failed ? "the request fails" : "the request succeeds";
+}
+
+/// What is left of one line.
+struct EndingLine {
+    std::string_view rest;
+    const scenarios::Place& place;
+
+    [[noreturn]] void refuse(std::string_view expected) const {
+        throw scenarios::BadInput(place, fmt::format("found '{}', expected {}",
+                                                     scenarios::printable(rest, 80), expected));
+    }
+
+    bool is_over() {
+        rest.remove_prefix(std::min(rest.find_first_not_of(" \t"), rest.size()));
+        return rest.empty() || rest.starts_with('#');
+    }
+
+    bool take(std::string_view words) {
+        if (is_over() || !rest.starts_with(words)) return false;
+        rest.remove_prefix(words.size());
+        return true;
+    }
+
+    /// A text in quotes, or else so many characters.
+    std::string take_text(std::size_t size) {
+        if (!rest.starts_with('"')) {
+            std::string text(rest.substr(0, size));
+            rest.remove_prefix(text.size());
+            return text;
+        }
+        std::string text;
+        for (std::size_t at = 1; at < rest.size(); ++at) {
+            if (rest[at] == '"') {
+                rest.remove_prefix(at + 1);
+                return text;
+            }
+            if (rest[at] != '\\' || at + 1 == rest.size()) {
+                text += rest[at];
+            } else if (unsigned byte = 0; rest[++at] == 'x' && at + 3 < rest.size()) {
+                std::from_chars(&rest[at + 1], &rest[at + 3], byte, 16);
+                text += static_cast<char>(byte);
+                at += 2;
+            } else {
+                text += rest[at] == 'n' ? '\n' : rest[at];
+            }
+        }
+        refuse("a closing quote");
+    }
+
+    std::optional<RowDifference> take_row() {
+        using How = RowDifference::How;
+        for (const How how : {How::missing, How::extra, How::different})
+            for (const Operation operation :
+                 {Operation::insert, Operation::update, Operation::remove})
+                if (RowDifference row = {how, operation}; take(how_text(row) + " in ")) {
+                    take_cells(row);
+                    return row;
+                }
+        return {};
+    }
+
+    void take_cells(RowDifference& row) {
+        const EndingLine whole = *this;
+        row.table = take_text((std::string(rest) + " ").find(": "));
+        if (!take(":"))
+            whole.refuse("a table, a colon and cells, such as orders: status=cancelled");
+        while (!is_over()) {
+            const EndingLine cell = *this;
+            const std::string column = take_text(rest.find_first_of("= \t"));
+            if (!take("=")) cell.refuse("COLUMN=VALUE, with quotes around a value that has blanks");
+            row.cells[column] = take_text(rest.find_first_of(" \t"));
+        }
+    }
+};
+
+/// `~1000` and `old-~1000` stand for a number of about that size, which differs from run to run.
+bool is_near(std::string_view accepted, std::string found) {
+    const std::size_t mark = accepted.find('~');
+    if (mark == std::string_view::npos || !found.starts_with(accepted.substr(0, mark)))
+        return false;
+    std::erase(found, '~');
+    double wanted = 0;
+    double number = 0;
+    const char* const accepted_end = accepted.data() + accepted.size();
+    const char* const found_end = found.data() + found.size();
+    const char* const unit = std::from_chars(&accepted[mark] + 1, accepted_end, wanted).ptr;
+    const char* const found_unit = std::from_chars(found.data() + mark, found_end, number).ptr;
+    return std::abs(number - wanted) < std::abs(wanted) / 4 &&
+           std::string_view(unit, accepted_end) == std::string_view(found_unit, found_end);
+}
+
+bool covers_value(const std::string& accepted, const std::string& found) {
+    if (accepted == found || is_near(accepted, found)) return true;
+    std::string glob;
+    for (const char c : accepted) glob += c == '*' ? std::string("*") : std::string{'\\', c};
+    return glob.find('*') != std::string::npos && ::fnmatch(glob.c_str(), found.c_str(), 0) == 0;
+}
+
+bool covers_row(const RowDifference& accepted, const RowDifference& found) {
+    if (accepted.table != found.table || how_text(accepted) != how_text(found)) return false;
+    // The cells of a missing row are the baseline's. They only say which row is meant.
+    const bool is_missing = accepted.how == RowDifference::How::missing;
+    return (is_missing || accepted.cells.size() == found.cells.size()) &&
+           std::ranges::all_of(accepted.cells, [&](const auto& cell) {
+               const auto other = found.cells.find(cell.first);
+               return other != found.cells.end() &&
+                      (covers_value(cell.second, other->second) ||
+                       (is_missing && covers_value(other->second, cell.second)));
+           });
+}
+
+}  // namespace
+
+bool covers(const Ending& accepted, const Ending& found) {
+    const std::size_t size = found.rows.size();
+    if (size == 0 || accepted.has_failed != found.has_failed || accepted.rows.size() != size)
+        return false;
+    return std::ranges::all_of(largest_matching(size, size,
+                                                [&](std::size_t i, std::size_t j) {
+                                                    return covers_row(accepted.rows[i],
+                                                                      found.rows[j]);
+                                                }),
+                               [](const auto& owner) { return owner.has_value(); });
+}
+
+bool AcceptedEndings::read(std::string_view text, const scenarios::Place& place) {
+    EndingLine line = {text, place};
+    if (line.take(ending_word)) {
+        const bool has_failed = line.take(outcome_words(true));
+        if ((!has_failed && !line.take(outcome_words(false))) || !line.is_over())
+            EndingLine{text, place}.refuse(
+                "'ending  the request succeeds' or 'ending  the request fails'");
+        all_.push_back(
+            {{.has_failed = has_failed}, fmt::format("the ending in line {}", place.line)});
+        return true;
+    }
+    std::optional<RowDifference> row = line.take_row();
+    if (!row) return false;
+    if (all_.empty())
+        EndingLine{text, place}.refuse("a line such as 'ending  the request succeeds' before it");
+    all_.back().ending.rows.push_back(std::move(*row));
+    return true;
+}
+
+void AcceptedEndings::add(const Ending& ending, const TrialPlan& example) {
+    if (has(ending)) return;
+    std::string faults;
+    for (const PlannedFault& each : faults_of(example))
+        faults += fmt::format("{}{}  {}", faults.empty() ? "" : ", then ", each.fault.name,
+                              each.at.name());
+    all_.push_back({ending, faults.empty() ? "no fault" : faults});
+}
+
+bool AcceptedEndings::has(const Ending& ending) const {
+    return std::ranges::any_of(all_,
+                               [&](const Entry& each) { return covers(each.ending, ending); });
+}
+
+std::set<std::string> AcceptedEndings::unmatched(const std::set<Ending>& seen) const {
+    std::set<std::string> names;
+    for (const Entry& entry : all_)
+        if (std::ranges::none_of(seen,
+                                 [&](const Ending& each) { return covers(entry.ending, each); }))
+            names.insert(entry.origin);
+    return names;
+}
+
+std::string AcceptedEndings::text() const {
+    std::string text;
+    for (const auto& [ending, origin] : all_) {
+        text += fmt::format("\n# First seen with: {}\n{}  {}\n", scenarios::printable(origin),
+                            ending_word, outcome_words(ending.has_failed));
+        for (const RowDifference& row : ending.rows)
+            text += fmt::format(
+                "  {} in {}: {}\n", how_text(row),
+                quoted_if_needed(row.table, row.table.find(": ") == std::string::npos ? "" : ":"),
+                cells_text(row.cells));
+    }
+    return text;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/json/bad_input.h"
+#include "tester/history/ending.h"
+#include "tester/history/plan.h"
+
+namespace redeliver::tester {
+
+/// The endings in an --accept file:
+///
+///     ending  the request succeeds
+///       missing in POST /parcels: order={key}
+///       extra in POST /refunds: cents=999 order={key}
+///       different in orders: status=cancelled
+///
+/// A trial has such an ending only if it has all of these differences, and no other.
+class AcceptedEndings {
+public:
+    /// Returns false if the line is no part of an ending. Throws scenarios::BadInput.
+    bool read(std::string_view line, const scenarios::Place& place);
+    void add(const Ending& ending, const TrialPlan& example);
+
+    bool has(const Ending& ending) const;
+    std::size_t size() const { return all_.size(); }
+    /// Names the endings that match none of these.
+    std::set<std::string> unmatched(const std::set<Ending>& seen) const;
+    std::string text() const;
+
+private:
+    struct Entry {
+        Ending ending;
+        /// Its line in the file, or the faults that have led to it.
+        std::string origin;
+    };
+    std::vector<Entry> all_;
+};
+
+/// Whether an ending is the accepted one, which may have `*` and rough numbers.
+bool covers(const Ending& accepted, const Ending& found);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,236 @@
+#include "tester/endings/changes.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "tester/endings/values.h"
+#include "tester/messages/request_history.h"
+
+namespace redeliver::tester {
+namespace {
+
+double seconds_since_1970(TimeOfDay time) {
+    return std::chrono::duration<double>(time.time_since_epoch()).count();
+}
+
+/// A member that a document lacks counts as NULL.
+const std::string& value_at(const std::optional<Row>& row, const std::string& column) {
+    static const std::string null = "NULL";
+    return row && row->contains(column) ? row->at(column) : null;
+}
+
+Row identity_of(const Write& write, const Row& row) {
+    Row key;
+    for (const auto& cell : row)
+        for (const std::string& column : write.key)
+            if (cell.first == column || cell.first.starts_with(column + ".")) key.insert(cell);
+    return key.empty() ? row : key;
+}
+
+/// One cell, while the writes to its row are applied.
+struct CellHistory {
+    std::string first;
+    Cell cell = {.value = first};
+    Number first_step = 0;
+
+    void apply(const std::string& before, const std::string& after) {
+        ++cell.writes;
+        const auto from = number_in(before);
+        const auto to = number_in(after);
+        const auto current = number_in(cell.value);
+        if (to)
+            count_step(*to - from.value_or(0));
+        else if (cell.writes == 1 || after.starts_with(before))
+            ++cell.additions;
+        // A write that does not count may have changed the number since the last one that does.
+        const bool is_rebased = from && to && current && *current != *from;
+        cell.value = is_rebased ? number_text(*current + (*to - *from)) : after;
+    }
+
+    /// Setting a number again must not pass for adding to it. So a small correction does not count,
+    /// and without an old number, only a step like the first does.
+    void count_step(Number step) {
+        constexpr Number margin = 0.1L;
+        if (step == 0) return;
+        if (first_step == 0) first_step = step;
+        const Number share = std::abs(step / first_step);
+        if (number_in(first) ? share > margin : std::abs(share - 1) < margin)
+            cell.additions += step / first_step > 0 ? 1 : -1;
+    }
+
+    bool is_changed() const {
+        const auto number = number_in(first);
+        return cell.value != first && (!number || number != number_in(cell.value));
+    }
+};
+
+/// `order` of `order_id`, `payload.orderId` and `Orders`, in lower case.
+std::string stem_of(std::string name) {
+    name.erase(0, name.rfind('.') + 1);
+    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    std::erase(name, '_');
+    if (name.ends_with("id")) name.resize(name.size() - 2);
+    if (name.ends_with('s')) name.pop_back();
+    return name;
+}
+
+/// Small numbers are keys in many tables, so then the name of the column must fit the table's.
+void find_parents(std::vector<Change>& changes) {
+    std::map<std::string, std::set<std::string>> tables_by_key;
+    for (const Change& change : changes)
+        for (const auto& [column, cell] : change.cells)
+            if (cell.is_new_key) tables_by_key[cell.value].insert(change.place);
+    for (Change& change : changes)
+        for (auto& [column, cell] : change.cells) {
+            const auto tables = tables_by_key.find(cell.value);
+            const std::string stem = stem_of(column);
+            if (tables == tables_by_key.end() || (cell.is_new_key && stem.empty())) continue;
+            for (const std::string& table : tables->second) {
+                const bool fits = !stem.empty() && stem_of(table).ends_with(stem);
+                const bool is_id = !ids_in(cell.value).empty();
+                if (table != change.place && (is_id || number_in(cell.value)) &&
+                    (fits || (is_id && cell.parent.empty() && !cell.is_new_key)))
+                    cell.parent = table;
+            }
+        }
+}
+
+}  // namespace
+
+bool is_ignored(const IgnoreList& list, const std::string& name) {
+    return std::ranges::any_of(list, [&](const std::string& pattern) {
+        return pattern == name || name.starts_with(pattern + ".") ||
+               ::fnmatch(pattern.c_str(), name.c_str(), FNM_NOESCAPE) == 0;
+    });
+}
+
+std::vector<std::size_t> first_writes(const std::vector<Write>& writes) {
+    using Rows = std::multimap<std::pair<std::string, Row>, std::size_t>;
+    Rows present;
+    Rows deleted;
+    std::vector<std::size_t> firsts;
+    for (const Write& write : writes) {
+        const Row& row = write.before ? *write.before : write.after.value();
+        const auto earlier =
+            (write.before ? present : deleted).extract({write.place, identity_of(write, row)});
+        firsts.push_back(earlier ? earlier.mapped() : firsts.size());
+        (write.after ? present : deleted)
+            .emplace(std::pair(write.place, identity_of(write, write.after ? *write.after : row)),
+                     firsts.back());
+    }
+    return firsts;
+}
+
+std::vector<std::string> changed_columns(const Write& write) {
+    std::set<std::string> columns;
+    for (const std::optional<Row>* const row : {&write.before, &write.after})
+        if (row->has_value())
+            for (const auto& [column, value] : row->value())
+                if (!write.before ||
+                    value_at(write.before, column) != value_at(write.after, column))
+                    columns.insert(column);
+    return {columns.begin(), columns.end()};
+}
+
+std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std::size_t>& positions,
+                                const IgnoreList& ignored) {
+    const Write& first = trial.writes[positions.front()];
+    const Write& last = trial.writes[positions.back()];
+    if ((!first.before && !last.after) || is_ignored(ignored, first.place)) return {};
+    std::map<std::string, CellHistory> histories;
+    std::optional<Row> deleted;
+    for (const std::size_t position : positions) {
+        Write write = trial.writes[position];
+        // Deleting a row and inserting it again is an update.
+        if (!write.before) write.before = deleted;
+        if (!write.after) deleted = write.before;
+        if (!write.after || !last.after) continue;
+        for (const std::string& column : changed_columns(write)) {
+            const std::string& before = value_at(write.before, column);
+            histories.try_emplace(column, CellHistory{before})
+                .first->second.apply(before, value_at(write.after, column));
+        }
+    }
+    Change change = {.kind = first.kind,
+                     .operation = !first.before ? Operation::insert
+                                  : last.after  ? Operation::update
+                                                : Operation::remove,
+                     .place = first.place,
+                     .writes = positions};
+    const auto add = [&](const std::string& column, Cell cell) {
+        if (is_ignored(ignored, fmt::format("{}.{}", first.place, column))) return;
+        cell.value = without_key(std::move(cell.value), trial.key);
+        cell.span = {seconds_since_1970(trial.began),
+                     seconds_since_1970(last.clock.value_or(trial.ended))};
+        cell.machine_span = {seconds_since_1970(trial.machine_began),
+                             seconds_since_1970(trial.machine_ended)};
+        change.cells.emplace(without_key(column, trial.key), std::move(cell));
+    };
+    for (auto& [column, history] : histories) {
+        if (first.before ? !history.is_changed() : !last.after.value().contains(column)) continue;
+        if (first.before) history.cell.old = history.first;
+        history.cell.is_new_key =
+            !first.before && first.kind == Write::Kind::row &&
+            (first.key.empty() ? column == "id" : first.key == std::vector{column});
+        add(column, history.cell);
+    }
+    if (change.operation == Operation::update && change.cells.empty()) return {};
+    if (first.before)
+        for (const auto& [column, value] : identity_of(first, *first.before))
+            add(column, {.value = value});
+    return change;
+}
+
+std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool>& counts,
+                                const IgnoreList& ignored) {
+    const std::vector<std::size_t> firsts = first_writes(trial.writes);
+    std::map<std::size_t, std::vector<std::size_t>> rows;
+    for (std::size_t i = 0; i < firsts.size(); ++i)
+        if (counts[i]) rows[firsts[i]].push_back(i);
+    std::vector<Change> changes;
+    std::set<std::pair<std::string, std::optional<Row>>> messages;
+    for (const auto& [first, positions] : rows) {
+        const Write& write = trial.writes[first];
+        if (auto change = change_of(trial, positions, ignored);
+            change && (write.kind != Write::Kind::message ||
+                       messages.emplace(write.place, write.after).second))
+            changes.push_back(std::move(*change));
+    }
+    find_parents(changes);
+    return changes;
+}
+
+std::string shape_of(const Change& change) {
+    std::string shape = fmt::format("{}\n{}", change.place, static_cast<int>(change.operation));
+    for (const auto& [column, cell] : change.cells)
+        shape += fmt::format("\n{}={}", masked(column), masked(without_times(cell.value)));
+    return shape;
+}
+
+std::string content_of(const Change& change) {
+    const bool names_request = std::ranges::any_of(change.cells, [](const auto& each) {
+        return !each.second.parent.empty() || each.second.value.find("{key}") != std::string::npos;
+    });
+    std::string content;
+    for (const auto& [column, cell] : change.cells) {
+        // A random key may be the id of a message, which is all that an inbox records.
+        const bool is_generated =
+            cell.is_new_key && stem_of(change.place).ends_with(stem_of(column)) &&
+            (number_in(cell.value) || (names_request && !ids_in(cell.value).empty()));
+        // A date further away, such as that of an instalment, tells rows apart.
+        constexpr double widest_zone = 14 * 3600;
+        const auto time = time_in(cell.value, cell.span.from);
+        const bool is_stamp = time && *time > cell.machine_span.from - widest_zone &&
+                              *time < cell.span.to + widest_zone;
+        if (!is_generated && !is_stamp) content += fmt::format("\n{}={}", column, cell.value);
+    }
+    return content.empty() ? content : change.place + content;
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tester/history/write.h"
+
+/// The net changes of a trial: one for each row that its writes have left different.
+namespace redeliver::tester {
+
+/// Seconds since 1970.
+struct TimeSpan {
+    double from = 0;
+    double to = 0;
+};
+
+struct Cell {
+    /// With `{key}` for the key of the request.
+    std::string value = {};
+    /// Only if an update has changed it.
+    std::optional<std::string> old = {};
+    /// How many writes changed it. 0 for a cell that only tells which row is meant.
+    int writes = 0;
+    /// How many of them added to it, less those that took an addition back.
+    int additions = 0;
+    /// It is the whole primary key of a new row.
+    bool is_new_key = false;
+    /// The table of another new row, whose key this is.
+    std::string parent = {};
+    /// From the request to the last write, on the services' clock and on the machine's. Some
+    /// databases follow only the second.
+    TimeSpan span = {};
+    TimeSpan machine_span = {};
+};
+
+struct Change {
+    Write::Kind kind = Write::Kind::row;
+    Operation operation = Operation::insert;
+    std::string place = {};
+    /// An update has only its key and what has changed.
+    std::map<std::string, Cell> cells = {};
+    /// The positions of its writes in the trial.
+    std::vector<std::size_t> writes = {};
+};
+
+/// The user's list of `TABLE` and `TABLE.COLUMN`, where `*` stands for any text.
+using IgnoreList = std::vector<std::string>;
+bool is_ignored(const IgnoreList& list, const std::string& name);
+
+/// For each write, the position of the first write to the same row.
+std::vector<std::size_t> first_writes(const std::vector<Write>& writes);
+std::vector<std::string> changed_columns(const Write& write);
+
+/// What the writes at these positions do to their one row, as if no other had come between them.
+/// Nothing if they leave it as it was.
+std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std::size_t>& positions,
+                                const IgnoreList& ignored);
+
+/// In the order of their first writes. `counts` says for each write whether it is included.
+std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool>& counts,
+                                const IgnoreList& ignored);
+
+/// The table, the operation and the cells, without numbers, ids and times.
+std::string shape_of(const Change& change);
+/// Equal for two new rows that differ only in their times and their generated ids. Empty if nothing
+/// else is left.
+std::string content_of(const Change& change);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,268 @@
+#include "tester/endings/comparison.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "tester/endings/matching.h"
+
+namespace redeliver::tester {
+namespace {
+
+using How = RowDifference::How;
+
+int rows_gained(Operation operation) {
+    return operation == Operation::insert ? 1 : operation == Operation::remove ? -1 : 0;
+}
+
+RowChange shown(const Change& change) {
+    RowChange row = {change.place, change.operation};
+    for (const auto& [column, cell] : change.cells) {
+        row.cells[column] = cell.value;
+        if (cell.old) row.old[column] = *cell.old;
+    }
+    return row;
+}
+
+/// Whether a cell that differs could be a note about the work, and not its result: a count that
+/// has risen from 0 or 1, or a value that the baseline does not update.
+bool may_be_bookkeeping(const Cell* wanted, const Cell* found, bool is_sum) {
+    if (found == nullptr) return false;
+    const auto amount_of = [](const Cell& cell) {
+        return cell.old ? increment_of(cell) : number_in(cell.value);
+    };
+    const auto amount = amount_of(*found);
+    const auto usual = wanted == nullptr ? std::optional<Number>(0) : amount_of(*wanted);
+    if (amount && usual) return *usual >= 0 && *usual <= 1 && *amount > *usual;
+    return wanted == nullptr || (!is_sum && wanted->writes == 1 && !wanted->old);
+}
+
+class Comparer {
+public:
+    Comparer(const Reference& reference, const TrialWrites& trial,
+             const std::vector<Change>& changes)
+        : reference_(reference), trial_(trial) {
+        for (const RowPattern& pattern : reference.required())
+            tables_[pattern.place].wanted.push_back(&pattern);
+        for (const Change& change : changes) tables_[change.place].found.push_back(&change);
+    }
+
+    Comparison finish(bool has_failed) && {
+        for (auto& [name, table] : tables_) match(table);
+        for (auto& [name, table] : tables_) {
+            for (const Change* const change : table.found)
+                result_.changes.push_back(shown(*change));
+            if (!table.missing.empty() || !table.extra.empty())
+                result_.differences.push_back(difference_of(name, table));
+        }
+        if (has_failed && !result_.changes.empty() &&
+            marked_rows_.size() == result_.changes.size()) {
+            result_.differences.clear();
+            for (const std::string& row : marked_rows_)
+                result_.tolerated.insert("the request fails, and leaves only a record of that in " +
+                                         row);
+        }
+        offer_ignores(has_failed);
+        return std::move(result_);
+    }
+
+private:
+    struct Table {
+        std::vector<const RowPattern*> wanted;
+        std::vector<const Change*> found;
+        std::vector<const RowPattern*> missing;
+        std::vector<const Change*> extra;
+
+        const RowPattern* pattern_of(const Change& change) const {
+            const auto at = std::ranges::find_if(
+                wanted, [&](const RowPattern* each) { return each->matches(change); });
+            return at == wanted.end() ? nullptr : *at;
+        }
+    };
+
+    void match(Table& table) {
+        const auto owners = largest_matching(
+            table.wanted.size(), table.found.size(), [&](std::size_t pattern, std::size_t change) {
+                return table.wanted[pattern]->matches(*table.found[change]);
+            });
+        std::multiset<const RowPattern*> unrecorded;
+        for (const Change* const change : table.found)
+            if (trial_.writes[change->writes.front()].is_unrecorded)
+                unrecorded.insert(table.pattern_of(*change));
+        table.missing = table.wanted;
+        for (std::size_t i = 0; i < owners.size(); ++i) {
+            const Change& change = *table.found[i];
+            if (const auto owner = owners[i]) {
+                note_varying(*std::exchange(table.missing[*owner], nullptr), change);
+                continue;
+            }
+            const RowPattern* const original = table.pattern_of(change);
+            const auto allows = [&](const RowPattern& each) { return each.matches(change); };
+            if (original && unrecorded.extract(original))
+                result_.tolerated.insert(
+                    "a mail is sent again, because the fault comes between sending it and the "
+                    "sender's next write");
+            else if (!(original && change.kind == Write::Kind::message) &&
+                     std::ranges::none_of(reference_.optional(), allows))
+                table.extra.push_back(&change);
+            if (table.extra.empty() || table.extra.back() != &change) table.found[i] = nullptr;
+        }
+        std::erase(table.missing, nullptr);
+        std::erase(table.found, nullptr);
+    }
+
+    /// A refund has no pattern, but its amount varies just as that of the charge does.
+    void note_varying(const RowPattern& pattern, const Change& change) {
+        for (const auto& [column, cell] : pattern.cells)
+            if (const auto found = change.cells.find(column);
+                found != change.cells.end() && !cell.is_exact() && !found->second.old &&
+                cell.matches(found->second))
+                varying_.emplace(std::pair(column, found->second.value), cell.text());
+    }
+
+    std::string text_of(const Table& table, const std::string& column, const Cell& cell) const {
+        for (const RowPattern* const row : table.wanted)
+            if (row->cells.contains(column) && row->cells.at(column).matches(cell))
+                return row->cells.at(column).text();
+        for (const auto& [source, text] : varying_)
+            if (source.second == cell.value && (source.first == column || text.starts_with('~')))
+                return text;
+        return general_text(cell);
+    }
+
+    TableDifference difference_of(const std::string& name, Table& table) {
+        TableDifference difference = {.table = name};
+        for (const RowPattern* const row : table.wanted)
+            difference.baseline_rows += rows_gained(row->operation);
+        for (const Change* const row : table.found) difference.rows += rows_gained(row->operation);
+        const auto is_insert = [](const Change* row) {
+            return row->operation == Operation::insert;
+        };
+        const auto is_copy = [&](const Change* row) {
+            return is_insert(row) && table.pattern_of(*row) != nullptr;
+        };
+        if (difference.rows > difference.baseline_rows && std::ranges::any_of(table.extra, is_copy))
+            difference.kind = TableDifference::Kind::repeated;
+        else if (table.extra.empty() || (difference.rows < difference.baseline_rows &&
+                                         std::ranges::all_of(table.extra, is_insert)))
+            difference.kind = TableDifference::Kind::lost;
+
+        for (const Change* const change : table.extra) {
+            if (const RowPattern* const wanted = take_nearest(table, *change)) {
+                difference.details.push_back(other_values(table, *wanted, *change));
+                continue;
+            }
+            RowDifference& row =
+                difference.details.emplace_back(RowDifference{How::extra, change->operation, name});
+            for (const auto& [column, cell] : change->cells)
+                row.cells[column] = text_of(table, column, cell);
+            offer(name, change->kind == Write::Kind::row && is_insert(change));
+        }
+        for (const RowPattern* const wanted : table.missing) {
+            RowDifference& row = difference.details.emplace_back(
+                RowDifference{How::missing, wanted->operation, name});
+            for (const auto& [column, cell] : wanted->cells) row.cells[column] = cell.text();
+            offer(name, wanted->kind == Write::Kind::row && wanted->operation == Operation::insert);
+            result_.lacks_writes = true;
+        }
+        std::ranges::sort(difference.details);
+        return difference;
+    }
+
+    /// A missing row and an extra one are most likely the same row with other values.
+    static const RowPattern* take_nearest(Table& table, const Change& change) {
+        constexpr std::ptrdiff_t most_candidates = 100;
+        const auto end =
+            table.missing.begin() + std::min(std::ssize(table.missing), most_candidates);
+        const auto nearest =
+            std::ranges::min_element(table.missing.begin(), end, {}, [&](const RowPattern* each) {
+                return std::pair(!each->is_for(change), each->differing_columns(change).size());
+            });
+        if (nearest == end || !(*nearest)->is_for(change)) return nullptr;
+        const RowPattern* const pattern = *nearest;
+        table.missing.erase(nearest);
+        return pattern;
+    }
+
+    RowDifference other_values(const Table& table, const RowPattern& pattern,
+                               const Change& change) {
+        RowDifference row = {How::different, change.operation, change.place};
+        const std::string absent = change.operation == Operation::update ? "old" : "<none>";
+        bool is_marked = change.operation == Operation::insert;
+        for (const std::string& column : pattern.differing_columns(change)) {
+            const CellPattern* const wanted =
+                pattern.cells.contains(column) ? &pattern.cells.at(column) : nullptr;
+            const Cell* const found =
+                change.cells.contains(column) ? &change.cells.at(column) : nullptr;
+            row.baseline[column] = wanted ? wanted->text() : absent;
+            row.cells[column] = !found   ? absent
+                                : wanted ? wanted->text_of(*found)
+                                         : general_text(*found);
+            const std::string name = fmt::format("{}.{}", change.place, column);
+            const int writes = found ? found->writes : 0;
+            const int usual_writes = wanted ? wanted->example().writes : 0;
+            (writes == usual_writes ? result_.other_values : result_.other_counts).insert(name);
+            result_.lacks_writes |= writes < usual_writes;
+            // The last update has chosen another word, as `failed` in place of `paid`.
+            is_marked &= wanted && found && wanted->is_exact() && writes == usual_writes &&
+                         writes > 1 && !found->value.empty() && found->value != "NULL" &&
+                         !number_in(found->value);
+            offer(name, may_be_bookkeeping(
+                            wanted ? &wanted->example() : nullptr, found,
+                            trial_.writes[change.writes.front()].cause == Write::Cause::unknown));
+        }
+        if (is_marked)
+            marked_rows_.push_back(fmt::format("{}: {}", change.place, cells_text(row.cells)));
+        // An accepted ending must say which of several rows may differ.
+        for (const auto& [column, cell] : pattern.cells)
+            if (table.wanted.size() > 1 && cell.is_exact())
+                row.cells.emplace(column, general_text(cell.example()));
+        return row;
+    }
+
+    void offer(const std::string& name, bool may_be_harmless) {
+        result_.ignorable.insert(name);
+        is_damage_plain_ |= !may_be_harmless;
+    }
+
+    /// After a failed request, the question is about what it has left behind.
+    void offer_ignores(bool has_failed) {
+        if (has_failed) {
+            result_.ignorable.clear();
+            is_damage_plain_ = false;
+            for (const auto& [name, table] : tables_)
+                for (const Change* const change : table.found)
+                    offer(name, change->kind == Write::Kind::row &&
+                                    change->operation == Operation::insert);
+        }
+        const auto is_offered = [&](const RowPattern& row) {
+            return result_.ignorable.contains(row.place);
+        };
+        constexpr std::size_t most_names = 4;
+        if (is_damage_plain_ || result_.ignorable.size() > most_names ||
+            std::ranges::all_of(reference_.required(), is_offered))
+            result_.ignorable.clear();
+    }
+
+    const Reference& reference_;
+    const TrialWrites& trial_;
+    std::map<std::string, Table> tables_;
+    /// The pattern of each column and value that differs from trial to trial.
+    std::map<std::pair<std::string, std::string>, std::string> varying_;
+    std::vector<std::string> marked_rows_;
+    bool is_damage_plain_ = false;
+    Comparison result_;
+};
+
+}  // namespace
+
+Comparison compare(const Reference& reference, const TrialWrites& trial,
+                   const std::vector<Change>& changes, bool has_failed) {
+    return Comparer(reference, trial, changes).finish(has_failed);
+}
+
+Comparison compare(const Reference& reference, const TrialWrites& trial, bool has_failed) {
+    return compare(reference, trial, reference.changes_of(trial), has_failed);
+}
+
+}  // namespace redeliver::tester

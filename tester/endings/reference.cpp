@@ -1,0 +1,119 @@
+#include "tester/endings/reference.h"
+
+#include <algorithm>
+#include <deque>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+#include "tester/messages/request_history.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// The same row in several trials.
+using Samples = std::vector<const Change*>;
+
+int likeness_of(const Change& one, const Change& other) {
+    int score = 0;
+    for (const auto& [column, cell] : one.cells) {
+        const auto found = other.cells.find(column);
+        if (found == other.cells.end()) continue;
+        const std::string& value = found->second.value;
+        const bool is_serial = cell.is_new_key && number_in(value);
+        score += cell.value == value && !is_serial     ? 3
+                 : masked(cell.value) == masked(value) ? 2
+                                                       : 1;
+    }
+    return score;
+}
+
+/// Adds each change of one more trial to the row that is most like it, or as a new row.
+void align(std::vector<Samples>& rows, Samples changes) {
+    // Among thousands of rows, only those nearby are candidates.
+    constexpr std::size_t most_pairs = 50'000;
+    const std::size_t reach = most_pairs / (changes.size() + 1) + 1;
+    std::vector<std::tuple<int, std::size_t, std::size_t>> pairs;
+    for (std::size_t row = 0; row < rows.size(); ++row)
+        for (std::size_t i = row - std::min(row, reach); i < std::min(row + reach, changes.size());
+             ++i)
+            pairs.emplace_back(-likeness_of(*rows[row].front(), *changes[i]), row, i);
+    std::ranges::sort(pairs);
+    std::vector<bool> is_taken(rows.size());
+    for (const auto& [score, row, i] : pairs)
+        if (!is_taken[row] && changes[i] != nullptr) {
+            is_taken[row] = true;
+            rows[row].push_back(std::exchange(changes[i], nullptr));
+        }
+    for (const Change* const change : changes)
+        if (change != nullptr) rows.push_back({change});
+}
+
+}  // namespace
+
+Reference::Reference(Evidence evidence)
+    : evidence_(std::move(evidence)),
+      background_(evidence_.idle, evidence_.baselines, evidence_.ignored) {
+    sim::ensure(evidence_.baselines.size() > 1, "only several baselines show what varies");
+    using Target = std::pair<std::string, Operation>;
+    std::deque<std::vector<Change>> trials;
+    std::map<Target, std::vector<Samples>> rows;
+    for (const auto* const list : {&evidence_.baselines, &evidence_.controls})
+        for (const TrialWrites& trial : *list) {
+            std::map<Target, Samples> changes;
+            for (const Change& change : trials.emplace_back(without_repeats(trial)))
+                changes[{change.place, change.operation}].push_back(&change);
+            for (const auto& [target, samples] : changes) align(rows[target], samples);
+        }
+    Samples irregular;
+    for (const auto& [target, list] : rows)
+        for (const Samples& samples : list)
+            if (samples.size() == trials.size())
+                required_.emplace_back(samples);
+            else
+                irregular.insert(irregular.end(), samples.begin(), samples.end());
+    optional_ = patterns_by_shape(irregular);
+}
+
+std::vector<Change> Reference::changes_of(TrialWrites trial) const {
+    const std::vector<bool> counts = background_.subtract(trial);
+    return net_changes(trial, counts, evidence_.ignored);
+}
+
+/// One handler may mean to add two equal rows. Two deliveries or processes do not, and nobody wants
+/// the same mail twice. With the copy left out here, the baseline itself differs from the
+/// reference.
+std::vector<Change> Reference::without_repeats(const TrialWrites& trial) {
+    std::map<std::string, std::string> first_writers;
+    std::vector<Change> kept;
+    for (Change& change : changes_of(trial)) {
+        const std::string& writer = trial.writes[change.writes.front()].writer;
+        if (const std::string content =
+                change.operation == Operation::insert ? content_of(change) : "";
+            !content.empty() && change.kind != Write::Kind::line) {
+            const auto [first, is_new] = first_writers.emplace(content, writer);
+            const bool is_known = !writer.empty() && !first->second.empty();
+            if (!is_new &&
+                (change.kind == Write::Kind::mail || (is_known && first->second != writer)))
+                continue;
+            if (!is_new && !is_known) doubtful_.insert(change.place);
+        }
+        kept.push_back(std::move(change));
+    }
+    return kept;
+}
+
+std::set<std::string> Reference::unstable() const {
+    std::set<std::string> names;
+    for (const RowPattern& row : optional_) names.insert(row.place);
+    for (const RowPattern& row : required_) {
+        for (const std::string& column : row.irregular)
+            names.insert(fmt::format("{}.{}", row.place, column));
+        for (const auto& [column, cell] : row.cells)
+            if (cell.is_unstable()) names.insert(fmt::format("{}.{}", row.place, column));
+    }
+    return names;
+}
+
+}  // namespace redeliver::tester

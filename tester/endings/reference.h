@@ -1,0 +1,50 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/endings/background.h"
+
+namespace redeliver::tester {
+
+/// What a request must change, learnt from trials without faults.
+class Reference {
+public:
+    struct Evidence {
+        /// At least two.
+        std::vector<TrialWrites> baselines = {};
+        /// Later trials without faults, which have shown more of what varies.
+        std::vector<TrialWrites> controls = {};
+        /// Without any request: while the services are idle, and when they restart.
+        std::vector<TrialWrites> idle = {};
+        IgnoreList ignored = {};
+    };
+
+    explicit Reference(Evidence evidence);
+
+    /// Without the background, and without what is ignored.
+    std::vector<Change> changes_of(TrialWrites trial) const;
+
+    const Evidence& evidence() const { return evidence_; }
+    const Background& background() const { return background_; }
+    /// Each must match one change of a trial.
+    const std::vector<RowPattern>& required() const { return required_; }
+    /// Changes that only some trials without faults have. Each matches any number.
+    const std::vector<RowPattern>& optional() const { return optional_; }
+    /// Tables and columns that are not compared by value, because they differ without any fault.
+    std::set<std::string> unstable() const;
+    /// Places where a baseline adds equal rows, and nothing shows who wrote them.
+    const std::set<std::string>& doubtful() const { return doubtful_; }
+
+private:
+    std::vector<Change> without_repeats(const TrialWrites& trial);
+
+    Evidence evidence_;
+    Background background_;
+    std::vector<RowPattern> required_;
+    std::vector<RowPattern> optional_;
+    std::set<std::string> doubtful_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,117 @@
+#include "tester/endings/values.h"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <chrono>
+#include <cmath>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::string_view date_form = "0000-00-00";
+constexpr double seconds_per_day = 86'400;
+
+bool is_decimal(char c) { return c >= '0' && c <= '9'; }
+
+/// How many characters at the start are a date or a time.
+std::size_t time_length(std::string_view text) {
+    const auto fits = [](char found, char wanted) {
+        return wanted == '0' ? is_decimal(found) : found == wanted;
+    };
+    const std::size_t size = date_form.size();
+    if (!std::ranges::equal(text.substr(0, size), date_form, fits)) return 0;
+    if (text.size() <= size + 3 || (text[size] != ' ' && text[size] != 'T') ||
+        text[size + 3] != ':')
+        return size;
+    return std::min(text.find_first_not_of("0123456789:.+-Z", size + 1), text.size());
+}
+
+/// The zone is left out, because it shifts all values of a column alike.
+double seconds_of(std::string_view time) {
+    const auto part = [&](std::size_t at, std::size_t size = 2) {
+        unsigned value = 0;
+        if (at + size <= time.size()) std::from_chars(&time[at], &time[at] + size, value);
+        return value;
+    };
+    const std::chrono::sys_days day = std::chrono::year(static_cast<int>(part(0, 4))) /
+                                      std::chrono::month(part(5)) / std::chrono::day(part(8));
+    return static_cast<double>(day.time_since_epoch().count()) * seconds_per_day +
+           (part(11) * 3600 + part(14) * 60 + part(17));
+}
+
+}  // namespace
+
+std::optional<Number> number_in(std::string_view text) {
+    constexpr std::size_t longest = 40;
+    // A hexadecimal id such as 12e45 is no number.
+    const bool is_plain = text.find_first_of("eE") == std::string_view::npos ||
+                          text.find_first_of(".+-", 1) != std::string_view::npos;
+    if (text.empty() || text.size() > longest || !is_decimal(text.back()) || !is_plain) return {};
+    Number number = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (error != std::errc() || end != text.data() + text.size()) return {};
+    return number;
+}
+
+std::string number_text(Number number) {
+    return number == std::floor(number) ? fmt::format("{:.0f}", number)
+                                        : fmt::format("{:.10g}", static_cast<double>(number));
+}
+
+std::optional<double> time_in(std::string_view text, double now) {
+    if (!text.empty() && time_length(text) == text.size()) return seconds_of(text);
+    constexpr double nearby = 3 * 366 * seconds_per_day;
+    if (const auto number = number_in(text))
+        for (const double per_second : {1.0, 1e3, 1e6, 1e9})
+            if (const double time = static_cast<double>(*number) / per_second;
+                std::abs(time - now) < nearby)
+                return time;
+    return {};
+}
+
+std::string without_times(std::string_view text) {
+    std::string plain;
+    while (!text.empty()) {
+        const std::size_t size = time_length(text);
+        plain += size > 0 ? "<time>" : text.substr(0, 1);
+        text.remove_prefix(std::max<std::size_t>(size, 1));
+    }
+    return plain;
+}
+
+bool mentions_today(std::string_view text, double now) {
+    const double today = std::floor(now / seconds_per_day) * seconds_per_day;
+    for (; !text.empty(); text.remove_prefix(1))
+        if (time_length(text) > 0 &&
+            std::abs(seconds_of(text.substr(0, date_form.size())) - today) <= seconds_per_day)
+            return true;
+    return false;
+}
+
+std::string without_key(std::string text, const std::string& key) {
+    // A key that is only a number cannot be told from an amount.
+    if (std::ranges::all_of(key, is_decimal)) return text;
+    constexpr std::string_view mark = "{key}";
+    const auto is_in_word = [&](std::size_t at) {
+        return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+    };
+    for (std::size_t at = text.find(key); at != std::string::npos; at = text.find(key, at + 1))
+        if ((at == 0 || !is_in_word(at - 1)) && !is_in_word(at + key.size()))
+            text.replace(at, key.size(), mark);
+    return text;
+}
+
+std::vector<std::string_view> tokens_of(std::string_view text) {
+    std::vector<std::string_view> tokens;
+    while (!text.empty()) {
+        const std::size_t end = text.find_first_of(" \t\r\n,;\"'()[]<>$&|");
+        text.remove_prefix(
+            tokens.emplace_back(text.substr(0, std::max<std::size_t>(end, 1))).size());
+    }
+    return tokens;
+}
+
+}  // namespace redeliver::tester

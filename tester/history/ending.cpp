@@ -1,0 +1,47 @@
+#include "tester/history/ending.h"
+
+#include <array>
+
+#include <fmt/format.h>
+
+namespace redeliver::tester {
+
+std::string how_text(const RowDifference& row) {
+    if (row.how == RowDifference::How::different) return "different";
+    constexpr std::array operations = {"", " update", " delete"};
+    return fmt::format("{}{}", row.how == RowDifference::How::missing ? "missing" : "extra",
+                       operations.at(static_cast<std::size_t>(row.operation)));
+}
+
+std::string difference_text(const TableDifference& difference) {
+    const std::string& table = difference.table;
+    const std::int64_t rows = difference.rows;
+    const std::int64_t wanted = difference.baseline_rows;
+    if (rows == wanted)
+        return table + (difference.kind == TableDifference::Kind::lost ? " is not updated"
+                                                                       : " has other values");
+    if (rows < 0 || wanted < 0)
+        return fmt::format("the rows of {} change by {} where the baseline has {}", table, rows,
+                           wanted);
+    const std::string count = rows == 0 ? "no" : std::to_string(rows);
+    const bool is_mail = table == "mail";
+    if (holds_calls(table))
+        return fmt::format("{} gets {} call{} where the baseline has {}", table, count,
+                           rows > 1 ? "s" : "", wanted);
+    return fmt::format("{} where the baseline has {}",
+                       is_mail
+                           ? fmt::format("{} mail{} sent", count, rows > 1 ? "s are" : " is")
+                           : fmt::format("{} has {} new row{}", table, count, rows > 1 ? "s" : ""),
+                       wanted == 0 ? "none" : std::to_string(wanted));
+}
+
+Ending ending_of(const Comparison& comparison, bool has_failed) {
+    Ending ending = {.has_failed = has_failed};
+    if (has_failed && comparison.changes.empty()) return ending;
+    for (const TableDifference& table : comparison.differences)
+        for (const RowDifference& row : table.details)
+            ending.rows.emplace_back(row).baseline.clear();
+    return ending;
+}
+
+}  // namespace redeliver::tester

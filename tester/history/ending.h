@@ -1,0 +1,102 @@
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/history/write.h"
+
+/// How the trial of an application has ended, compared with the trials without faults.
+namespace redeliver::tester {
+
+/// A row that a trial has changed, with its real values.
+struct RowChange {
+    std::string table = {};
+    Operation operation = Operation::insert;
+    Row cells = {};
+    /// The former values of the cells that an update has changed.
+    Row old = {};
+};
+
+/// Its cells have marks such as `*` and `<time>` for what differs in every trial.
+struct RowDifference {
+    enum class How : std::uint8_t { missing, extra, different };
+    How how = How::missing;
+    Operation operation = Operation::insert;
+    std::string table = {};
+    Row cells = {};
+    /// For a row that is different: the baseline's cells that it does not have.
+    Row baseline = {};
+    friend auto operator<=>(const RowDifference&, const RowDifference&) = default;
+};
+
+/// `missing`, `extra update`, `different`
+std::string how_text(const RowDifference& row);
+
+struct TableDifference {
+    enum class Kind : std::uint8_t {
+        /// Some of the baseline's changes were not made.
+        lost,
+        /// A row of the baseline was added again.
+        repeated,
+        different
+    };
+    std::string table = {};
+    Kind kind = Kind::different;
+    /// How many rows the table has gained in the trial, and in the baseline.
+    std::int64_t rows = 0;
+    std::int64_t baseline_rows = 0;
+    std::vector<RowDifference> details = {};
+};
+
+/// `payments has 2 new rows where the baseline has 1`
+std::string difference_text(const TableDifference& difference);
+
+struct Comparison {
+    /// Without the background, and without what is ignored.
+    std::vector<RowChange> changes = {};
+    std::vector<TableDifference> differences = {};
+    /// Sentences about differences that are no violation.
+    std::set<std::string> tolerated = {};
+    /// The columns that differ after as many writes as in the baseline, which may be chance, and
+    /// those that differ after more or fewer.
+    std::set<std::string> other_values = {};
+    std::set<std::string> other_counts = {};
+    bool lacks_writes = false;
+    /// With these in --ignore, nothing would differ. Empty unless they could be a log or a cache.
+    std::set<std::string> ignorable = {};
+};
+
+/// What users accept, and what trials are grouped by.
+struct Ending {
+    bool has_failed = false;
+    /// Empty if the data is the baseline's, or if a failed request has changed nothing.
+    std::vector<RowDifference> rows = {};
+    friend auto operator<=>(const Ending&, const Ending&) = default;
+};
+
+Ending ending_of(const Comparison& comparison, bool has_failed);
+
+/// What a trial shows about an application. It has no comparison if the user names the effects.
+struct ApplicationResult : Comparison {
+    struct FailedCheck {
+        std::string check;
+        /// `returns 2 rows`, `fails with exit code 1`
+        std::string how;
+        std::vector<std::string> lines;
+    };
+
+    /// `exit code 22`. Empty if the request has succeeded, or if there is none.
+    std::string request_failure = {};
+    /// The status of the last HTTP reply to the request command. 0 if it has made no HTTP call, and
+    /// `no_http_reply` if its last call got no reply.
+    std::uint32_t http_status = 0;
+    std::vector<FailedCheck> failed_checks = {};
+    /// What the trial has written, by absolute path. Only a trial that confirms a finding has them.
+    std::map<std::string, std::string> files = {};
+
+    Ending ending() const { return ending_of(*this, !request_failure.empty()); }
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,100 @@
+#include "tester/trial/write_recorder.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "tester/process/process_tree.h"
+
+namespace redeliver::tester {
+
+void WriteRecorder::begin() {
+    in_servers_.begin();
+    last_step_ = time_.time_of_day();
+    trial_ = {.began = last_step_, .machine_began = std::chrono::system_clock::now()};
+    writing_steps_.clear();
+    deliveries_.clear();
+}
+
+void WriteRecorder::note(const TrialState& trial, const Gate::Connection& connection,
+                         const Worker& worker, const std::optional<Step>& step) {
+    using Meaning = model::Request::Meaning;
+    model::Server& server = *connection.server;
+    if (server.leads_to_service()) return;
+    const TimeOfDay now = time_.time_of_day();
+    const bool is_step = step && step->message > 0;
+    if (is_step) {
+        last_step_ = now;
+        // A poll is a step only if it has found something.
+        const Meaning meaning = connection.request.meaning;
+        if (meaning == Meaning::reads || meaning == Meaning::claims ||
+            meaning == Meaning::settles || (trial.record.traits.at(*step).is_late))
+            ++deliveries_[worker.client];
+    }
+    // The reply to a function call does not show that it has written.
+    Store* const store = servers_.store_of(server);
+    const bool has_log = store != nullptr && store->has_write_log();
+    std::vector<Write> writes;
+    if (has_log)
+        writes = store->take_writes();
+    else if (connection.reply.changed_data)
+        writes = in_servers_.after(server, connection.request);
+
+    const bool commits = is_step && (has_log ? !writes.empty() : connection.reply.changed_data);
+    if (commits) writing_steps_.push_back({trial.record.steps.size(), worker.service});
+    if (writes.empty()) return;
+    const Write::Cause cause = is_step || worker.is_request              ? Write::Cause::step
+                               : now - last_step_ <= timing::right_after ? Write::Cause::near_step
+                                                                         : Write::Cause::timer;
+    // Only the reference needs the writers, and finding a process takes milliseconds.
+    const std::string writer =
+        trial.plan.fault || trial.is_start_up() || cause == Write::Cause::timer
+            ? ""
+            : writer_of(connection, worker);
+    for (Write& write : writes) {
+        if (commits && write.kind == Write::Kind::mail)
+            writing_steps_.back().mail = trial_.writes.size();
+        // A broker may report a message only with a later request.
+        if (has_log || !write.clock) write.clock = now;
+        write.cause = cause;
+        write.writer = writer;
+        trial_.writes.push_back(std::move(write));
+    }
+}
+
+std::string WriteRecorder::writer_of(const Gate::Connection& connection, const Worker& worker) {
+    // Children inherit the sockets of their parent, which comes first.
+    pid_t owner = 0;
+    for (const pid_t process : worker.is_request ? std::vector<pid_t>() : worker.child->processes())
+        if (owner == 0 &&
+            has_connection({process}, connection.client_port, connection.server_port) == true)
+            owner = process;
+    return fmt::format("{} {} {}", worker.name, owner, deliveries_[worker.client]);
+}
+
+void WriteRecorder::mark_unrecorded_mail(const PlannedFault& fault, const Record& record) {
+    const auto step = std::ranges::find(record.steps, fault.at);
+    if (step == record.steps.end()) return;
+    const auto position = static_cast<std::size_t>(step - record.steps.begin()) + 1;
+    std::map<std::string, std::optional<std::size_t>> last_writes;
+    for (const WritingStep& each : writing_steps_)
+        if (each.position <= position) last_writes[each.service] = each.mail;
+    const bool hits_all = fault.fault == Fault::short_outage || fault.fault == Fault::long_outage;
+    for (const auto& [service, mail] : last_writes)
+        if (mail && (hits_all || service == fault.at.service))
+            trial_.writes[*mail].is_unrecorded = true;
+}
+
+TrialWrites WriteRecorder::finish(const TrialPlan& plan, const Record& record) {
+    for (Store* const store : servers_.stores())
+        std::ranges::move(store->take_writes(), std::back_inserter(trial_.writes));
+    std::ranges::move(in_servers_.rest(), std::back_inserter(trial_.writes));
+    for (const PlannedFault& fault : faults_of(plan)) mark_unrecorded_mail(fault, record);
+    if (!record.keys.empty()) trial_.key = record.keys.front();
+    trial_.ended = time_.time_of_day();
+    trial_.machine_ended = std::chrono::system_clock::now();
+    return std::move(trial_);
+}
+
+}  // namespace redeliver::tester

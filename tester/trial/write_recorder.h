@@ -1,0 +1,54 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/trial/trial_state.h"
+#include "tester/writes/server_writes.h"
+
+namespace redeliver::tester {
+
+/// Collects the committed writes of a trial from the stores and servers, and notes what caused
+/// each.
+class WriteRecorder {
+public:
+    WriteRecorder(const ServerSet& servers, SharedTime& time)
+        : servers_(servers), time_(time), in_servers_(servers.all()) {}
+
+    /// The stores must have no writes that are not yet taken.
+    void begin();
+    /// The server has executed the connection's request.
+    void note(const TrialState& trial, const Gate::Connection& connection, const Worker& worker,
+              const std::optional<Step>& step);
+    TrialWrites finish(const TrialPlan& plan, const Record& record);
+
+    /// Redis keys that expire and were only set.
+    const std::set<std::string>& left_out() const { return in_servers_.left_out(); }
+
+private:
+    /// A step that has committed something.
+    struct WritingStep {
+        /// How many steps had begun when it was executed.
+        std::size_t position = 0;
+        std::string service;
+        /// The index of its write, if that is a mail.
+        std::optional<std::size_t> mail = {};
+    };
+
+    std::string writer_of(const Gate::Connection& connection, const Worker& worker);
+    void mark_unrecorded_mail(const PlannedFault& fault, const Record& record);
+
+    const ServerSet& servers_;
+    SharedTime& time_;
+    ServerWrites in_servers_;
+    TrialWrites trial_;
+    TimeOfDay last_step_;
+    std::vector<WritingStep> writing_steps_;
+    /// How often each worker has got or settled a message.
+    std::map<ClientId, std::uint32_t> deliveries_;
+};
+
+}  // namespace redeliver::tester

@@ -1,0 +1,88 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tester/checks/known.h"
+#include "tests/tester/recorded_writes.h"
+
+namespace redeliver::tester::recorded {
+namespace accepted_endings_test {
+
+using testing::HasSubstr;
+
+/// `next` follows the charge. Its amount is so many times that of the charge.
+Writes saga(int n, const std::string& status = "shipped", const char* next = "POST /parcels",
+            int times = 1) {
+    const int cents = 980 + n * n % 37;
+    Writes writes = {insert("orders", {{"id", std::to_string(n)}, {"status", status}}),
+                     insert("POST /charges", {{"order", key(n)}, {"cents", std::to_string(cents)}},
+                            Write::Kind::call)};
+    if (next != nullptr)
+        writes.push_back(insert(
+            next, {{"order", key(n)}, {"amount", std::to_string(times * cents)}, {"at", time(n)}},
+            Write::Kind::call));
+    return writes;
+}
+
+Breach breach_of(int n, const Writes& writes, bool has_failed = false) {
+    const Reference reference(evidence_of([](int each) { return saga(each); }));
+    return breaches_of(reference, trial(n, writes), has_failed).at(0);
+}
+
+TrialPlan plan(Fault fault) { return {.fault = PlannedFault{{"POST /parcels", 1}, fault}}; }
+
+std::string file_for(const Breach& breach) {
+    KnownBreaches known;
+    known.add(breach, plan(Fault::answer_lost));
+    return known.text();
+}
+
+TEST(AcceptedEndings, AnEndingIsValidUnderAnyFaultAndAcceptsNoOther) {
+    const std::string text = file_for(breach_of(7, saga(7, "cancelled", "POST /refunds")));
+    EXPECT_THAT(text, HasSubstr("version 6\n"));
+    EXPECT_THAT(text, HasSubstr("  extra in POST /refunds: amount=~980 at=<time> order={key}\n"));
+    const KnownBreaches known(text, "accept.txt");
+    const auto accepts = [&](const Writes& writes, bool has_failed = false) {
+        return known.has(breach_of(31, writes, has_failed), plan(Fault::paused));
+    };
+    EXPECT_TRUE(accepts(saga(31, "cancelled", "POST /refunds")));
+    EXPECT_FALSE(accepts(saga(31, "cancelled", "POST /refunds"), true));
+    EXPECT_FALSE(accepts(saga(31, "cancelled", nullptr)));
+    EXPECT_FALSE(accepts(saga(31, "cancelled", "POST /refunds", 2)));
+    EXPECT_FALSE(accepts(saga(31, "cancelling", "POST /refunds")));
+    Writes refunded_twice = saga(31, "cancelled", "POST /refunds");
+    refunded_twice.push_back(refunded_twice.back());
+    EXPECT_FALSE(accepts(refunded_twice));
+}
+
+TEST(AcceptedEndings, AnyTextSurvivesTheFile) {
+    for (const std::string status :
+         {"", "two words # here", "\"a\\b\"", "line\r\nLOST no fault", "é\xff", "[a]?", "#1"}) {
+        const Breach breach = breach_of(7, saga(7, status, "odd: \"name\""));
+        const KnownBreaches known(file_for(breach), "accept.txt");
+        EXPECT_EQ(known.size(), 1U);
+        EXPECT_TRUE(known.has(breach, {})) << status;
+        EXPECT_FALSE(known.has(breach_of(7, saga(7, "ab", "odd: \"name\"")), {})) << status;
+    }
+}
+
+TEST(AcceptedEndings, AnOldLineStillAcceptsAnyDamageAtItsStep) {
+    const KnownBreaches known("version 5\nLOST  answer lost  POST /parcels\n", "accept.txt");
+    const Breach breach = breach_of(7, saga(7, "cancelled", nullptr));
+    EXPECT_TRUE(known.has(breach, plan(Fault::answer_lost)));
+    EXPECT_FALSE(known.has(breach, plan(Fault::paused)));
+}
+
+TEST(AcceptedEndings, RefusesABadLine) {
+    for (const auto& [text, error] :
+         {std::pair("extra in orders: a=1", "before it"),
+          std::pair("ending soon", "expected 'ending  the request succeeds'"),
+          std::pair("ending the request fails\nextra in orders", "a colon"),
+          std::pair("ending the request fails\nextra in t: a=b c",
+                    "found 'c', expected COLUMN=VALUE"),
+          std::pair("ending the request fails\nextra in t: a=\"b", "a closing quote")})
+        EXPECT_THAT([text = text] { return KnownBreaches(text, "accept.txt"); },
+                    testing::ThrowsMessage<scenarios::BadInput>(HasSubstr(error)));
+}
+
+}  // namespace accepted_endings_test
+}  // namespace redeliver::tester::recorded

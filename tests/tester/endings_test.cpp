@@ -1,0 +1,235 @@
+// The verdict on an application, from recorded writes.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tester/endings/blind_spots.h"
+#include "tests/tester/recorded_writes.h"
+
+namespace redeliver::tester::recorded {
+namespace endings_test {
+
+using std::to_string;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using Cause = Write::Cause;
+using Kind = Write::Kind;
+
+/// The trial under test. It runs on the next day.
+constexpr int later = 17;
+
+Write debit(int from, int cents) {
+    return update("accounts", {{"id", "1"}, {"balance", to_string(from)}},
+                  {{"balance", to_string(from - cents)}});
+}
+Write order(int n) {
+    return insert("orders", {{"id", to_string(n)}, {"name", key(n)}, {"at", time(n)}});
+}
+Write payment(int id, int order) {
+    return insert("payments", {{"id", to_string(id)}, {"order_id", to_string(order)}});
+}
+Write ledger(int id, int cents) {
+    return insert("ledger", {{"id", to_string(id)}, {"cents", to_string(cents)}});
+}
+Write mail(const std::string& text) { return insert("mail", {{"text", text}}, Kind::mail); }
+Write event(const char* type) { return insert("Kafka events", {{"type", type}}, Kind::message); }
+Write set(const std::string& from, const std::string& to) {
+    return update("users", {{"id", "1"}, {"cell", from}}, {{"cell", to}});
+}
+Write summed(Write write) { return with_cause(Cause::unknown, std::move(write)); }
+Write by_timer(Write write) { return with_cause(Cause::timer, std::move(write)); }
+Writes purchase(int n) { return {order(n), payment(n + 50, n), debit(10000, 999)}; }
+
+struct Outcome {
+    Writes writes;
+    std::string verdict;
+    bool has_failed = false;
+};
+
+void expect(const Reference::Evidence& evidence, const std::vector<Outcome>& outcomes) {
+    const Reference reference(evidence);
+    for (std::size_t i = 0; i < outcomes.size(); ++i)
+        EXPECT_EQ(verdict_of(reference, trial(later, outcomes[i].writes), outcomes[i].has_failed),
+                  outcomes[i].verdict)
+            << "outcome " << i;
+    EXPECT_THAT(blind_spots_of(reference).serious, IsEmpty());
+}
+
+TEST(Endings, RowsAreMissingRepeatedOrDifferent) {
+    const Write paid = payment(90, later);
+    expect(evidence_of(purchase),
+           {{purchase(later), ""},
+            {{order(later), debit(10000, 999)}, "LOST"},
+            {{order(later), paid}, "LOST"},
+            {{order(later), paid, payment(91, later), debit(10000, 999)}, "TWICE"},
+            {{order(later), paid, debit(10000, 999), debit(9001, 999)}, "DIFFERENT"},
+            {{order(later), paid, debit(10000, 999), debit(9001, -999), debit(10000, 999)}, ""},
+            {{order(later), payment(90, 3), debit(10000, 999)}, "DIFFERENT"},
+            {{order(later), paid, debit(10000, 999), ledger(1, 1)}, "DIFFERENT"},
+            {{}, "", true},
+            {purchase(later), "", true},
+            {{debit(10000, 999), debit(9001, -999)}, "", true},
+            {{order(later)}, "HALF DONE", true}});
+}
+
+TEST(Endings, AnAmountThatVariesIsComparedByItsSizeAndItsWrites) {
+    expect(evidence_of([](int n) { return Writes{summed(debit(10000, 985 + 7 * n))}; }),
+           {{{summed(debit(10000, 1019))}, ""}, {{summed(debit(10000, 1990))}, "DIFFERENT"}});
+    expect(evidence_of([](int n) { return Writes{debit(10000, 100 * n * n)}; }),
+           {{{debit(10000, 3000)}, ""},
+            {{debit(10000, 200), debit(9800, 200)}, "DIFFERENT"},
+            {{}, "LOST"}});
+    const Reference without_log(
+        evidence_of([](int n) { return Writes{summed(debit(10000, 100 * n * n))}; }));
+    EXPECT_THAT(blind_spots_of(without_log).serious, ElementsAre("accounts.balance"));
+}
+
+TEST(Endings, ATimeIsComparedByItsDistance) {
+    expect(evidence_of([](int n) { return Writes{set("NULL", time(n, 30))}; }),
+           {{{set("NULL", time(later, 30))}, ""},
+            {{set("NULL", time(later, 30)), set(time(later, 30), time(later, 60))}, "DIFFERENT"}});
+    expect(evidence_of([](int) { return Writes{set("2027-03-01", "2027-03-02")}; }),
+           {{{set("2027-03-01", "2027-03-02")}, ""},
+            {{set("2027-03-01", "2027-03-03")}, "DIFFERENT"}});
+    expect(evidence_of([](int) { return Writes{set("NULL", "2026-12-28")}; }),
+           {{{set("NULL", "2026-12-29")}, ""}});
+}
+
+TEST(Endings, AControlShowsThatADueDateFollowsTheClock) {
+    const auto due = [](int n, int days = 30) {
+        return Writes{set("NULL", time(n, days).substr(0, 10))};
+    };
+    Reference::Evidence evidence = evidence_of(due);
+    expect(evidence, {{due(later), "DIFFERENT"}});
+    evidence.controls = {trial(later + 1, due(later + 1))};
+    expect(evidence, {{due(later), ""}, {due(later, 60), "DIFFERENT"}});
+}
+
+TEST(Endings, AWordThatVariesMatchesAnyWordAndHidesNoOther) {
+    expect(evidence_of(
+               [](int n) { return Writes{set("old", fmt::format("sha256$Zm{0}ET$ab{0}", n))}; }),
+           {{{set("old", "sha256$ZmGETjUOS$cd")}, ""},
+            {{set("old", "NULL")}, "DIFFERENT"},
+            {{}, "LOST"}});
+    expect(evidence_of(
+               [](int n) { return Writes{mail(fmt::format("Order {} costs 9.99 euros", n))}; }),
+           {{{mail("Order 170 costs 9.99 euros")}, ""},
+            {{mail("Order 17 costs 19.98 euros")}, "DIFFERENT"}});
+}
+
+TEST(Endings, EachDistinctMessageMustComeAtLeastOnce) {
+    expect(evidence_of([](int) {
+               return Writes{event("paid"), event("shipped")};
+           }),
+           {{{event("shipped"), event("paid"), event("paid")}, ""},
+            {{event("paid"), event("paid")}, "LOST"}});
+}
+
+TEST(Endings, TheBackgroundIsSubtractedRowByRow) {
+    const Write interest = by_timer(ledger(70, 1));
+    for (const Cause cause : {Cause::step, Cause::near_step, Cause::unknown}) {
+        const auto entry = [=](int id) { return with_cause(cause, ledger(id, -999)); };
+        expect(evidence_of(
+                   [&](int n) {
+                       return Writes{entry(n), interest};
+                   },
+                   {by_timer(ledger(1, 1)), by_timer(ledger(2, 1))}),
+               {{{entry(9)}, ""},
+                {{entry(9), interest, by_timer(ledger(71, 1))}, ""},
+                {{entry(9), entry(10), interest}, "TWICE"},
+                {{interest}, "LOST"}});
+    }
+    const auto fee = [](int from) { return by_timer(debit(from, 5)); };
+    expect(evidence_of(
+               [&](int) {
+                   return Writes{debit(10000, 999), fee(9001)};
+               },
+               {fee(10000), fee(9995)}),
+           {{{fee(10000), debit(9995, 999), fee(8996)}, ""},
+            {{debit(10000, 999), fee(9001), debit(8996, 999)}, "DIFFERENT"}});
+}
+
+TEST(Endings, WhatCannotBeToldFromTheBackgroundOrFromChanceIsNamed) {
+    Reference::Evidence evidence = evidence_of(
+        [](int n) {
+            return Writes{order(n), summed(debit(10000, 1009))};
+        },
+        {summed(debit(10000, 10))});
+    EXPECT_THAT(blind_spots_of(Reference(evidence)).serious, ElementsAre("accounts.balance"));
+    evidence.ignored = {"accounts.bal*"};
+    EXPECT_THAT(blind_spots_of(Reference(evidence)).serious, IsEmpty());
+    evidence = evidence_of([](int n) {
+        return n == 2 ? Writes{order(n), ledger(1, 1)} : Writes{order(n)};
+    });
+    EXPECT_THAT(blind_spots_of(Reference(evidence)).serious, ElementsAre("ledger"));
+}
+
+TEST(Endings, EqualRowsOfDifferentWritersAreTwiceWithoutAnyFault) {
+    for (const auto& [writer, verdict] : {std::pair("worker", ""), std::pair("replica", "TWICE")}) {
+        const auto script = [writer = writer](int n) {
+            Writes writes = {ledger(2 * n, 999), ledger(2 * n + 1, 999)};
+            writes.back().writer = writer;
+            return writes;
+        };
+        expect(evidence_of(script), {{script(later), verdict}});
+    }
+    expect(evidence_of([](int) { return Writes(2, mail("Hello")); }),
+           {{Writes(2, mail("Hello")), "TWICE"}});
+}
+
+TEST(Endings, OneMoreMailIsUnavoidableIfTheFirstWasNotRecorded) {
+    Write unrecorded = mail("Hello");
+    unrecorded.is_unrecorded = true;
+    expect(evidence_of([](int) {
+               return Writes{mail("Hello"), mail("Bye")};
+           }),
+           {{{unrecorded, mail("Hello"), mail("Bye")}, ""},
+            {{mail("Hello"), mail("Hello"), mail("Bye")}, "TWICE"},
+            {{unrecorded, mail("Bye"), mail("Bye")}, "TWICE"},
+            {{unrecorded, mail("Hello"), mail("Hello"), mail("Bye")}, "TWICE"}});
+}
+
+TEST(Endings, AFailedRequestMayLeaveARecordOfItsFailureAndNothingElse) {
+    const Write begun = insert("users", {{"id", "1"}, {"cell", "pending"}});
+    const Write charge = insert("POST /charges", {{"cents", "999"}}, Kind::call);
+    expect(evidence_of([&](int) {
+               return Writes{begun, charge, set("pending", "paid")};
+           }),
+           {{{begun, set("pending", "failed")}, "", true},
+            {{begun, set("pending", "failed")}, "LOST"},
+            {{begun}, "HALF DONE", true},
+            {{begun, charge, set("pending", "failed")}, "HALF DONE", true}});
+}
+
+TEST(Endings, IgnoringIsOfferedForALogAndNeverForABalance) {
+    const Reference reference(evidence_of(purchase));
+    Writes writes = purchase(later);
+    writes.push_back(insert("audit", {{"event", "retry"}}));
+    EXPECT_THAT(compare(reference, trial(later, writes), false).ignorable, ElementsAre("audit"));
+    writes.push_back(debit(9001, 999));
+    EXPECT_THAT(compare(reference, trial(later, writes), false).ignorable, IsEmpty());
+}
+
+TEST(Endings, OneOfThousandsOfRowsIsMissed) {
+    const auto script = [](int n) {
+        Writes writes;
+        for (int i = 0; i < 2000; ++i) writes.push_back(ledger(2000 * n + i, i));
+        return writes;
+    };
+    Writes fewer = script(later);
+    fewer.erase(fewer.begin() + 700);
+    expect(evidence_of(script), {{script(later), ""}, {fewer, "LOST"}});
+}
+
+TEST(Endings, ComparesTheMembersOfJson) {
+    Row row;
+    add_cell(row, "payload", R"({"order": {"id": 7}, "tags": ["a"], "note": null})");
+    add_cell(row, "text", "{no json");
+    EXPECT_EQ(row, (Row{{"payload.order.id", "7"},
+                        {"payload.tags.0", "a"},
+                        {"payload.note", "NULL"},
+                        {"text", "{no json"}}));
+}
+
+}  // namespace endings_test
+}  // namespace redeliver::tester::recorded

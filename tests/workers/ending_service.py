@@ -1,0 +1,134 @@
+"""Small applications for test_endings.py. The path of a request chooses one: POST /saga/KEY."""
+
+import datetime
+import json
+import os
+import random
+import smtplib
+import sys
+import time
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from urllib.request import Request, urlopen
+
+import psycopg
+import redis
+
+SCHEMA = """
+create table orders (key text primary key, status text);
+create table invoices (id serial primary key, key text);
+create table sessions (key text);
+create table accounts (id int primary key, balance int);
+insert into accounts values (1, 10000);
+"""
+
+
+def sql(statement, *values):
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as database:
+        cursor = database.execute(statement, values or None)
+        return cursor.fetchall() if cursor.description else None
+
+
+def call(path, key):
+    urlopen(Request(os.environ["REDELIVER_SERVICE_URL"] + path, json.dumps({"order": key}).encode())).read()
+
+
+def order(key, status="new"):
+    sql("insert into orders values (%s, %s) on conflict do nothing", key, status)
+
+
+def saga(key, refunds=True):
+    call("/charges", key)
+    try:
+        call("/parcels", key)
+    except OSError:
+        if refunds:
+            call("/refunds", key)
+        order(key, "cancelled")
+    else:
+        order(key, "shipped")
+
+
+def saga_without_refund(key):
+    saga(key, refunds=False)
+
+
+def debit(_):
+    sql("update accounts set balance = balance - %s", random.randint(980, 1020))
+
+
+def usage(key):
+    redis.Redis().pipeline().incrby("usage", 999).expire("usage", 600).execute()
+    order(key)
+
+
+def payout(key):
+    with Path("payouts.csv").open("a") as file:
+        print(key, 999, file=file)
+    order(key)
+
+
+def login(key):
+    sql("insert into sessions values (%s)", key)
+
+
+def after_login(key):
+    assert sql("select key from sessions where key = %s", key)
+    order(key)
+
+
+def notify(key):
+    with smtplib.SMTP("localhost", local_hostname="shop.test") as smtp:
+        smtp.sendmail("shop@shop.test", "buyer@shop.test", f"Subject: {key}\r\n\r\nThanks.")
+    order(key)
+
+
+def telemetry(key):
+    with suppress(OSError):
+        urlopen("http://metrics.test/")
+    order(key)
+
+
+def due_date(key):
+    order(key, (datetime.date.today() + datetime.timedelta(30)).strftime("%d %B %Y"))
+
+
+def invoice(key):
+    order(key)
+    sql("insert into invoices (key) values (%s)", key)
+
+
+def exits(key):
+    order(key)
+    try:
+        sql("insert into invoices (key) values (%s)", key)
+    except psycopg.Error:
+        os._exit(3)
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_POST(self):
+        _, design, key = self.path.split("/")
+        try:
+            globals()[design](key)
+        except (OSError, psycopg.Error):
+            globals()[design](key)
+        self.send_response(201)
+        self.end_headers()
+
+
+def bill_every(seconds):
+    while True:
+        time.sleep(seconds - time.time() % seconds if seconds < 3600 else seconds)
+        for (key,) in sql("select key from orders except select key from invoices"):
+            time.sleep(0.2)
+            sql("insert into invoices (key) values (%s)", key)
+
+
+if sys.argv[1] == "schema":
+    sql(SCHEMA)
+elif sys.argv[1] == "api":
+    HTTPServer(("127.0.0.1", 5000), Handler).serve_forever()
+else:
+    bill_every(int(sys.argv[1]))

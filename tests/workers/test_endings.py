@@ -1,0 +1,94 @@
+"""Real applications are judged by their endings. tests/tester/endings_test.cpp has the rules themselves."""
+
+import shlex
+import sys
+
+from test_applications import WithApplication, only, service
+from test_verdicts import HERE
+
+
+def request(design):
+    return f"curl -sf -X POST localhost:5000/{design}/{{key}}"
+
+
+def application(design, *kinds):
+    schema = shlex.join([sys.executable, str(HERE / "ending_service.py"), "schema"])
+    database = ("--postgres", "empty", "--set-up", schema)
+    api = service("api", "ending_service.py", "api")
+    return (*api, *database, "--request", request(design), "--jobs", "1", *only(*kinds))
+
+
+class Essentials(WithApplication):
+    def test_one_accepted_ending_passes_the_saga_and_not_a_forgotten_refund(self):
+        accept = ("--accept", "accept.txt")
+        self.gives(1, ["new in POST /charges: order={key}"], *application("saga", "failed"), *accept)
+        text = (self.folder / "accept.txt").read_text()
+        self.assertEqual(text.count("\nending "), 1)
+        self.assertIn("\n  extra in POST /refunds: order={key}\n", text)
+        self.gives(0, ["1 trial, accepted"], *application("saga", "failed"), *accept)
+        self.finds({"LOST"}, *application("saga_without_refund", "failed"), *accept)
+
+    def test_amount_that_varies_and_a_check(self):
+        checks = ("--check", "select id from accounts where balance < 8500", "--check", "true")
+        found = self.finds({"DIFFERENT", "CHECK"}, *application("debit", "answer-lost"), *checks)
+        self.assertNotIn("suggested_ignores", found["DIFFERENT"])
+        self.assertEqual(found["CHECK"]["rows"], ["1"])
+        self.gives(1, ["returns 1 row"], "--case", found["CHECK"]["case"])
+
+    def test_login_is_not_compared(self):
+        self.finds(set(), *application("after_login", "killed-before"), "--prepare", request("login"))
+
+
+class Endings(WithApplication):
+    def test_counter_that_expires(self):
+        found = self.finds({"DIFFERENT"}, *application("usage", "answer-lost"), "--first")
+        self.assertIn("value=1998", found["DIFFERENT"]["rows"][0])
+
+    def test_file_is_named_or_compared(self):
+        options = application("payout", "answer-lost")
+        self.gives(0, ["; not tested: changed files (use --compare-file): payouts.csv"], *options)
+        self.finds({"TWICE"}, *options, "--compare-file", "payouts.csv")
+
+    def test_mail_is_unavoidable_only_until_the_next_write(self):
+        options = application("notify", "request-lost")
+        self.gives(0, ["in 1 trial, a mail is sent again"], *options)
+        self.finds({"TWICE"}, *options, "--effects-in", "mail")
+        found = self.finds({"TWICE"}, *application("notify", "answer-lost"))["TWICE"]
+        self.assertEqual((found["extent"], found["fault"]["command"]), (1, "INSERT orders"))
+
+    def test_refused_connection_stops_the_run_until_it_is_dismissed(self):
+        options = application("telemetry", "answer-lost")
+        self.gives(64, ["--ignore metrics.test:80"], *options)
+        self.finds(set(), *options, "--ignore", "metrics.test:80")
+
+    def test_control_clears_a_date_that_follows_the_clock(self):
+        self.finds(
+            set(), *application("due_date", "answer-lost", "request-lost", "killed-after"), "--horizon", "9h"
+        )
+
+    def test_nightly_job_is_awaited_or_named(self):
+        options = (*application("invoice", "killed-before"), *service("cron", "ending_service.py", "86400"))
+        self.gives(0, ["only after a timer beyond the horizon"], *options)
+        found = self.finds({"HALF DONE"}, *options, "--horizon", "10m")
+        self.assertIn("A timer in cron", found["HALF DONE"]["questions"][0])
+
+    def test_job_in_two_replicas_is_twice_without_a_fault(self):
+        cron = (*service("cron", "ending_service.py", "60"), "--replicas", "cron=2")
+        self.gives(
+            1, ["TWICE without any fault; invoices has 2 new rows"], *application("order", "paused"), *cron
+        )
+
+    def test_data_is_judged_after_an_exit(self):
+        self.finds({"ENDED", "HALF DONE"}, *application("exits", "request-lost"))
+
+    def test_bad_commands(self):
+        options = application("order", "paused")
+        self.gives(
+            64,
+            ["--check 'select * from nowhere'", "does not exist"],
+            *options,
+            "--check",
+            "select * from nowhere",
+        )
+        self.gives(64, ["the --prepare command failed: exit code 3"], *options, "--prepare", "exit 3")
+        self.gives(1, ["CHECK without any fault", "fails with exit code 1"], *options, "--check", "false")
