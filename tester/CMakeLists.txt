@@ -28,6 +28,8 @@ add_folder_library(tester
         decide/decide.cpp
         decide/decider.cpp
         decide/groups.cpp
+        decide/jump_check.cpp
+        decide/jumps.cpp
         decide/listening.cpp
         decide/real_time.cpp
         decide/recovery.cpp
@@ -76,6 +78,7 @@ add_folder_library(tester
         process/server_socket.cpp
         process/shared_time.cpp
         process/shell_command.cpp
+        process/system_call.cpp
         process/tcp_timeouts.cpp
         process/thread_watch.cpp
         process/worker_clock.cpp
@@ -160,6 +163,7 @@ add_folder_library(tester
         trial/silent_sockets.cpp
         trial/steps.cpp
         trial/supervisor.cpp
+        trial/symptom_watch.cpp
         trial/time_flow.cpp
         trial/timekeeper.cpp
         trial/timeline.cpp
@@ -205,3 +209,5 @@ embed_preloaded(server_clock_library servers/server_clock_preloaded.cpp)
 # Before glibc 2.34, dlsym is in a library that not every program loads.
 embed_preloaded(worker_clock_library process/worker_clock_preloaded.cpp
                 -Wl,--no-as-needed -l:libdl.so.2)
+target_sources(redeliver_worker_clock_library PRIVATE
+    process/worker_slots_preloaded.cpp process/worker_timers_preloaded.cpp)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <chrono>
 
 namespace redeliver::tester {
@@ -160,6 +161,9 @@ inline constexpr Milliseconds least_jump = 250ms;
 inline constexpr Milliseconds least_timer = 1ms;
 /// A jump that passes a timer by more than this may fire a timeout that real time would not.
 inline constexpr Milliseconds overshoot = 500ms;
+/// A jump stops this far before a scheduled timer, and the next one this far behind it. Schedulers
+/// wake a little early and then spin. The number is odd, so that their next timeout is not round.
+inline constexpr Milliseconds near_timer = 23ms;
 /// When a finding is confirmed, time moves timer by timer until the workers have done nothing new
 /// for this long, or for `Progress::enough_timers`.
 inline constexpr Milliseconds repeating = 2min;
@@ -230,6 +234,16 @@ inline constexpr Milliseconds right_after = 1s;
 inline constexpr Milliseconds longest_controls = 3min;
 /// Skipped between a break of the connections and the request.
 inline constexpr Milliseconds application_recovery = 5min;
+/// Programs expect to be this late on a busy machine. APScheduler drops a job that is later.
+inline constexpr Milliseconds harmless_jump = 1s;
+/// Tried where unlimited jumps disturb an application. Most watchdogs allow 30 s or more.
+inline constexpr Milliseconds moderate_jump = 10s;
+/// After a long jump, child processes get this much time, in such jumps, before their parent looks
+/// at them. An event loop may send its heartbeat only at every tenth tick.
+inline constexpr Milliseconds catch_up = 1s;
+inline constexpr Milliseconds catch_up_jump = 100ms;
+/// The times of day for which jobs are scheduled are multiples of these.
+inline constexpr std::array<Milliseconds, 3> round_times = {1h, 5min, 1min};
 /// A timer that is set for longer than this starts a scheduled job, and is no poll or heartbeat.
 inline constexpr Milliseconds long_timer = 5min;
 /// Covers monthly jobs. A timer that is due even later stands for "never".

@@ -467,6 +467,8 @@ std::vector<std::string> ProcessRunner::notes() const {
             "workers run in real time, because {}: trials wait out every timer and outage, and a "
             "timer of more than {} s (--patience) is not tested",
             pool_.why_real_time(), options_.setup.patience.count()));
+    else if (std::string note = shortcuts_.jump_check.note(); !note.empty())
+        notes.push_back(std::move(note));
     for (const std::string& server : seen_.fatal_outages)
         notes.push_back(fmt::format(
             "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "tester/decide/jump_check.h"
 #include "tester/durations.h"
 #include "tester/messages/message_tracker.h"
 
@@ -74,6 +75,7 @@ struct Shortcuts {
     /// `jump_limits` counts how often the limit was lowered.
     std::optional<Milliseconds> longest_jump = {};
     std::uint32_t jump_limits = 0;
+    JumpCheck jump_check = {};
     /// A worker did not begin with its service's first write, and was killed at another one.
     bool is_arming_unsafe = false;
 };

@@ -44,6 +44,8 @@ struct Jump {
     Milliseconds length{0};
     /// It passes a timer by so much that a worker's own timeouts may fire.
     bool overshoots = false;
+    /// It fires `Sleep::next_scheduled`.
+    bool is_to_schedule = false;
     /// For `to_end_of_read`.
     std::size_t worker = 0;
     /// For `past_threshold`: only a new message wakes the workers.

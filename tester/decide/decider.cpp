@@ -27,35 +27,6 @@ bool Decider::waits_once(const std::string& name, Elapsed limit, Elapsed short_l
     return false;
 }
 
-bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& what) {
-    if (!are_all_asleep()) return act(Wait(), what);
-    most = std::min(most, trial_.limits.longest_jump.value_or(most));
-    const bool is_blind = std::ranges::any_of(trial_.workers, &WorkerView::has_hidden_timers);
-    if (is_blind) most = std::min(most, trial_.limits.longest_blind_jump.value_or(most));
-    if (trial_.plan.confirms && !trial_.progress.is_repeating()) {
-        // A worker that spins shows no timer at all.
-        const bool spins = std::ranges::any_of(trial_.workers, [](const WorkerView& worker) {
-            return worker.is_served() && worker.is_spinning;
-        });
-        if (is_blind || spins)
-            most = std::min(most, timing::least_jump);
-        else
-            least = timing::least_timer;
-    }
-    // A jump that passes a timer delays what follows, which must not make a message late.
-    if (const auto& within = trial_.plan.within; within && trial_.progress.skipped < 2 * *within) {
-        constexpr int jumps_to_limit = 200;
-        least = std::min(least, std::max(*within / jumps_to_limit, timing::least_outage_jump));
-    }
-    // A read that gets a message waits for its turn, and a long jump would have made its worker
-    // time out by then. So the jump that makes a message due is a tiny one.
-    if (const auto& deadline = trial_.sleep->next_deadline)
-        most = std::min(most, std::max(*deadline - timing::least_timer, timing::least_timer));
-    const Milliseconds timer = trial_.sleep->next_timer;
-    const Milliseconds length = std::min(std::max(timer, least), most);
-    return act(Jump{.length = length, .overshoots = length - timer > timing::overshoot}, what);
-}
-
 Milliseconds Decider::horizon() const {
     if (trial_.chosen_horizon) return *trial_.chosen_horizon;
     return std::max<Milliseconds>(trial_.limits.horizon, trial_.faults.least_horizon);

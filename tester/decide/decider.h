@@ -38,8 +38,6 @@ private:
     /// The same, but only `short_limit` once a wait with this name has come to nothing.
     bool waits_once(const std::string& name, Elapsed limit, Elapsed short_limit,
                     const std::string& what);
-    /// Jumps to the next timer, within these limits, once the workers sleep.
-    bool jump(Milliseconds least, Milliseconds most, const std::string& what);
     bool look(const Look& look);
     const Backlog& backlog();
     const MessageState& message(std::uint32_t number);
@@ -58,6 +56,11 @@ private:
     /// The messages that readers have yet to finish, without probes.
     Messages left_for_readers();
     Messages missing_effects();
+
+    // jumps.cpp: how far one jump goes.
+    /// Jumps to the next timer, within these limits, once the workers sleep.
+    bool jump(Milliseconds least, Milliseconds most, const std::string& what);
+    Milliseconds tolerated_jump() const;
 
     // application.cpp: services that are judged by their data.
     bool chooses_for_application();

@@ -28,10 +28,12 @@ bool Decider::offers_recovery(const Messages& left) {
                           fmt::format("{} {}", first.holders.empty() ? "dead" : "live", place));
 }
 
-/// It is one jump, unless time moves timer by timer.
+/// It is one jump, unless time moves timer by timer, or a watchdog cuts the jump short.
 Milliseconds Decider::rest_of_pause() const {
     const Progress& progress = trial_.progress;
-    if (progress.jumps_in_pause > 0 && !(trial_.plan.confirms && trial_.has_clock)) return {};
+    const bool takes_several =
+        trial_.plan.confirms || (trial_.sleep && trial_.sleep->next_scheduled);
+    if (progress.jumps_in_pause > 0 && !(takes_several && trial_.has_clock)) return {};
     return known_.longest_threshold.value_or(timing::assumed_threshold) + timing::margin -
            (progress.skipped - trial_.faults.pause.value().skipped);
 }

@@ -266,7 +266,15 @@ struct Snapshot {
         Milliseconds next_timer{0};
         /// The same for the servers alone.
         std::optional<Milliseconds> next_deadline = {};
-        /// Only in an application.
+        /// The same for the timers that no jump may pass: watchdogs, and an application's jobs.
+        std::optional<Milliseconds> next_scheduled = {};
+
+        // Only in an application.
+
+        /// Since the epoch.
+        std::optional<Milliseconds> time_of_day = {};
+        /// A parent process waits until its children have caught up with a jump.
+        bool is_catching_up = false;
         std::vector<LongTimer> long_timers = {};
     };
     struct Count {

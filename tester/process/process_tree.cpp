@@ -2,12 +2,10 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <linux/futex.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -16,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "tester/process/descriptor.h"
+#include "tester/process/worker_clock_page.h"
 
 namespace redeliver::tester {
 namespace {
@@ -65,66 +64,8 @@ bool is_running(const std::string& thread) {
     return state == 'R' || state == 'D';
 }
 
-struct SystemCall {
-    long number = -1;
-    std::array<std::uint64_t, 6> arguments = {};
-};
-
-/// From `7 0x7ffd0 0x1 0x4e20 ...`, or `running`.
-SystemCall system_call_in(std::string_view text) {
-    const auto take = [&](auto& number, int base) {
-        const char* const end = text.data() + text.size();
-        const auto [next, error] = std::from_chars(text.data(), end, number, base);
-        text = {next, end};
-        if (text.starts_with(" 0x")) text.remove_prefix(3);
-    };
-    SystemCall call;
-    take(call.number, 10);
-    for (std::uint64_t& argument : call.arguments) take(argument, 16);
-    return call;
-}
-
 SystemCall system_call_of(const std::string& thread) {
-    return system_call_in(text_of(thread + "/syscall"));
-}
-
-bool has_timeout(const SystemCall& call) {
-    const auto& arguments = call.arguments;
-    switch (call.number) {
-    case SYS_nanosleep:
-    case SYS_clock_nanosleep: return true;
-    case SYS_ppoll: return arguments[2] != 0;
-    case SYS_pselect6: return arguments[4] != 0;
-    case SYS_epoll_pwait2: return arguments[3] != 0;
-#ifdef SYS_epoll_wait
-    case SYS_epoll_wait:
-#endif
-    case SYS_epoll_pwait: return static_cast<int>(arguments[3]) > 0;
-    case SYS_futex: {
-        const int operation = static_cast<int>(arguments[1]) & FUTEX_CMD_MASK;
-        return (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) && arguments[3] != 0;
-    }
-    default: return false;
-    }
-}
-
-/// Waits with a timeout that `has_timeout` leaves out, because threads that have nothing to do with
-/// messages are often in them.
-bool has_rare_timeout(const SystemCall& call) {
-#ifdef SYS_poll
-    if (call.number == SYS_poll) return static_cast<int>(call.arguments[2]) > 0;
-    if (call.number == SYS_select) return call.arguments[4] != 0;
-#endif
-    return call.number == SYS_rt_sigtimedwait && call.arguments[2] != 0;
-}
-
-bool awaits_signal(const SystemCall& call) {
-#ifdef SYS_pause
-    if (call.number == SYS_pause) return true;
-#endif
-    // Where there is no pause(), the C library polls nothing.
-    return call.number == SYS_rt_sigsuspend || call.number == SYS_rt_sigtimedwait ||
-           (call.number == SYS_ppoll && call.arguments[1] == 0 && call.arguments[2] == 0);
+    return SystemCall(text_of(thread + "/syscall"));
 }
 
 Doing activity_of(const std::string& thread) {
@@ -215,7 +156,8 @@ std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
     std::vector<ThreadState> threads;
     for (const pid_t pid : processes)
         for (const std::string& thread : entries_of(pid, "task"))
-            threads.push_back({id_of(thread), activity_of(thread)});
+            if (id_of(thread) == pid || text_of(thread + "/comm") != ClockPage::timer_thread)
+                threads.push_back({id_of(thread), activity_of(thread)});
     return threads;
 }
 
@@ -231,38 +173,37 @@ std::vector<pid_t> children_of(pid_t process, pid_t thread) {
 }
 
 bool may_end_by_itself(std::string_view system_call) {
-    const SystemCall call = system_call_in(system_call);
-    return system_call.starts_with("running") || has_timeout(call) || has_rare_timeout(call) ||
+    const SystemCall call(system_call);
+    return system_call.starts_with("running") || call.may_time_out() ||
            call.number == SYS_connect || call.number == SYS_flock || call.number == SYS_fcntl;
 }
 
-std::vector<pid_t> threads_in_timed_waits(pid_t process) {
-    std::vector<pid_t> threads;
+std::map<pid_t, SystemCall> timed_waits_of(pid_t process) {
+    std::map<pid_t, SystemCall> waits;
     for (const std::string& thread : entries_of(process, "task"))
-        if (has_timeout(system_call_of(thread))) threads.push_back(id_of(thread));
-    return threads;
+        if (const SystemCall call = system_call_of(thread);
+            call.may_time_out() && state_of(thread) == 'S')
+            waits.emplace(id_of(thread), call);
+    return waits;
 }
 
-bool awaits_kernel_timer(pid_t process, bool counts_sockets) {
-    const std::string folder = fmt::format("/proc/{}/", process);
+bool has_armed_timerfd(pid_t process) {
+    return std::ranges::any_of(open_files_of(process), [&](const auto& file) {
+        if (!file.second.ends_with("[timerfd]")) return false;
+        const std::string text = text_of(fmt::format("/proc/{}/fdinfo/{}", process, file.first));
+        return !text.empty() && text.find("it_value: (0, 0)") == std::string::npos;
+    });
+}
+
+bool is_reading_socket(pid_t process) {
     const std::map<int, std::string> files = open_files_of(process);
-    for (const auto& [number, target] : files)
-        if (target.ends_with("[timerfd]") &&
-            text_of(fmt::format("{}fdinfo/{}", folder, number)).find("it_value: (0, 0)") ==
-                std::string::npos)
-            return true;
-    const bool has_posix_timer = !text_of(folder + "timers").empty();
-    for (const std::string& thread : entries_of(process, "task")) {
+    return std::ranges::any_of(entries_of(process, "task"), [&](const std::string& thread) {
         const SystemCall call = system_call_of(thread);
         const auto file = files.find(static_cast<int>(call.arguments[0]));
-        const bool reads_socket = (call.number == SYS_read || call.number == SYS_recvfrom ||
-                                   call.number == SYS_recvmsg) &&
-                                  file != files.end() && file->second.starts_with("socket:");
-        if (has_rare_timeout(call) || (has_posix_timer && awaits_signal(call)) ||
-            (counts_sockets && reads_socket))
-            return true;
-    }
-    return false;
+        return (call.number == SYS_read || call.number == SYS_recvfrom ||
+                call.number == SYS_recvmsg) &&
+               file != files.end() && file->second.starts_with("socket:");
+    });
 }
 
 std::vector<pid_t> thread_ids_of(pid_t process) {
@@ -275,7 +216,7 @@ std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process) {
     std::optional<std::chrono::milliseconds> shortest;
     for (const std::string& thread : entries_of(process, "task")) {
         const SystemCall call = system_call_of(thread);
-        if (call.number != SYS_epoll_pwait || !has_timeout(call)) continue;
+        if (call.number != SYS_epoll_pwait || !call.may_time_out()) continue;
         const std::chrono::milliseconds timeout{static_cast<int>(call.arguments[3])};
         shortest = std::min(shortest.value_or(timeout), timeout);
     }

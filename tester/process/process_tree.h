@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "tester/process/descriptor.h"
+#include "tester/process/system_call.h"
 
 /// What /proc shows of the processes that redeliver has started.
 namespace redeliver::tester {
@@ -29,6 +30,7 @@ struct ThreadState {
     Doing doing = Doing::waiting;
 };
 
+/// Without the thread that the preloaded clock adds.
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 
 bool has_ended(pid_t process);
@@ -37,11 +39,11 @@ std::vector<pid_t> children_of(pid_t process, pid_t thread);
 /// Whether a thread with this line in its file `syscall` waits for a timeout, for another machine
 /// or for a lock that any program may hold.
 bool may_end_by_itself(std::string_view system_call);
-/// The threads that are in a system call with a timeout.
-std::vector<pid_t> threads_in_timed_waits(pid_t process);
-/// Whether it waits for a timer that does not show in `threads_in_timed_waits`. A timeout of a
-/// socket cannot be seen here, so every blocking read of one counts if `counts_sockets`.
-bool awaits_kernel_timer(pid_t process, bool counts_sockets);
+/// The threads that sleep in a system call which may time out.
+std::map<pid_t, SystemCall> timed_waits_of(pid_t process);
+bool has_armed_timerfd(pid_t process);
+/// Whether a thread is in a blocking read of a socket. Its timeout cannot be seen here.
+bool is_reading_socket(pid_t process);
 std::vector<pid_t> thread_ids_of(pid_t process);
 /// As it was when the wait began.
 std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process);

@@ -104,25 +104,30 @@ bool ThreadWatch::add_cpu_time() {
 /// Only a process that has run can have new threads or children.
 void ThreadWatch::find_threads() {
     std::vector<pid_t> changed;
-    const auto add = [&](pid_t id) {
+    const auto add = [&](pid_t id, pid_t parent) {
         if (::clockid_t clock = 0;
             !processes_.contains(id) && ::clock_getcpuclockid(id, &clock) == 0) {
-            processes_.emplace(id, Process{.clock = clock});
+            processes_.emplace(id, Process{.clock = clock, .parent = parent});
             changed.push_back(id);
         }
     };
     for (const auto& [id, process] : processes_)
         if (id == root_ || process.listed_at != process.cpu_time) changed.push_back(id);
-    add(root_);
+    add(root_, 0);
     while (!changed.empty()) {
         const pid_t id = changed.back();
         changed.pop_back();
         std::map<pid_t, Thread> before = std::exchange(processes_.at(id).threads, {});
         for (const pid_t thread : thread_ids_of(id)) {
             processes_.at(id).threads[thread] = std::move(before[thread]);
-            for (const pid_t child : children_of(id, thread)) add(child);
+            for (const pid_t child : children_of(id, thread)) add(child, id);
         }
     }
+}
+
+pid_t ThreadWatch::parent_of(pid_t process) const {
+    const auto found = processes_.find(process);
+    return found == processes_.end() ? 0 : found->second.parent;
 }
 
 /// The letter that `ps` shows, or 0 if the thread is gone.

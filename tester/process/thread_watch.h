@@ -31,6 +31,8 @@ public:
     Look look();
     /// Of all processes, as far as the looks have seen it.
     std::chrono::nanoseconds cpu_time() const { return cpu_time_; }
+    /// As of the last look. 0 if it is not known.
+    pid_t parent_of(pid_t process) const;
     /// After a look at sleeping threads: whether one may wake up by itself at a time that nobody
     /// knows. `follows` is asked once for each program.
     bool has_unknown_timer(const std::function<bool(pid_t process)>& follows,
@@ -43,6 +45,7 @@ private:
     };
     struct Process {
         ::clockid_t clock = 0;
+        pid_t parent = 0;
         std::chrono::nanoseconds cpu_time{0};
         std::map<pid_t, Thread> threads = {};
         /// It changes when the process becomes another program.

@@ -13,7 +13,7 @@
 
 namespace redeliver::tester {
 
-/// The shared object that is built from worker_clock_preloaded.cpp.
+/// The shared object that is built from the files worker_*_preloaded.cpp.
 std::string_view worker_clock_library();
 
 namespace {
@@ -77,30 +77,41 @@ bool WorkerClock::has_tried(pid_t process) const { return std::ranges::count(tri
 std::string WorkerClock::why_ignored_by(pid_t process) const {
     if (std::ranges::count(go_clocks_, process, &GoClock::process) > 0) return {};
     if (is_go_program(process))
-        return "the clock of a Go program can be set only on x86-64, and only if the system lets "
+        return "is a Go program, whose clock can be set only on x86-64, and only if the system "
+               "lets "
                "redeliver write to the memory of its own child";
     if (runs_without_page(process))
-        return "the worker ignores the preloaded clock, as statically linked programs do";
-    if (has_kernel_timers()) return "the worker's timers run in the kernel (timerfd)";
-    // A thread may be between two waits, so one look proves nothing.
-    constexpr int looks = 5;
-    std::vector<pid_t> unknown = threads_in_timed_waits(process);
-    for (int look = 0; look < looks && !unknown.empty(); ++look) {
-        const std::vector<pid_t> waiting = threads_in_timed_waits(process);
-        std::erase_if(unknown, [&](pid_t thread) {
-            return is_waiting(thread) || std::ranges::count(waiting, thread) == 0;
-        });
-        if (!unknown.empty()) std::this_thread::sleep_for(std::chrono::milliseconds{5});
-    }
-    return unknown.empty() ? "" : "the worker has timers that bypass the C library";
+        return "ignores the preloaded clock, as statically linked programs do";
+    if (has_kernel_timers())
+        return "has set a timer that the clock could not take over (timerfd_settime, timer_settime "
+               "or setitimer)";
+    return unknown_wait(process, &SystemCall::is_timer_of_runtime);
 }
 
 std::string WorkerClock::why_left_behind(pid_t process, bool awaits_reply) const {
     if (is_go_program(process) || !mapping_of(process, page_name)) return {};
-    if (Duration(page_.alarm_ends) > std::chrono::steady_clock::now().time_since_epoch() ||
-        awaits_kernel_timer(process, page_.has_socket_timeouts && !awaits_reply))
-        return "the worker waits for a timer that the clock cannot bring forward";
-    return why_ignored_by(process);
+    if (has_armed_timerfd(process)) return "calls timerfd_settime without the C library";
+    if (page_.has_socket_timeouts && !awaits_reply && is_reading_socket(process))
+        return "waits in recv, whose timeout (SO_RCVTIMEO) the clock cannot bring forward";
+    return has_kernel_timers() ? why_ignored_by(process)
+                               : unknown_wait(process, &SystemCall::may_time_out);
+}
+
+std::string WorkerClock::unknown_wait(pid_t process, bool (SystemCall::*counts)() const) const {
+    // A thread may be between two waits, so one look proves nothing.
+    constexpr int looks = 5;
+    std::map<pid_t, SystemCall> unknown = timed_waits_of(process);
+    for (int look = 0; look < looks && !unknown.empty(); ++look) {
+        const std::map<pid_t, SystemCall> waiting = timed_waits_of(process);
+        std::erase_if(unknown, [&](const auto& each) {
+            return !(each.second.*counts)() || is_waiting(each.first) ||
+                   !waiting.contains(each.first);
+        });
+        if (!unknown.empty()) std::this_thread::sleep_for(std::chrono::milliseconds{5});
+    }
+    if (unknown.empty()) return {};
+    return "waits in " + unknown.begin()->second.name() +
+           ", whose timeout the clock cannot bring forward";
 }
 
 std::set<Peer> WorkerClock::peers() const {
@@ -147,6 +158,38 @@ bool WorkerClock::wake_due() {
     return has_any;
 }
 
+void WorkerClock::postpone_parents(Duration jump, const ThreadWatch& threads) {
+    const Duration end = monotonic_time() + jump;
+    std::map<pid_t, Duration> lateness_of_children;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (const pid_t parent = wait.process != 0 ? threads.parent_of(wait.process) : 0;
+            parent != 0)
+            lateness_of_children[parent] =
+                std::max(lateness_of_children[parent], end - Duration(wait.deadline));
+    for (ClockPage::Wait& wait : page_.waits) {
+        if (wait.process == 0 || wait.is_timer || wait.purpose != ClockPage::Wait::Purpose::poll)
+            continue;
+        const Duration harmless =
+            wait.postponements > 0 ? timing::catch_up_jump : timing::harmless_jump;
+        std::int64_t deadline = wait.deadline;
+        // A thread that was not asleep may have ended its wait meanwhile.
+        if (lateness_of_children[wait.process] > harmless &&
+            Duration(deadline) < end + timing::catch_up &&
+            wait.deadline.compare_exchange_strong(deadline, (end + timing::catch_up).count()))
+            ++wait.postponements;
+    }
+}
+
+bool WorkerClock::is_catching_up() const {
+    // Catching up takes several short jumps, and a mere supervisor need not look after each long
+    // one.
+    constexpr int most_postponements = 4;
+    return std::ranges::any_of(page_.waits, [&](const ClockPage::Wait& wait) {
+        return wait.thread != 0 &&
+               wait.postponements >= (wait.has_connected ? 1 : most_postponements);
+    });
+}
+
 void WorkerClock::prepare_for(Duration ahead) {
     page_.is_moving = 1;
     page_.holds_timeouts = true;
@@ -188,6 +231,16 @@ std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
     for (const GoClock& clock : go_clocks_)
         if (const auto deadline = clock.next_deadline())
             next = std::min(next.value_or(*deadline), *deadline);
+    return next;
+}
+
+std::optional<WorkerClock::Duration> WorkerClock::next_deadline(
+    ClockPage::Wait::Purpose purpose) const {
+    const Duration now = monotonic_time();
+    std::optional<Duration> next;
+    for (const ClockPage::Wait& wait : page_.waits)
+        if (wait.thread != 0 && wait.purpose == purpose && Duration(wait.deadline) > now)
+            next = std::min(next.value_or(Duration::max()), Duration(wait.deadline) - now);
     return next;
 }
 

@@ -13,6 +13,7 @@
 #include "tester/process/memory_file.h"
 #include "tester/process/peers.h"
 #include "tester/process/shared_time.h"
+#include "tester/process/system_call.h"
 #include "tester/process/thread_watch.h"
 #include "tester/process/worker_clock_page.h"
 
@@ -35,7 +36,8 @@ public:
     void add_go_process(pid_t process);
     bool has_go_process() const { return !go_clocks_.empty(); }
     bool has_tried(pid_t process) const;
-    /// Why this process does not follow the clock. Empty if it does.
+    /// Why this process does not follow the clock, as the rest of a sentence that begins with its
+    /// name. Empty if it does.
     std::string why_ignored_by(pid_t process) const;
     /// The same for a worker that has followed the clock so far, and may have begun a wait that the
     /// clock does not know. A worker that `awaits_reply` is rightly blocked on a socket.
@@ -53,6 +55,12 @@ public:
     /// Signals the threads whose waits have timed out, and returns whether there are any.
     bool wake_due();
 
+    /// Call it before a jump. A parent may watch its children's heartbeats. If the jump makes a
+    /// child late, the parent's polls are put off until the child has had time to catch up.
+    void postpone_parents(Duration jump, const ThreadWatch& threads);
+    /// Whether such a poll must not be put off again.
+    bool is_catching_up() const;
+
     /// Begins a jump, so that no reply reaches the worker at the old time. Threads that poll for
     /// replies go on at `end_jump`, and waits time out at `release_timeouts`.
     void prepare_for(Duration ahead);
@@ -61,6 +69,8 @@ public:
 
     /// The shared time until the first of the worker's waits times out.
     std::optional<Duration> next_deadline() const;
+    /// The same for the waits with this purpose.
+    std::optional<Duration> next_deadline(ClockPage::Wait::Purpose purpose) const;
     /// The same for each wait that began with a timeout of more than `length`.
     std::vector<Duration> deadlines_longer_than(Duration length) const;
     bool has_due_wait() const;
@@ -70,6 +80,8 @@ public:
 private:
     /// As the worker reads it.
     Duration monotonic_time() const;
+    /// Names a timed wait that bypasses the clock, if `counts` is true of its call.
+    std::string unknown_wait(pid_t process, bool (SystemCall::*counts)() const) const;
     bool is_waiting(pid_t thread) const;
 
     SharedTime& time_;

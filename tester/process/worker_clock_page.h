@@ -16,9 +16,20 @@ struct ClockPage {
     static constexpr int wake_signal = SIGURG;
     /// A thread that misses the signal looks at the clock this often.
     static constexpr std::int64_t longest_slice = 50'000'000;
+    /// The name of the thread that fires a process's alarm, POSIX timers and timerfds.
+    static constexpr const char* timer_thread = "redeliver-timer";
 
-    /// A thread that waits with a timeout.
+    /// A thread that waits with a timeout, or a timer that `timer_thread` will fire.
     struct Wait {
+        enum class Purpose : std::uint8_t {
+            /// It does no harm if it comes late.
+            poll,
+            /// It starts a job, which may be dropped if it comes late.
+            schedule,
+            /// It sends a signal unless it is cancelled in time, or is a sleep under such a timer.
+            watchdog
+        };
+
         /// 0 if the slot is free.
         std::atomic<int> thread;
         /// The process, while `wake_signal` may be sent to the thread. Otherwise 0.
@@ -27,6 +38,14 @@ struct ClockPage {
         std::atomic<std::int64_t> deadline;
         /// The timeout with which the wait began.
         std::atomic<std::int64_t> length;
+        std::atomic<Purpose> purpose;
+        /// Whether it is a timer, and whether it is that of `alarm`.
+        std::atomic<bool> is_timer;
+        std::atomic<bool> is_alarm;
+        /// The process has opened a connection, so it does more than supervise its children.
+        std::atomic<bool> has_connected;
+        /// How often redeliver has moved `deadline`.
+        std::atomic<int> postponements;
     };
 
     /// An address to which the worker has connected. Unused bytes are zero.
@@ -51,13 +70,10 @@ struct ClockPage {
     std::atomic<int> is_moving;
     /// While this is set, no wait that began before the last step times out.
     std::atomic<bool> holds_timeouts;
-    /// The worker has set a timer in the kernel, which `ahead` does not affect.
+    /// The preloaded clock had to leave a timer to the kernel, where `ahead` does not affect it.
     std::atomic<bool> has_kernel_timers;
     /// A process of the worker has a vDSO that adds `ahead` by itself.
     std::atomic<bool> has_changed_vdso;
-    /// When the last alarm() or setitimer() of a process with a connection ends, on the machine's
-    /// monotonic clock.
-    std::atomic<std::int64_t> alarm_ends;
     /// The worker has given a socket a timeout, which runs on the machine's clock.
     std::atomic<bool> has_socket_timeouts;
     std::array<Wait, 1024> waits;

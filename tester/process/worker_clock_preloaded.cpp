@@ -1,6 +1,6 @@
 // Preloaded into workers. Their clocks show what the ClockPage says. Every wait with a timeout is
 // cut into slices, and a signal ends the slice when the clock has passed the timeout. It also notes
-// the timers that it cannot bring forward, and where the worker connects.
+// where the worker connects.
 //
 // It is built without the C++ library, and uses whichever C library the worker has.
 
@@ -34,122 +34,13 @@
 #include <limits>
 #include <utility>
 
-#include "tester/process/worker_clock_page.h"
+#include "tester/process/worker_clock_preloaded.h"
 
-// musl has no such function.
-#pragma weak dlvsym
+using namespace redeliver::tester::preloaded;
 
 namespace {
 
 using redeliver::tester::ClockPage;
-using Nanoseconds = std::int64_t;
-
-constexpr Nanoseconds microsecond = 1000;
-constexpr Nanoseconds millisecond = 1000 * microsecond;
-constexpr Nanoseconds second = 1000 * millisecond;
-
-/// Null in a process that keeps the machine's clock.
-ClockPage* page = nullptr;
-int (*library_clock)(::clockid_t, ::timespec*) = nullptr;
-
-/// The C library's own version of a function that this file replaces.
-template <auto Replacement>
-auto* next(const char* name, const char* version = nullptr) {
-    static std::atomic<void*> function = nullptr;
-    if (!function && version && &::dlvsym) function = ::dlvsym(RTLD_NEXT, name, version);
-    if (!function) function = ::dlsym(RTLD_NEXT, name);
-    return reinterpret_cast<decltype(Replacement)>(function.load());
-}
-
-/// Allocators make system calls before dlsym can be used. Returns -errno on failure.
-long kernel(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0, long f = 0) {
-#if defined(__x86_64__)
-    // GCC ignores the register of a constant.
-    // NOLINTBEGIN(misc-const-correctness)
-    register long r10 asm("r10") = d;
-    register long r8 asm("r8") = e;
-    register long r9 asm("r9") = f;
-    // NOLINTEND(misc-const-correctness)
-    asm volatile("syscall"
-                 : "+a"(number)
-                 : "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9)
-                 : "rcx", "r11", "memory");
-    return number;
-#elif defined(__aarch64__)
-    register long x8 asm("x8") = number;
-    register long x0 asm("x0") = a;
-    register long x1 asm("x1") = b;
-    register long x2 asm("x2") = c;
-    register long x3 asm("x3") = d;
-    register long x4 asm("x4") = e;
-    register long x5 asm("x5") = f;
-    asm volatile("svc 0"
-                 : "+r"(x0)
-                 : "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x4), "r"(x5)
-                 : "memory");
-    return x0;
-#else
-    const long result = next<::syscall>("syscall")(number, a, b, c, d, e, f);
-    return result == -1 ? -errno : result;
-#endif
-}
-
-long with_errno(long result) {
-    constexpr long highest_errno = 4095;
-    if (result >= 0 || result < -highest_errno) return result;
-    errno = static_cast<int>(-result);
-    return -1;
-}
-
-long address(const void* pointer) { return reinterpret_cast<long>(pointer); }
-
-/// Times that stand for "never" are cut to a value that cannot overflow.
-Nanoseconds count(const ::timespec& time) {
-    constexpr std::time_t latest = 4'000'000'000;
-    return std::min(time.tv_sec, latest) * second + time.tv_nsec;
-}
-
-::timespec split(Nanoseconds time) { return {time / second, time % second}; }
-
-int read_machine_clock(::clockid_t clock, ::timespec* time) {
-    if (library_clock && !(page && page->has_changed_vdso)) return library_clock(clock, time);
-    return static_cast<int>(with_errno(kernel(SYS_clock_gettime, clock, address(time))));
-}
-
-Nanoseconds machine_time(::clockid_t clock) {
-    ::timespec time{};
-    read_machine_clock(clock, &time);
-    return count(time);
-}
-
-Nanoseconds ahead() { return page ? page->ahead.load() : 0; }
-
-Nanoseconds offset_of(::clockid_t clock) {
-    const auto index = static_cast<std::size_t>(clock);
-    return index < page->offsets.size() ? page->offsets[index] : 0;
-}
-
-Nanoseconds now(::clockid_t clock) {
-    if (!page) return machine_time(clock);
-    return ahead() +
-           (page->stands ? page->standing + offset_of(clock) : machine_time(clock) + page->drift);
-}
-
-/// The same for the worker's own readings.
-Nanoseconds read_clock(::clockid_t clock) {
-    if (page && page->stands)
-        page->standing += page->standing < page->standing_limit ? microsecond : 1;
-    return now(clock);
-}
-
-bool counts_cpu_time(::clockid_t clock) {
-    return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-}
-
-/// A condition variable does not tell its clock, but no machine has been up for thirty years.
-::clockid_t clock_of(const ::timespec& time) {
-    return time.tv_sec > 1'000'000'000 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
-}
 
 __attribute__((constructor)) void map_page() {
     library_clock = next<::clock_gettime>("clock_gettime");
@@ -158,35 +49,15 @@ __attribute__((constructor)) void map_page() {
     if (file < 0) return;
     void* const data = ::mmap(nullptr, sizeof *page, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     ::close(file);
-    if (data != MAP_FAILED) page = static_cast<ClockPage*>(data);
+    if (data == MAP_FAILED) return;
+    page = static_cast<ClockPage*>(data);
+    inherit_alarm();
 }
-
-/// The time at which the thread's current slice ends, if it is in one.
-__attribute__((tls_model("initial-exec"))) thread_local ::timespec* volatile slice_end = nullptr;
-__attribute__((tls_model("initial-exec"))) thread_local volatile bool was_woken = false;
 
 /// What the thread's next look at the monotonic clock does not show yet.
 __attribute__((tls_model("initial-exec"))) thread_local Nanoseconds unseen_step = 0;
 
-void wake(int /*signal*/) {
-    was_woken = true;
-    // The C library goes back to sleep on a condition variable, but reads the time again.
-    if (::timespec* const end = slice_end) *end = {};
-}
-
-/// Runtimes reset the handlers when they start, so this happens only at the first wait.
-bool handles_wake_signal() {
-    static std::atomic<int> state = 0;
-    if (state != 0) return state > 0;
-    struct ::sigaction action = {};
-    const bool is_free = ::sigaction(ClockPage::wake_signal, nullptr, &action) == 0 &&
-                         (action.sa_handler == SIG_DFL || action.sa_handler == wake);
-    action.sa_handler = wake;
-    action.sa_flags = SA_RESTART;
-    ::sigfillset(&action.sa_mask);
-    state = is_free && ::sigaction(ClockPage::wake_signal, &action, nullptr) == 0 ? 1 : -1;
-    return state > 0;
-}
+std::atomic<bool> has_connected = false;
 
 /// One wait with a timeout. redeliver sees its deadline for as long as it lasts.
 class Wait {
@@ -194,27 +65,26 @@ public:
     Wait(::clockid_t clock, Nanoseconds deadline) : clock_(clock), deadline_(deadline) {
         constexpr std::size_t max_probes = 32;
         const int thread = static_cast<int>(kernel(SYS_gettid));
-        const auto slot = [&](std::size_t probe) {
-            return &page->waits[(static_cast<std::size_t>(thread) + probe) % page->waits.size()];
-        };
-        for (std::size_t i = 0; i < max_probes && !slot_; ++i)
-            if (slot(i)->thread == thread) slot_ = slot(i);
-        for (std::size_t i = 0; i < max_probes && !slot_; ++i)
-            if (int free = 0; slot(i)->thread.compare_exchange_strong(free, thread))
-                slot_ = slot(i);
+        // A signal handler that has jumped out of a wait has left its slot behind.
+        for (std::size_t i = 0; i < max_probes; ++i)
+            if (auto& slot =
+                    page->waits[(static_cast<std::size_t>(thread) + i) % page->waits.size()];
+                slot.thread == thread)
+                release(slot);
+        slot_ = claim_slot(thread);
         if (!slot_) return;
         slot_->deadline =
             page->stands ? deadline_ - offset_of(clock_) : now(CLOCK_MONOTONIC) + left();
-        slot_->length = left();
+        describe(*slot_, left());
+        slot_->has_connected = has_connected.load();
         slot_->process = handles_wake_signal() ? static_cast<int>(kernel(SYS_getpid)) : 0;
     }
     explicit Wait(Nanoseconds timeout) : Wait(CLOCK_MONOTONIC, now(CLOCK_MONOTONIC) + timeout) {}
     ~Wait() {
         slice_end = nullptr;
-        if (!slot_) return;
-        slot_->process = 0;
-        slot_->deadline = std::numeric_limits<Nanoseconds>::max();
-        slot_->thread = 0;
+        if (int count = timeouts_under_alarm; count != no_alarm && left() == 0)
+            timeouts_under_alarm.compare_exchange_strong(count, count + 1);
+        if (slot_) release(*slot_);
     }
     Wait(const Wait&) = delete;
     Wait& operator=(const Wait&) = delete;
@@ -223,7 +93,10 @@ public:
 
     /// 0 once the wait has timed out.
     Nanoseconds slice() const {
-        const Nanoseconds time = std::min(left(), ClockPage::longest_slice);
+        const bool is_postponed = slot_ && slot_->postponements > 0;
+        const Nanoseconds time =
+            std::clamp<Nanoseconds>(is_postponed ? slot_->deadline - now(CLOCK_MONOTONIC) : left(),
+                                    0, ClockPage::longest_slice);
         if (page->holds_timeouts && ahead() != ahead_at_start_) return ClockPage::longest_slice;
         if (time == 0 || !page->stands) return time;
         return slot_ && slot_->process != 0 ? ClockPage::longest_slice : millisecond;
@@ -241,28 +114,6 @@ private:
     Nanoseconds ahead_at_start_ = ahead();
     ClockPage::Wait* slot_ = nullptr;
     ::timespec end_{};
-};
-
-/// Libraries such as librdkafka block all signals in their threads.
-class Wakeable {
-public:
-    Wakeable() {
-        ::sigemptyset(&signal_);
-        ::sigaddset(&signal_, ClockPage::wake_signal);
-        ::sigset_t before;
-        was_blocked_ = handles_wake_signal() &&
-                       ::pthread_sigmask(SIG_UNBLOCK, &signal_, &before) == 0 &&
-                       ::sigismember(&before, ClockPage::wake_signal) == 1;
-    }
-    ~Wakeable() {
-        if (was_blocked_) ::pthread_sigmask(SIG_BLOCK, &signal_, nullptr);
-    }
-    Wakeable(const Wakeable&) = delete;
-    Wakeable& operator=(const Wakeable&) = delete;
-
-private:
-    ::sigset_t signal_{};
-    bool was_blocked_ = false;
 };
 
 /// Calls `poll(timeout, signal_mask)` until it returns anything but 0 or the time is over. Signals
@@ -335,9 +186,6 @@ int wait_one_slice(::clockid_t clock, const ::timespec* time, int timed_out, Att
     return result == timed_out && wait.slice() > 0 ? 0 : result;
 }
 
-/// Launchers have no connection, and their timers do not matter.
-std::atomic<bool> has_connected = false;
-
 void note_peer(const ::sockaddr* peer, std::size_t size) {
     has_connected = true;
     // Callers leave garbage in the padding, and behind a path.
@@ -352,12 +200,6 @@ void note_peer(const ::sockaddr* peer, std::size_t size) {
         page->peers[slot].address = clean;
         page->peers[slot].is_written = true;
     }
-}
-
-void note_alarm(Nanoseconds delay, bool repeats) {
-    if (!page || !has_connected) return;
-    page->alarm_ends = delay > 0 && repeats ? std::numeric_limits<Nanoseconds>::max()
-                                            : machine_time(CLOCK_MONOTONIC) + delay;
 }
 
 /// Up to version 21, gunicorn's workers show that they are alive by changing the mode of such a
@@ -540,30 +382,6 @@ int cnd_timedwait(::cnd_t* condition, ::mtx_t* mutex, const ::timespec* time) {
     });
 }
 
-int timerfd_settime(int file, int flags, const ::itimerspec* timer, ::itimerspec* old) noexcept {
-    ::itimerspec real = *timer;
-    if (is_timed(&timer->it_value)) {
-        page->has_kernel_timers = true;
-        if ((flags & TFD_TIMER_ABSTIME) != 0)
-            real.it_value = split(std::max<Nanoseconds>(
-                count(timer->it_value) - now(CLOCK_MONOTONIC) + machine_time(CLOCK_MONOTONIC), 1));
-    }
-    return static_cast<int>(
-        with_errno(kernel(SYS_timerfd_settime, file, flags, address(&real), address(old))));
-}
-
-unsigned alarm(unsigned seconds) noexcept {
-    note_alarm(seconds * second, false);
-    return next<::alarm>("alarm")(seconds);
-}
-
-int setitimer(int which, const ::itimerval* timer, ::itimerval* old) noexcept {
-    if (which == ITIMER_REAL && timer)
-        note_alarm(count({timer->it_value.tv_sec, timer->it_value.tv_usec * microsecond}),
-                   timerisset(&timer->it_interval));
-    return static_cast<int>(with_errno(kernel(SYS_setitimer, which, address(timer), address(old))));
-}
-
 int setsockopt(int file, int level, int name, const void* value, ::socklen_t size) noexcept {
     if (page && level == SOL_SOCKET && name == SO_RCVTIMEO) page->has_socket_timeouts = true;
     return next<::setsockopt>("setsockopt")(file, level, name, value, size);
@@ -612,6 +430,14 @@ long syscall(long number, ...) noexcept {
     if (number == SYS_clock_gettime)
         return clock_gettime(static_cast<::clockid_t>(words[0]),
                              std::bit_cast<::timespec*>(words[1]));
+    const int first = static_cast<int>(words[0]);
+    if (number == SYS_timerfd_create) return timerfd_create(first, static_cast<int>(words[1]));
+    if (number == SYS_timerfd_gettime)
+        return timerfd_gettime(first, std::bit_cast<::itimerspec*>(words[1]));
+    if (number == SYS_timerfd_settime)
+        return timerfd_settime(first, static_cast<int>(words[1]),
+                               std::bit_cast<::itimerspec*>(words[2]),
+                               std::bit_cast<::itimerspec*>(words[3]));
     const int operation = static_cast<int>(words[1]) & FUTEX_CMD_MASK;
     const auto* const time = std::bit_cast<const ::timespec*>(words[3]);
     const bool is_wait = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;

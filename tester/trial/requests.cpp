@@ -225,7 +225,12 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     Calibration& known = trial_.calibration;
     RequestHistory& history = trial_.seen.requests;
     if (worker.is_request) return;
-    if (trial_.plan.idle_for.count() > 0) history.add_idle_reply(exchange.shape, connection.reply);
+    if (trial_.plan.idle_for.count() > 0) {
+        history.add_idle_reply(exchange.shape, connection.reply);
+        // A read that was waiting when it came may have got a scheduled job since.
+        if (trial_.setup.is_application() && request.role == RequestRole::ordinary)
+            history.add_background(request);
+    }
     const bool is_background = history.is_background(exchange.shape);
     const bool is_named = !exchange.messages.empty();
     const bool is_poll =

@@ -29,7 +29,19 @@ Timekeeper::Timekeeper(TrialState& trial, TimeFlow& flow, Timeline& timeline, Re
       timeline_(timeline),
       requests_(requests),
       heartbeats_(heartbeats),
-      finish_request_(std::move(finish_request)) {}
+      finish_request_(std::move(finish_request)) {
+    if (trial.setup.is_application() && trial.plan.idle_for.count() > 0 &&
+        !trial.shortcuts.jump_check.is_done())
+        symptoms_.emplace(trial.pool);
+}
+
+void Timekeeper::check_jumps() {
+    if (!symptoms_ || trial_.record.ending == Record::Ending::undecided) return;
+    // The watches are compared without the later timers, which a limit may put out of reach.
+    const bool is_complete = trial_.is_over || trial_.memory.later.has_value();
+    if (trial_.memory.shortcuts.jump_check.needs_new_watch(symptoms_->look(), is_complete))
+        trial_.repeat("a jump of the clock may have disturbed a service");
+}
 
 void Timekeeper::end_old_reads() {
     for (Worker& worker : trial_.pool.workers())
@@ -72,10 +84,28 @@ Snapshot::Sleep Timekeeper::look_at_sleep() {
     const bool spins = std::ranges::any_of(trial_.pool.workers(), [](const Worker& worker) {
         return worker.is_served() && worker.is_spinning;
     });
-    return {.are_all_asleep = true,
-            .next_timer = spins ? timing::least_timer : flow_.next_timer(true),
-            .next_deadline = flow_.next_deadline(),
-            .long_timers = long_timers()};
+    Snapshot::Sleep sleep = {.are_all_asleep = true,
+                             .next_timer = spins ? timing::least_timer : flow_.next_timer(true),
+                             .next_deadline = flow_.next_deadline(),
+                             .long_timers = long_timers()};
+    using Purpose = ClockPage::Wait::Purpose;
+    const auto keep_to = [&](const WorkerClock& clock, Purpose purpose) {
+        if (const auto left = clock.next_deadline(purpose))
+            sleep.next_scheduled = std::min(std::chrono::ceil<Milliseconds>(*left),
+                                            sleep.next_scheduled.value_or(timing::far_future));
+    };
+    const bool is_application = trial_.setup.is_application();
+    for (const Worker& worker : trial_.pool.workers()) {
+        if (!worker.clock || !worker.is_served() || worker.is_stopped) continue;
+        keep_to(*worker.clock, Purpose::watchdog);
+        if (!is_application) continue;
+        keep_to(*worker.clock, Purpose::schedule);
+        sleep.is_catching_up |= worker.clock->is_catching_up();
+    }
+    if (is_application)
+        sleep.time_of_day =
+            std::chrono::floor<Milliseconds>(trial_.shared_time.time_of_day().time_since_epoch());
+    return sleep;
 }
 
 std::vector<LongTimer> Timekeeper::long_timers() const {
@@ -164,6 +194,9 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
     Progress& progress = trial_.progress;
     sim::ensure(pool.has_clock() && are_asleep_, "clocks jump only while all workers sleep");
     sim::ensure(jump.length > Milliseconds::zero(), "a jump goes forward");
+    check_jumps();
+    if (trial_.is_over) return;
+    if (symptoms_) symptoms_->note_jump(jump);
     if (!progress.is_skipping()) {
         ++progress.rounds;
         progress.note_novelty();
@@ -176,6 +209,8 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
             pool.check_clock();
             if (!pool.has_clock()) return trial_.repeat("a worker's timers run in the kernel");
         }
+        if (trial_.setup.is_application() && worker.is_served())
+            worker.clock->postpone_parents(jump.length, worker.child->threads());
         worker.clock->prepare_for(trial_.shared_time.ahead() + jump.length);
     }
     skip_on_servers(jump.length);

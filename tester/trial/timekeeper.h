@@ -2,12 +2,14 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "tester/decide/decide.h"
 #include "tester/trial/heartbeats.h"
 #include "tester/trial/injector.h"
+#include "tester/trial/symptom_watch.h"
 #include "tester/trial/time_flow.h"
 
 namespace redeliver::tester {
@@ -27,6 +29,8 @@ public:
     void tick();
     Snapshot::Sleep look_at_sleep();
     void jump(const Jump& jump);
+    /// In an application's first idle watches: has the trial repeated if `JumpCheck` asks for that.
+    void check_jumps();
     /// For `Record::later_timers`.
     std::map<std::string, Milliseconds> later_timers() const;
 
@@ -45,6 +49,7 @@ private:
     Requests& requests_;
     Heartbeats& heartbeats_;
     FinishRequest finish_request_;
+    std::optional<SymptomWatch> symptoms_;
     Moment ticked_{};
     /// Whether all workers have been seen to sleep since the last poll.
     bool are_asleep_ = false;

@@ -80,6 +80,7 @@ void Trial::begin() {
 }
 
 void Trial::finish() {
+    timekeeper_.check_jumps();
     Record& record = state_.record;
     sim::ensure((record.ending == Record::Ending::undecided) != record.why.empty(),
                 "exactly the undecided trials have a reason");

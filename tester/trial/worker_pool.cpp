@@ -212,7 +212,7 @@ void WorkerPool::check_clock() {
         for (const pid_t process : clients) {
             if (is_go_program(process)) worker.clock->add_go_process(process);
             if (std::string why = worker.clock->why_ignored_by(process); !why.empty())
-                return use_real_time(std::move(why));
+                return use_real_time(worker.service_text() + " " + why);
         }
     }
 }
@@ -230,7 +230,7 @@ void WorkerPool::check_waits() {
         for (const pid_t process : clients)
             if (std::string why = worker.clock->why_left_behind(process, awaits_reply);
                 !why.empty())
-                return use_real_time(std::move(why));
+                return use_real_time(worker.service_text() + " " + why);
     }
 }
 
@@ -308,12 +308,15 @@ void WorkerPool::read_output(Worker& worker) const {
     constexpr std::size_t longest_line = 65'536;
     const std::string bytes = worker.child->read_output();
     worker.log->append(bytes);
-    if (!options_.on_line) return;
+    if (!options_.on_line && !line_watcher_) return;
     for (const char c : bytes) {
-        if (c == '\n')
-            options_.on_line(std::exchange(worker.partial_line, {}));
-        else if (worker.partial_line.size() < longest_line)
+        if (c == '\n') {
+            const std::string line = std::exchange(worker.partial_line, {});
+            if (options_.on_line) options_.on_line(line);
+            if (line_watcher_) line_watcher_(worker, line);
+        } else if (worker.partial_line.size() < longest_line) {
             worker.partial_line += c;
+        }
     }
 }
 

@@ -71,6 +71,7 @@ struct Worker : WorkerState, WorkerProcess {
     /// Only a fault starts it.
     bool is_spare = false;
 
+    std::string service_text() const { return service.empty() ? "the worker" : service; }
     void forget_polls() {
         polls.clear();
         repeats = 0;
@@ -148,6 +149,8 @@ public:
     const std::set<std::string>& other_servers() const { return other_servers_; }
 
     void read_output();
+    using LineWatcher = std::function<void(const Worker& worker, std::string_view line)>;
+    void watch_lines(LineWatcher watcher) { line_watcher_ = std::move(watcher); }
     std::vector<int> descriptors() const;
 
     /// Throws NotTestable if the connection belongs to a process that redeliver has not started.
@@ -165,6 +168,7 @@ private:
     const ServerSet& servers_;
     PrivateNetwork& network_;
     Options options_;
+    LineWatcher line_watcher_;
     std::vector<Worker> workers_;
     /// For each service.
     std::map<std::string, std::uint32_t> last_names_;

@@ -15,6 +15,7 @@ add_layer_tests(tester
         fault_choice_test.cpp
         http_status_test.cpp
         http_stub_test.cpp
+        jump_check_test.cpp
         message_tracker_test.cpp
         namers_test.cpp
         namespace_advice_test.cpp

@@ -101,6 +101,40 @@ const std::vector<Row> rows = {
     {"needs no stream with a library",
      [](Scene& s) { s.library().start_up().trial.why_cannot_publish = "no"; }, "started"},
 
+    // Jumps that disturb nothing.
+    {"passes the polls of an application", [](Scene& s) { s.resting_application(); },
+     "jump 200000 ms, overshooting: the services to finish"},
+    {"lets the polls go before a scheduled timer",
+     [](Scene& s) { s.resting_application().trial.sleep->next_scheduled = 60s; },
+     "jump 59977 ms, overshooting: the services to finish"},
+    {"then goes just behind that timer",
+     [](Scene& s) {
+         auto& sleep = *s.resting_application().trial.sleep;
+         sleep.next_scheduled = sleep.next_timer = 23ms;
+     },
+     "jump 46 ms: the services to finish"},
+    {"goes there at once if no poll is due earlier",
+     [](Scene& s) {
+         auto& sleep = *s.resting_application().trial.sleep;
+         sleep.next_scheduled = sleep.next_timer = 60s;
+     },
+     "jump 60023 ms: the services to finish"},
+    {"ends a jump at the start of a minute",
+     [](Scene& s) { s.resting_application().trial.sleep->time_of_day = 1h + 10s; },
+     "jump 170023 ms, overshooting: the services to finish"},
+    {"prefers the start of an hour",
+     [](Scene& s) { s.resting_application().trial.sleep->time_of_day = 1h - 10s; },
+     "jump 10023 ms, overshooting: the services to finish"},
+    {"takes short jumps while children catch up",
+     [](Scene& s) { s.resting_application().trial.sleep->is_catching_up = true; },
+     "jump 100 ms: the services to finish"},
+    {"keeps to the limit that the idle watch has set",
+     [](Scene& s) {
+         s.resting_application().trial.memory.shortcuts.jump_check.needs_new_watch(
+             {{"exit", {"", true}}}, true);
+     },
+     "jump 1000 ms, overshooting: the services to finish"},
+
     // Real servers.
     {"waits for a reply",
      [](Scene& s) { s.trial.running = {.server = "PostgreSQL", .request = "COMMIT"}; },

@@ -91,6 +91,12 @@ struct Scene {
         return *this;
     }
 
+    /// An application in which nothing has happened for 1000 s, so that a jump may take 200 s.
+    Scene& resting_application() {
+        trial.memory.stretch = {.situation = "the services to finish"};
+        return application().skipped(std::chrono::seconds{1000});
+    }
+
     Scene& with_style(model::DeliveryStyle style) {
         trial.plan.entry = style;
         for (WorkerView& each : trial.workers) each.style = style;

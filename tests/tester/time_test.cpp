@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/syscall.h>
 
 #include <chrono>
 #include <csignal>
@@ -100,6 +101,92 @@ TEST_F(StandingClock, SeesAThreadOfANewChildRun) {
     child->signal(SIGSTOP);
     while (child->threads().look().runs) std::this_thread::sleep_for(1ms);
     EXPECT_TRUE(child->threads().look().is_stopped);
+}
+
+TEST_F(StandingClock, RingsAnAlarmUnlessItIsSetAnew) {
+    start(
+        "import signal\nsignal.signal(signal.SIGALRM, lambda *_: print('ring'))\n"
+        "signal.alarm(60); time.sleep(49); print(signal.alarm(60)); time.sleep(900)");
+    EXPECT_EQ(pass(50s), "10\n");
+    EXPECT_EQ(pass(59s), "");
+    EXPECT_EQ(pass(2s), "ring\n");
+    EXPECT_EQ(pass(100s), "");
+}
+
+TEST_F(StandingClock, RepeatsAnIntervalTimer) {
+    start(
+        "from signal import *\nsignal(SIGALRM, lambda *_: print(round(getitimer(0)[0])))\n"
+        "setitimer(0, 100, 20)\nwhile True: pause()");
+    EXPECT_EQ(pass(101s), "19\n");
+    EXPECT_EQ(pass(22s), "17\n");
+}
+
+TEST_F(StandingClock, KeepsAnAlarmAcrossExecButNotAcrossFork) {
+    start(
+        "import os, signal, sys\nsignal.alarm(60); time.sleep(1)\nif os.fork(): os.wait()\n"
+        "code = 'import signal; print(signal.alarm(0))'\n"
+        "os.execv(sys.executable, [sys.executable, '-c', code])");
+    EXPECT_EQ(pass(10s), "0\n50\n");
+}
+
+TEST_F(StandingClock, FiresAPosixTimerAndCountsItsOverruns) {
+    start(
+        "import signal\nfrom ctypes import *\nc, id = CDLL(None), c_void_p()\n"
+        "signal.signal(signal.SIGALRM, lambda *_: print(c.timer_getoverrun(id)))\n"
+        "c.timer_create(1, None, byref(id))\n"
+        "c.timer_settime(id, 0, (c_long * 4)(10, 0, 100, 0), None)\n"
+        "signal.pause(); c.timer_delete(id); signal.pause()");
+    EXPECT_EQ(pass(99s), "");
+    EXPECT_EQ(pass(22s), "2\n");
+    EXPECT_EQ(clock.next_deadline(), std::nullopt);
+}
+
+TEST_F(StandingClock, FiresATimerfdAtATimeOfDay) {
+    start(
+        "import os\nfrom ctypes import *\nc = CDLL(None); file = c.timerfd_create(0, 0)\n"
+        "c.timerfd_settime(file, 1, (c_long * 4)(0, 0, int(time.time()) + 100, 0), None)\n"
+        "print(sum(os.read(file, 8))); time.sleep(7)");
+    EXPECT_EQ(pass(98s), "");
+    EXPECT_EQ(pass(3s), "1\n");
+    EXPECT_FALSE(clock.has_kernel_timers());
+}
+
+TEST_F(StandingClock, TellsPollsFromSchedules) {
+    start("for seconds in 1, 15, 15, 15, 29.99, 0.42, 3600: time.sleep(seconds)");
+    for (const bool is_schedule : {false, true, false, false, true, true, true}) {
+        EXPECT_EQ(clock.next_deadline(ClockPage::Wait::Purpose::schedule).has_value(), is_schedule);
+        pass(30s);
+    }
+    EXPECT_EQ(clock.deadlines_longer_than(3599s).size(), 1U);
+}
+
+TEST_F(StandingClock, TakesRandomTimeoutsForPolls) {
+    start("for seconds in 5.11, 7.83, 6.47, 5.29, 6.65, 7.93, 5.55: time.sleep(seconds)");
+    for (int i = 0; i < 6; ++i) pass(10s);
+    EXPECT_TRUE(clock.next_deadline(ClockPage::Wait::Purpose::poll));
+}
+
+TEST_F(StandingClock, WakesAParentOnlyAfterItsLateChild) {
+    start(
+        "import os\nname, seconds = ('parent', 1) if os.fork() else ('child', 3)\n"
+        "time.sleep(seconds); print(name); time.sleep(900)");
+    clock.postpone_parents(100s, child->threads());
+    EXPECT_EQ(pass(100s), "child\n");
+    EXPECT_EQ(pass(2s), "parent\n");
+}
+
+TEST(SystemCall, MayTimeOutUnlessItIsKnownToBeEndless) {
+    const auto call = [](long number, const char* rest = " 0x3 0x0 0x0 0x0 0x0 0x0 0x7ffd 0x7f01") {
+        return SystemCall(std::to_string(number) + rest);
+    };
+    EXPECT_FALSE(call(SYS_read).may_time_out());
+    EXPECT_FALSE(call(SYS_ppoll).may_time_out());
+    EXPECT_FALSE(call(-1, " 0x7ffd 0x7f01").may_time_out());
+    EXPECT_TRUE(call(SYS_io_uring_enter).may_time_out());
+    EXPECT_FALSE(call(SYS_io_uring_enter, " 0x3 0x0 0x0 0x0 0x0 0x0 0x0 0x0\n").may_time_out());
+    EXPECT_EQ(call(SYS_io_uring_enter).name(), "io_uring_enter");
+    EXPECT_TRUE(call(999).may_time_out());
+    EXPECT_EQ(call(999).name(), "system call 999");
 }
 
 TEST(CpuAccount, LetsShortWorkTakeNoTime) {

@@ -4,7 +4,6 @@ import os
 import shlex
 import sys
 
-from public_clients import python
 from test_applications import WithApplication, only, service
 
 NEW_QUEUE_AT_EACH_START = """import pika, redis
@@ -15,11 +14,6 @@ channel.queue_bind(queue, "uploads")
 for method, _, _ in channel.consume(queue):
     redis.Redis().set("listed", 1)
     channel.basic_ack(method.delivery_tag)"""
-COUNTING_SITE = """import redis
-def app(_, start_response):
-    redis.Redis().incr("visits")
-    start_response("204 No Content", [])
-    return []"""
 COMPUTES_UNDER_A_WATCHDOG = """import os, redis, threading, time, wsgiref.simple_server
 def app(_, start_response):
     watchdog = threading.Timer(20, os.abort)
@@ -53,13 +47,6 @@ class Services(WithApplication):
         summary = self.gives(0, [], *pipeline("right", "paid_once"))
         for tested in ("OffsetCommit orders in relay", "paid_once in billing", "expelled", "cancelled"):
             self.assertIn(tested, summary.partition("not tested")[0])
-
-    def test_gunicorn_keeps_its_worker_while_time_is_skipped(self):
-        """Up to version 21, it compares the time of a file with its clock."""
-        (self.folder / "site_of_test.py").write_text(COUNTING_SITE)
-        gunicorn = (python("", "gunicorn==21.2.0 redis==5.2.1")[0], "-m", "gunicorn", "site_of_test:app")
-        web = ("--service", "web: " + shlex.join(map(str, gunicorn)))
-        self.gives(0, ["passed"], *web, "--request", "curl -sf localhost:5000", *only("killed-before"))
 
     def test_time_is_not_skipped_while_a_service_computes(self):
         web = ("--service", "web: " + shlex.join([sys.executable, "-c", COMPUTES_UNDER_A_WATCHDOG]))

@@ -149,11 +149,11 @@ class NoFalseDeafness(WithOneWorker):
         self.gives(0, ["passed"], "--only", "long-outage", *on_redis("splits_writes"))
 
     def test_waits_that_follow_the_clock(self):
-        for how in ("thrd_sleep", "fortified_poll"):
+        for how in ("thrd_sleep", "fortified_poll", "setitimer", "timer_settime", "raw_timerfd"):
             self.assertNotIn(REAL_TIME, self.waits(how, 0, ["passed"]))
 
     def test_wait_that_the_clock_does_not_know(self):
-        self.waits("setitimer", 0, ["passed", REAL_TIME])
+        self.waits("sigtimedwait", 0, ["passed", REAL_TIME, "the worker waits in sigtimedwait"])
 
     def test_heartbeat_that_passes_for_a_step(self):
         step = {"command": "PUBLISH heartbeats", "message": 1, "occurrence": 1, "inferred": True}
@@ -179,8 +179,7 @@ class WaitsAtLength(WithOneWorker):
         self.expect(0, "passed", "--jobs", "1", "--messages", "2", *faults, "--", "node", "worker.mjs")
 
     def test_other_waits_that_the_clock_does_not_know(self):
-        timers = ("timer_settime", "raw_timerfd", "SO_RCVTIMEO")
-        for how in ("sigtimedwait", "pthread_mutex_timedlock", "epoll_pwait2", *timers):
+        for how in ("pthread_mutex_timedlock", "epoll_pwait2", "SO_RCVTIMEO"):
             with self.subTest(how):
                 self.waits(how, 0, ["passed", REAL_TIME])
 
