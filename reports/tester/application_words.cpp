@@ -91,7 +91,7 @@ std::string application_baseline(const tester::Record& first) {
     std::string text = counted(first.steps.size(), "step");
     if (!services.empty()) text += " in " + with_and(services);
     std::map<tester::Operation, std::map<std::string, std::size_t>> counts;
-    for (const tester::RowChange& row : first.application.value().changes)
+    for (const tester::ChangedRow& row : first.application.value().changes)
         ++counts[row.operation][row.table];
     for (const auto& [operation, tables] : counts) {
         const OperationWords& words = operation_words.at(static_cast<std::size_t>(operation));
@@ -107,7 +107,7 @@ std::vector<std::string> change_lines(const tester::Record& record) {
     constexpr std::size_t most_per_table = 4;
     std::map<std::string, std::vector<std::string>> tables;
     if (record.application)
-        for (const tester::RowChange& row : record.application->changes)
+        for (const tester::ChangedRow& row : record.application->changes)
             tables[row.table].push_back(fmt::format(
                 "{} in {}: {}", operation_words.at(static_cast<std::size_t>(row.operation)).state,
                 row.table, row_text(row.cells, row.old, "was")));
@@ -149,7 +149,7 @@ std::string data_consequence(const tester::Finding& finding) {
     std::vector<std::string> parts;
     if (finding.breach.promise == Promise::none_half_done) {
         std::vector<std::string> done;
-        for (const tester::RowChange& row : finding.record.application.value().changes)
+        for (const tester::ChangedRow& row : finding.record.application.value().changes)
             if (done.empty() || done.back() != row.table) done.push_back(row.table);
         parts.push_back("the request fails and leaves changes in " + with_and(done));
     }

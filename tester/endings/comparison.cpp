@@ -15,8 +15,8 @@ int rows_gained(Operation operation) {
     return operation == Operation::insert ? 1 : operation == Operation::remove ? -1 : 0;
 }
 
-RowChange shown(const Change& change) {
-    RowChange row = {change.place, change.operation};
+ChangedRow shown(const Change& change) {
+    ChangedRow row = {change.place, change.operation};
     for (const auto& [column, cell] : change.cells) {
         row.cells[column] = cell.value;
         if (cell.old) row.old[column] = *cell.old;

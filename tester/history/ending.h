@@ -11,7 +11,7 @@
 namespace redeliver::tester {
 
 /// A row that a trial has changed, with its real values.
-struct RowChange {
+struct ChangedRow {
     std::string table = {};
     Operation operation = Operation::insert;
     Row cells = {};
@@ -55,7 +55,7 @@ std::string difference_text(const TableDifference& difference);
 
 struct Comparison {
     /// Without the background, and without what is ignored.
-    std::vector<RowChange> changes = {};
+    std::vector<ChangedRow> changes = {};
     std::vector<TableDifference> differences = {};
     /// Sentences about differences that are no violation.
     std::set<std::string> tolerated = {};
