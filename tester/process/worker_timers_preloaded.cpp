@@ -120,6 +120,7 @@ bool fire_file(Timer& timer, std::int64_t expirations) {
 }
 
 void fire_posix(Timer& timer, std::int64_t expirations) {
+    // NOLINTNEXTLINE(misc-const-correctness): the C library takes no pointer to const.
     auto* const id = std::bit_cast<::timer_t>(timer.id);
     timer.expirations = expirations;
     posix_function<::timer_settime>("timer_settime")(id, 0, &at_once, nullptr);

@@ -211,7 +211,7 @@ void WorkerPool::check_clock() {
         if (clients.empty() && !family.empty()) clients.push_back(family.back());
         for (const pid_t process : clients) {
             if (is_go_program(process)) worker.clock->add_go_process(process);
-            if (std::string why = worker.clock->why_ignored_by(process); !why.empty())
+            if (const std::string why = worker.clock->why_ignored_by(process); !why.empty())
                 return use_real_time(worker.service_text() + " " + why);
         }
     }
@@ -228,7 +228,7 @@ void WorkerPool::check_waits() {
         // It may be between two reads right now.
         const bool awaits_reply = !worker.waiting.empty() || worker.has_read_since_jump;
         for (const pid_t process : clients)
-            if (std::string why = worker.clock->why_left_behind(process, awaits_reply);
+            if (const std::string why = worker.clock->why_left_behind(process, awaits_reply);
                 !why.empty())
                 return use_real_time(worker.service_text() + " " + why);
     }
