@@ -178,6 +178,12 @@ void MysqlLog::compare(const TableId& table, std::vector<RowChange>& changes) {
         balance = mirror.difference(connection_, now);
         note_keys(*balance);
     }
+    // An update of a key links two keys.
+    for (std::size_t count = 0; std::exchange(count, unlogged_keys.size()) != unlogged_keys.size();)
+        for (const RowChange& change : changes)
+            if (change.before && change.after && overlaps(change))
+                unlogged_keys.insert(
+                    {before.condition_for(*change.before), before.condition_for(*change.after)});
     // The order of a row's logged and unlogged changes is unknown, so they become one change.
     for (const RowChange& change : changes) {
         if (!overlaps(change)) continue;

@@ -77,6 +77,16 @@ void PostgresLog::start() {
     for (auto& [id, database] : databases_) database.start();
 }
 
+/// A client may be dropping the database, or ending its connections, right now.
+bool PostgresLog::is_dropped(PostgresDatabase& database, const std::string& oid) try {
+    database.connection().ask("");
+    return false;
+} catch (const SqlError&) {
+    return control_.connection()
+        .ask("select from pg_database where datallowconn and oid = " + oid)
+        .empty();
+}
+
 std::vector<RowChange> PostgresLog::read() {
     const std::string snapshot = control_.connection().value("select txid_current_snapshot()");
     if (std::exchange(snapshot_, snapshot) == snapshot) return {};
@@ -84,6 +94,7 @@ std::vector<RowChange> PostgresLog::read() {
     // Orders the writes of different databases by time, and keeps the order within each.
     std::multimap<TimeOfDay, RowChange> by_time;
     for (auto& [id, database] : databases_) {
+        if (is_dropped(database, id.second)) continue;
         TimeOfDay latest;
         for (RowChange& change : database.read()) {
             latest = std::max(latest, change.write.clock.value_or(latest));

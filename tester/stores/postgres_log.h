@@ -34,6 +34,7 @@ public:
 private:
     /// Returns a write to `pg_database` for each database that is new or gone.
     std::vector<RowChange> list_databases();
+    bool is_dropped(PostgresDatabase& database, const std::string& oid);
 
     const StorePrograms& programs_;
     std::string socket_;

@@ -1,6 +1,9 @@
 // The writes that a private PostgreSQL and a private MySQL or MariaDB report, and their undoing.
 // The servers are the first in PATH.
 
+#include <array>
+#include <random>
+
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -110,6 +113,11 @@ protected:
         client_->close();
         store_.reset(database_.seed);
     }
+    /// The next `begin` is then the first. A test must drop the tables that exist by then.
+    void load_again() {
+        client_->ask("alter table seeded add z int");
+        reset();
+    }
     /// TRUNCATE reads the value with a query, which must agree with the log.
     void expect_value(const std::string& type, const std::string& literal,
                       const std::string& cell) {
@@ -195,6 +203,63 @@ TEST_P(Both, Cascades) {
     expect("delete from a where id = 1; insert into a values (1); insert into b values (3, 1)",
            AnyOf("a 1>; b 3,1>; t 5,3>5,NULL; a >1; b >3,1", "a 1>; a >1; t 5,3>5,NULL",
                  "b 3,1>; t 5,3>5,NULL; a 1>; a >1; b >3,1"));
+}
+
+TEST_P(Both, TheWritesOfRandomStatementsLeadToTheData) {
+    load_again();
+    given(
+        R"(create table a (id int primary key, p int, foreign key (p) references a (id) on delete cascade);
+        create table b (id int primary key, p int, foreign key (p) references a (id) on delete cascade on update cascade);
+        create table c (id int primary key, p int, foreign key (p) references b (id) on delete set null on update cascade);
+        insert into a values (0, null), (1, null), (2, 1); insert into b values (0, 0), (1, 2), (2, 2);
+        insert into c values (0, 0), (1, 1), (2, 1))");
+    const auto data = [&] {
+        std::map<std::string, std::string> rows;
+        for (const Cells& row : client_->ask("select 'a', a.* from a union select 'b', b.* from b "
+                                             "union select 'c', c.* from c"))
+            rows[*row[0] + *row[1]] = row[2].value_or("NULL");
+        return rows;
+    };
+    constexpr std::array forms = {
+        "insert into {} values ({}, {})",      "insert into {} values ({}, null)",
+        "delete from {} where id = {}",        "update {} set p = {} where id = {}",
+        "update {} set id = {} where id = {}", "truncate {}"};
+    const auto at_begin = data();
+    for (unsigned seed = 0; seed < 30; ++seed) {
+        std::mt19937 random(seed);
+        auto rows = at_begin;
+        std::string history;
+        for (int step = 1; step <= 20; ++step) {
+            const std::array picks = {random() % forms.size(), random() % 3, random() % 4,
+                                      random() % 4};
+            const std::string statement =
+                fmt::format(fmt::runtime(forms.at(picks[0])), "abc"[picks[1]], picks[2], picks[3]);
+            try {
+                client_->ask(statement);
+                history += statement + "; ";
+            } catch (const SqlError&) {
+                history += "(refused) ";
+            }
+            if (step % (seed % 2 == 0 ? 4 : 20) != 0) continue;
+            const std::vector<Write> writes = store_.take_writes();
+            history += "\n" + summary_of(writes) + "\n";
+            for (const Write& write : writes) {
+                if (write.before) {
+                    ASSERT_EQ(rows[write.place + write.before->at("id")], write.before->at("p"))
+                        << history;
+                    rows.erase(write.place + write.before->at("id"));
+                }
+                ASSERT_TRUE(
+                    !write.after ||
+                    rows.emplace(write.place + write.after->at("id"), write.after->at("p")).second)
+                    << history;
+            }
+            ASSERT_EQ(rows, data()) << history;
+        }
+        ASSERT_TRUE(store_.undo()) << history;
+        ASSERT_EQ(data(), at_begin) << history;
+    }
+    client_->ask("drop table c, b, a");
 }
 
 TEST_P(Both, PartitionsAreTheirTable) {
@@ -338,8 +403,7 @@ TEST_F(Postgres, SerializableTransactionsDoNotConflict) {
 }
 
 TEST_F(Postgres, ASmallTableKeepsItsOrder) {
-    client_->ask("drop table seeded");
-    reset();
+    load_again();
     given(
         "create table coupons (code text, used bool); insert into coupons values ('b', false), "
         "('a', false)");
@@ -405,8 +469,7 @@ TEST_F(Mysql, TriggersFireOnlyForClients) {
 }
 
 TEST_F(Mysql, ACascadeFollowsTheCollation) {
-    client_->ask("drop table seeded");
-    reset();
+    load_again();
     given(R"(create table a (id varchar(9) primary key);
         create table t (id int primary key, p varchar(9), foreign key (p) references a (id) on delete cascade);
         insert into a values ('e'), ('x'); insert into t values (1, 'E'), (2, 'é'), (3, 'x'))");
