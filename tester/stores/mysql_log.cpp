@@ -57,6 +57,9 @@ void MysqlLog::start() {
                       std::ios::in | std::ios::out | std::ios::trunc | std::ios::binary);
     read_catalog();
     for (auto& [id, mirror] : mirrors_) mirror.fill(connection_);
+    for (const auto& [id, table] : catalog_.tables)
+        for (const MysqlCascade& cascade : table.cascades)
+            if (cascade.on_delete) mirrors_.at(cascade.child).prepare_lookups(cascade.child_column);
     suspects_.clear();
 }
 

@@ -128,6 +128,8 @@ class Schemas(WithOriginals):
         rows = []
         for restarts, names in ((False, clients), (True, clients[:1])):
             new_rows = [row for row in ROWS if kind in row.servers and row.restarts == restarts]
+            if not new_rows:
+                continue
             original.run("".join(f"{row.schema};\n" for row in new_rows))
             rows += new_rows
             (self.folder / "writes.sql").write_text(
