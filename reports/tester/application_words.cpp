@@ -126,9 +126,10 @@ std::string ending_text(const tester::EndingGroup& group) {
     constexpr std::size_t most_parts = 4;
     std::map<std::string, std::size_t> counts;
     for (const tester::RowDifference& row : group.ending.rows)
-        ++counts[row.how == tester::RowDifference::How::different
-                     ? row_line(row)
-                     : fmt::format("{} in {}", how_text(row), row.table)];
+        if (row.how != tester::RowDifference::How::same)
+            ++counts[row.how == tester::RowDifference::How::different
+                         ? row_line(row)
+                         : fmt::format("{} in {}", how_text(row), row.table)];
     std::vector<std::string> parts;
     if (group.ending.has_failed) parts.emplace_back("the request fails");
     for (const auto& [text, count] : counts)

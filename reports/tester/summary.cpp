@@ -214,7 +214,12 @@ std::string consequence_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
     const std::uint32_t message = finding.breach.message;
     const Record& record = finding.record;
-    if (std::string data = data_consequence(finding); !data.empty()) return data;
+    if (std::string data = data_consequence(finding); !data.empty()) {
+        const bool may_come_later =
+            (promise == Promise::none_lost || promise == Promise::none_half_done) &&
+            !evidence_of(record).empty();
+        return may_come_later ? fmt::format("{} (checked{})", data, evidence_of(record)) : data;
+    }
     if (record.application && promise == Promise::none_deaf)
         return fmt::format("{} is alive, but does not do its part of three more requests{}",
                            record.deaf.front().name,

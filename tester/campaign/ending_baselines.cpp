@@ -48,15 +48,16 @@ Record EndingEvaluator::run_baseline() {
                         pool_.port_hint()),
             log != record.logs.end() && !(*log)->text().empty() ? *log : telling_log(record));
     }
-    for (const std::string& host : host_.take_refused())
-        if (!refused_while_idle_.contains(host) && !is_ignored(setup_.ignored, host))
-            throw NotTestable(
-                fmt::format(
-                    "the baseline could not reach {0}, so it may show only what the application "
-                    "does after an error: "
-                    "serve that address, or add --ignore {0} if the request does not need it",
-                    host),
-                telling_log(record));
+    std::set<std::string> refused = host_.take_refused();
+    std::erase_if(refused, [&](const std::string& host) {
+        return refused_while_idle_.contains(host) || is_ignored(setup_.ignored, host);
+    });
+    if (!refused.empty())
+        throw NotTestable(
+            fmt::format("the baseline could not reach {}, so it may show only what the application "
+                        "does after an error: if the request does not need that, add --ignore {}",
+                        listed(refused), fmt::join(refused, " --ignore ")),
+            telling_log(record));
     if (!record.steps.empty()) facts_.steps = record.steps;
     return record;
 }

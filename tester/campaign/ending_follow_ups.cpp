@@ -213,7 +213,7 @@ void EndingEvaluator::await_later_timers(TrialPlan plan, Record& record) {
         const ReferencePointer late = learn_late_reference();
         host_.discard_processes();
         const auto stays_visible = [&](const RowDifference& row) {
-            return row.how == RowDifference::How::extra ||
+            return row.how == RowDifference::How::extra || row.how == RowDifference::How::same ||
                    std::ranges::count(late->required(), row.table, &RowPattern::place) > 0;
         };
         if (!late || !std::ranges::all_of(ending.rows, stays_visible)) return;

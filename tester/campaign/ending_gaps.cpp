@@ -43,7 +43,7 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
             idle.insert(service.name);
     list(Kind::inputs, Weight::limits_result, idle, "services that take no step and get no call");
     list(Kind::faults, Weight::limits_result, facts_.scheduled,
-         "faults in scheduled work, for which these services wait");
+         "faults in any scheduled work of services with long timers");
     if (setup_.sqlite)
         add(Kind::database, Weight::limits_result, "faults at and between the commits of SQLite");
 

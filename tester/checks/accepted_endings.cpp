@@ -69,7 +69,7 @@ struct EndingLine {
 
     std::optional<RowDifference> take_row() {
         using How = RowDifference::How;
-        for (const How how : {How::missing, How::extra, How::different})
+        for (const How how : {How::missing, How::extra, How::different, How::same})
             for (const Operation operation :
                  {Operation::insert, Operation::update, Operation::remove})
                 if (RowDifference row = {how, operation}; take(how_text(row) + " in ")) {
@@ -118,6 +118,7 @@ bool covers_value(const std::string& accepted, const std::string& found) {
 
 bool covers_row(const RowDifference& accepted, const RowDifference& found) {
     if (accepted.table != found.table || how_text(accepted) != how_text(found)) return false;
+    if (!found.needs_cells) return true;
     // The cells of a missing row are the baseline's. They only say which row is meant.
     const bool is_missing = accepted.how == RowDifference::How::missing;
     return (is_missing || accepted.cells.size() == found.cells.size()) &&

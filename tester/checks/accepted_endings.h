@@ -14,11 +14,12 @@ namespace redeliver::tester {
 /// The endings in an --accept file:
 ///
 ///     ending  the request succeeds
+///       same in POST /charges: cents=999 order={key}
 ///       missing in POST /parcels: order={key}
 ///       extra in POST /refunds: cents=999 order={key}
 ///       different in orders: status=cancelled
 ///
-/// A trial has such an ending only if it has all of these differences, and no other.
+/// A trial has such an ending only if it has all of these lines, and no other.
 class AcceptedEndings {
 public:
     /// Returns false if the line is no part of an ending. Throws scenarios::BadInput.

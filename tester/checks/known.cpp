@@ -204,7 +204,7 @@ std::string KnownBreaches::text(int fault_generation) const {
     if (endings_.size() > 0 ||
         (!all_.empty() && all_.rbegin()->first.promise == Promise::checks_hold))
         text =
-            "# Accepted violations. An ending lists all that differs from the baseline, and is "
+            "# Accepted violations. An ending compares the data with the baseline, and is "
             "valid under\n# any fault. Read each one, and delete those that are wrong. * stands "
             "for any text.\nversion 6\n";
     else if (std::ranges::any_of(all_, [](const auto& each) {

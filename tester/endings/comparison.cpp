@@ -37,6 +37,20 @@ bool may_be_bookkeeping(const Cell* wanted, const Cell* found, bool is_sum) {
     return wanted == nullptr || (!is_sum && wanted->writes == 1 && !wanted->old);
 }
 
+/// A date that all baselines agree on is another one tomorrow.
+std::string lasting_text(const CellPattern& cell) {
+    return cell.is_exact() ? without_times(cell.text()) : cell.text();
+}
+
+RowDifference row_of(How how, const RowPattern& pattern, bool needs_cells) {
+    RowDifference row = {.how = how,
+                         .operation = pattern.operation,
+                         .table = pattern.place,
+                         .needs_cells = needs_cells};
+    for (const auto& [column, cell] : pattern.cells) row.cells[column] = lasting_text(cell);
+    return row;
+}
+
 class Comparer {
 public:
     Comparer(const Reference& reference, const TrialWrites& trial,
@@ -107,6 +121,10 @@ private:
                 table.extra.push_back(&change);
             if (table.extra.empty() || table.extra.back() != &change) table.found[i] = nullptr;
         }
+        if (const auto matched = std::ranges::find(table.missing, nullptr);
+            matched != table.missing.end())
+            result_.same.push_back(
+                row_of(How::same, *table.wanted.begin()[matched - table.missing.begin()], false));
         std::erase(table.missing, nullptr);
         std::erase(table.found, nullptr);
     }
@@ -123,7 +141,7 @@ private:
     std::string text_of(const Table& table, const std::string& column, const Cell& cell) const {
         for (const RowPattern* const row : table.wanted)
             if (row->cells.contains(column) && row->cells.at(column).matches(cell))
-                return row->cells.at(column).text();
+                return lasting_text(row->cells.at(column));
         for (const auto& [source, text] : varying_)
             if (source.second == cell.value && (source.first == column || text.starts_with('~')))
                 return text;
@@ -159,10 +177,10 @@ private:
             offer(name, change->kind == Write::Kind::row && is_insert(change));
         }
         for (const RowPattern* const wanted : table.missing) {
-            RowDifference& row = difference.details.emplace_back(
-                RowDifference{How::missing, wanted->operation, name});
-            for (const auto& [column, cell] : wanted->cells) row.cells[column] = cell.text();
-            offer(name, wanted->kind == Write::Kind::row && wanted->operation == Operation::insert);
+            difference.details.push_back(
+                row_of(How::missing, *wanted, table.missing.size() < table.wanted.size()));
+            // A cache entry may be missing. A row of a database seldom may.
+            offer(name, name.starts_with("Redis ") && wanted->operation == Operation::insert);
             result_.lacks_writes = true;
         }
         std::ranges::sort(difference.details);

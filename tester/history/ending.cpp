@@ -8,6 +8,7 @@ namespace redeliver::tester {
 
 std::string how_text(const RowDifference& row) {
     if (row.how == RowDifference::How::different) return "different";
+    if (row.how == RowDifference::How::same) return "same";
     constexpr std::array operations = {"", " update", " delete"};
     return fmt::format("{}{}", row.how == RowDifference::How::missing ? "missing" : "extra",
                        operations.at(static_cast<std::size_t>(row.operation)));
@@ -41,6 +42,9 @@ Ending ending_of(const Comparison& comparison, bool has_failed) {
     for (const TableDifference& table : comparison.differences)
         for (const RowDifference& row : table.details)
             ending.rows.emplace_back(row).baseline.clear();
+    // What was done matters as much: a cancelled order is right only if nothing stays charged.
+    if (!ending.rows.empty())
+        ending.rows.insert(ending.rows.begin(), comparison.same.begin(), comparison.same.end());
     return ending;
 }
 

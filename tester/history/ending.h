@@ -21,13 +21,15 @@ struct ChangedRow {
 
 /// Its cells have marks such as `*` and `<time>` for what differs in every trial.
 struct RowDifference {
-    enum class How : std::uint8_t { missing, extra, different };
+    enum class How : std::uint8_t { missing, extra, different, same };
     How how = How::missing;
     Operation operation = Operation::insert;
     std::string table = {};
     Row cells = {};
     /// For a row that is different: the baseline's cells that it does not have.
     Row baseline = {};
+    /// False if its table alone says which row of the baseline is meant.
+    bool needs_cells = true;
     friend auto operator<=>(const RowDifference&, const RowDifference&) = default;
 };
 
@@ -57,6 +59,8 @@ struct Comparison {
     /// Without the background, and without what is ignored.
     std::vector<ChangedRow> changes = {};
     std::vector<TableDifference> differences = {};
+    /// One row of each table that has changes of the baseline.
+    std::vector<RowDifference> same = {};
     /// Sentences about differences that are no violation.
     std::set<std::string> tolerated = {};
     /// The columns that differ after as many writes as in the baseline, which may be chance, and

@@ -54,6 +54,18 @@ TEST(AcceptedEndings, AnEndingIsValidUnderAnyFaultAndAcceptsNoOther) {
     EXPECT_FALSE(accepts(refunded_twice));
 }
 
+TEST(AcceptedEndings, AnEndingIsNoLongerValidOnceTheApplicationDoesMoreBeforeIt) {
+    const auto free_of_charge = [](Writes writes) {
+        writes.erase(writes.begin() + 1);
+        return writes;
+    };
+    const Reference before(evidence_of([&](int n) { return free_of_charge(saga(n)); }));
+    const Writes cancelled = saga(7, "cancelled", nullptr);
+    const KnownBreaches known(
+        file_for(breaches_of(before, trial(7, free_of_charge(cancelled))).at(0)), "accept.txt");
+    EXPECT_FALSE(known.has(breach_of(7, cancelled), {}));
+}
+
 TEST(AcceptedEndings, AnyTextSurvivesTheFile) {
     for (const std::string status :
          {"", "two words # here", "\"a\\b\"", "line\r\nLOST no fault", "é\xff", "[a]?", "#1"}) {

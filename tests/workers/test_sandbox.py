@@ -64,14 +64,15 @@ class Careless(InSandbox):
         postgres, other, mysql, redis = Postgres(self), Postgres(self), Mysql(self), Redis(self)
         postgres.run("create extension postgres_fdw")
         for name, server in (("own", postgres), ("other", other)):
-            server.run("create table hits (way int)")
+            # Equal rows from different processes would be a finding.
+            server.run("create table hits (way int, number serial)")
             for way, host in (("port", "127.0.0.1"), ("socket", server.folder)):
                 postgres.run(f"""create server {name}_{way} foreign data wrapper postgres_fdw
                     options (host '{host}', port '{server.port}', dbname 'shop');
                     create user mapping for postgres server {name}_{way} options (user 'postgres');
                     create foreign table {name}_by_{way} (way int)
                     server {name}_{way} options (table_name 'hits')""")
-        mysql.run("create table visits (way int)")
+        mysql.run("create table visits (way int, noise double invisible default (rand()))")
         outside, linked, *more = map(self.open_folder, ("/var/tmp", "/tmp", "/tmp", "/run", "/dev/shm"))
         folders = (self.folder, self.home, outside, linked, *more)
         for folder in folders:
@@ -94,13 +95,17 @@ class Careless(InSandbox):
             files = [
                 {path: path.is_file() and path.read_bytes() for path in each.rglob("*")} for each in folders
             ]
-            rows = [postgres.run("table hits"), other.run("table hits"), mysql.run("select * from visits")]
+            rows = [
+                *(each.run("select way from hits") for each in (postgres, other)),
+                mysql.run("select * from visits"),
+            ]
             return [*rows, redis.run("mget by-port by-socket"), *files]
 
         before = originals()
         stores = (*postgres.option, *mysql.option, "--sqlite", "db/app.db", "--jobs", "1", "--first")
         options = (*stores, *api("sh careless.sh")[:2], "--set-up", "sh careless.sh", *only("killed-before"))
         options += ("--request", "sh careless.sh; curl -sf localhost:5000")
+        options += ("--ignore", "127.0.0.1:*", "--ignore", "/*")
         texts = [
             "adds 6 rows to hits, 2 rows to notes and 4 rows to visits",
             f"the --set-up command may not connect to the real server at port {redis.port}",
