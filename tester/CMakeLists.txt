@@ -46,6 +46,7 @@ add_folder_library(tester
         endings/changes.cpp
         endings/comparison.cpp
         endings/matching.cpp
+        endings/random_cells.cpp
         endings/reference.cpp
         endings/row_pattern.cpp
         endings/text_pattern.cpp

@@ -228,6 +228,8 @@ inline constexpr std::chrono::microseconds event_gap = 1us;
 inline constexpr Milliseconds application_start = 30s;
 /// Skipped before the baselines, to see what timers do. It covers jobs that run every hour.
 inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
+/// What a step takes more in the slow baseline. It stays below any usual timeout.
+inline constexpr Milliseconds slow_step = 11ms;
 /// A write within this time after a step probably follows from it.
 inline constexpr Milliseconds right_after = 1s;
 /// Real time for the controls that tell a random value from a race.

@@ -51,6 +51,7 @@ std::string row_text(const Row& row, const Row& others = {}, std::string_view ma
         const std::size_t skipped =
             same > longest_cell / 2 ? own.rfind(' ', same - longest_cell / 4) + 1 : 0;
         const auto shown = [&](std::string_view text) {
+            if (text.empty()) return std::string("\"\"");
             return (skipped > 0 ? "... " : "") +
                    scenarios::printable(text.substr(skipped), longest_cell);
         };
@@ -76,6 +77,7 @@ std::vector<TableDifference> differences_of(const tester::Finding& finding) {
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
     std::ranges::stable_partition(differences, [&](const TableDifference& each) {
+        if (promise == Promise::none_half_done) return each.kind != Kind::lost;
         return each.kind == (promise == Promise::none_twice ? Kind::repeated : Kind::lost);
     });
     return differences;
@@ -159,7 +161,7 @@ std::string data_consequence(const tester::Finding& finding) {
         parts.push_back(difference_text(differences[i]));
     if (differences.size() > most_tables)
         parts.push_back("and " + counted(differences.size() - most_tables, "more difference"));
-    const std::string text = fmt::format("{}", fmt::join(parts, ", "));
+    const std::string text = fmt::format("{}", fmt::join(parts, "; "));
     // Without a fault, the trial is the baseline.
     return finding.plan.fault ? text
                               : tester::replaced(text, "where the baseline has", "in place of");
@@ -168,9 +170,12 @@ std::string data_consequence(const tester::Finding& finding) {
 std::vector<std::string> row_lines(const tester::Finding& finding) {
     constexpr std::size_t most_lines = 8;
     std::vector<std::string> lines;
-    if (finding.breach.promise == Promise::checks_hold)
-        return first_lines(finding.record.application.value().failed_checks.front().lines,
-                           most_lines, "lines");
+    if (finding.breach.promise == Promise::checks_hold) {
+        for (const std::string& line :
+             finding.record.application.value().failed_checks.front().lines)
+            lines.push_back("from the check: " + line);
+        return first_lines(lines, most_lines, "lines");
+    }
     for (const TableDifference& difference : differences_of(finding))
         for (const tester::RowDifference& row : difference.details) lines.push_back(row_line(row));
     return first_lines(lines, most_lines, "are on the page");
@@ -224,7 +229,7 @@ std::vector<std::string> doubts_about(const tester::Finding& finding) {
             fmt::format("{} {} just a log, a cache or a count of attempts? Only then, add{}",
                         names.size() == 1 ? "Is" : "Are", with_and(names), options));
     if (!names.empty() && finding.breach.promise == Promise::none_half_done)
-        doubts.emplace_back("Does the request command log in first? Then move that to --prepare.");
+        doubts.emplace_back("If a login in --request writes that, move the login to --prepare.");
     return doubts;
 }
 

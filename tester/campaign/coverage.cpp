@@ -33,7 +33,8 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
         gaps.push_back(
             {Gap::Kind::requests, "later repeats of steps that come many times for one message: " +
                                       listed(skipped[Skipped::repeated])});
-    add(result.baseline.irregular, "steps that only some trials have");
+    add(result.baseline.irregular, "steps that only some trials have",
+        result.calm.application.has_value());
     if (plan.has_pairs || plan.random > 0)
         steps.insert(result.recovery_steps.begin(), result.recovery_steps.end());
     add(result.recovery_steps, "steps that come only after a fault (use --faults 2)");

@@ -36,9 +36,9 @@ std::vector<TrialWrites> EndingEvaluator::watch_background() {
     return background;
 }
 
-Record EndingEvaluator::run_baseline() {
+Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
     host_.take_refused();
-    Record record = host_.run_trial({}, 1);
+    Record record = host_.run_trial(plan, 1);
     if (host_.must_repeat()) return record;
     refuse_broken_baseline(record);
     if (const std::string& failure = record.application.value().request_failure; !failure.empty()) {
@@ -63,6 +63,7 @@ Record EndingEvaluator::run_baseline() {
 }
 
 /// The first baseline runs hours after the others on the workers' clock, so that times differ.
+/// The second is slow, so that durations do.
 Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*messages*/) {
     shared_ = std::make_shared<Shared>();
     is_watching_background_ = true;
@@ -75,7 +76,7 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
     std::map<std::string, std::set<std::string>> files_by_shape;
     while (evidence.baselines.size() < baseline_count) {
         if (!evidence.baselines.empty()) host_.prepare(Processes::fresh, {});
-        record = run_baseline();
+        record = run_baseline({.is_slow = evidence.baselines.size() == 1});
         if (host_.must_repeat()) return record;
         evidence.baselines.push_back(writes_);
         facts_.temporary_data.insert(recorder_.left_out().begin(), recorder_.left_out().end());
@@ -163,7 +164,9 @@ EndingEvaluator::ReferencePointer EndingEvaluator::learn_late_reference() {
     evidence.idle.push_back(writes_);
     while (evidence.baselines.size() < baseline_count) {
         const Record record =
-            run_again({.processes = Processes::fresh, .awaits_later_timers = true},
+            run_again({.processes = Processes::fresh,
+                       .awaits_later_timers = true,
+                       .is_slow = evidence.baselines.size() == 1},
                       evidence.baselines.empty() ? timing::application_idle_watch : Milliseconds());
         if (record.ending != Record::Ending::settled ||
             !record.application.value().request_failure.empty())

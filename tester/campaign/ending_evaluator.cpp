@@ -149,6 +149,10 @@ void EndingEvaluator::compare_writes(const TrialWrites& writes, Record& record,
     if (!known) return;
     ApplicationResult& result = record.application.value();
     static_cast<Comparison&>(result) = compare(*known, writes, !result.request_failure.empty());
+    {
+        const std::scoped_lock lock(shared_->mutex);
+        shared_->random_cells.mask(result);
+    }
     // The timeline and the page end with the tables that differ.
     std::erase_if(record.events,
                   [](const Event& event) { return event.kind == Event::Kind::compared; });

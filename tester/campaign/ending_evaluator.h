@@ -4,6 +4,7 @@
 
 #include "tester/campaign/application_data.h"
 #include "tester/campaign/evaluator.h"
+#include "tester/endings/random_cells.h"
 #include "tester/endings/reference.h"
 #include "tester/trial/write_recorder.h"
 
@@ -60,6 +61,7 @@ private:
         std::map<Ending, std::map<std::string, Milliseconds>> lasting;
         /// Columns that many controls have shown to be stable.
         std::set<std::string> sampled;
+        RandomCells random_cells;
         bool has_skipped_probe = false;
     };
 
@@ -73,7 +75,7 @@ private:
     Record run_again(const TrialPlan& plan, Milliseconds ahead = {});
 
     std::vector<TrialWrites> watch_background();
-    Record run_baseline();
+    Record run_baseline(const TrialPlan& plan = {});
     Record learn_by_key();
     void try_kept_processes();
     ReferencePointer learn_late_reference();
@@ -85,6 +87,7 @@ private:
     /// a write.
     bool widen_reference(const Record& control, const TrialWrites& writes);
     void run_controls(const TrialPlan& plan, const TrialWrites& writes, Record& record);
+    void find_random_cells(const TrialPlan& plan, const TrialWrites& writes, Record& record);
     void rule_out_chance(const TrialPlan& plan, const TrialWrites& writes, Record& record);
     void await_later_timers(TrialPlan plan, Record& record);
 

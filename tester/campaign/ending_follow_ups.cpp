@@ -160,9 +160,23 @@ void EndingEvaluator::run_controls(const TrialPlan& plan, const TrialWrites& wri
             return;
         }
     }
+    if (is_open()) find_random_cells(plan, writes, record);
     if (is_open()) rule_out_chance(plan, writes, record);
     const std::scoped_lock lock(shared_->mutex);
     shared_->blamed.insert(ending_in(record));
+}
+
+/// No baseline shows what varies in a row that only a fault brings, such as the code of a voucher.
+void EndingEvaluator::find_random_cells(const TrialPlan& plan, const TrialWrites& writes,
+                                        Record& record) {
+    if (!record.application.value().has_new_values) return;
+    const Record again = run_again({.fault = plan.fault, .then = plan.then});
+    host_.discard_processes();
+    {
+        const std::scoped_lock lock(shared_->mutex);
+        shared_->random_cells.learn(ending_in(record), ending_in(again));
+    }
+    compare_writes(writes, record);
 }
 
 /// A rare random value, such as the group of an experiment, seldom shows in one control. If the

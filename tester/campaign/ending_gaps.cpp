@@ -43,7 +43,7 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
             idle.insert(service.name);
     list(Kind::inputs, Weight::limits_result, idle, "services that take no step and get no call");
     list(Kind::faults, Weight::limits_result, facts_.scheduled,
-         "faults in any scheduled work of services with long timers");
+         "faults in any scheduled work of services with long timers (raise --horizon)");
     if (setup_.sqlite)
         add(Kind::database, Weight::limits_result, "faults at and between the commits of SQLite");
 
@@ -63,7 +63,7 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
         list(Kind::effects, Weight::limits_result, facts_.other_files,
              "changed files (use --compare-file)");
         list(Kind::effects, Weight::listed, known->unstable(),
-             "values that differ between trials without faults");
+             "the words and numbers that vary between trials without faults");
         for (const std::string& pattern : setup_.compared_files)
             if (std::ranges::count(known->evidence().baselines.back().writes, "file " + pattern,
                                    &Write::place) == 0)

@@ -191,11 +191,18 @@ std::string AcceptedEndings::text() const {
     for (const auto& [ending, origin] : all_) {
         text += fmt::format("\n# First seen with: {}\n{}  {}\n", scenarios::printable(origin),
                             ending_word, outcome_words(ending.has_failed));
-        for (const RowDifference& row : ending.rows)
+        for (RowDifference row : ending.rows) {
+            // Short cells tell the baseline's rows apart. A long text often has today's date.
+            constexpr std::size_t longest = 100;
+            if (row.how == RowDifference::How::missing || row.how == RowDifference::How::same)
+                std::erase_if(row.cells, [](const Row::value_type& cell) {
+                    return cell.second.size() > longest;
+                });
             text += fmt::format(
                 "  {} in {}: {}\n", how_text(row),
                 quoted_if_needed(row.table, row.table.find(": ") == std::string::npos ? "" : ":"),
                 cells_text(row.cells));
+        }
     }
     return text;
 }

@@ -142,10 +142,15 @@ bool KnownBreaches::Rule::matches(const Breach& breach, const TrialPlan& plan) c
     const auto is_next_step = [&](const std::string& name) {
         return is_same_text(name, next->second);
     };
-    for (const PlannedFault& each : faults_of(plan))
+    for (const PlannedFault& each : faults_of(plan)) {
+        const auto was_next_step = [&](const std::string& former) {
+            return is_next_step(former) ||
+                   is_next_step(Step{.command = former, .service = each.at.service}.name());
+        };
         if (next != faults.end() && each.fault == next->first &&
-            (is_next_step(each.at.name()) || std::ranges::any_of(each.former_names, is_next_step)))
+            (is_next_step(each.at.name()) || std::ranges::any_of(each.former_names, was_next_step)))
             ++next;
+    }
     return next == faults.end();
 }
 

@@ -37,9 +37,9 @@ bool may_be_bookkeeping(const Cell* wanted, const Cell* found, bool is_sum) {
     return wanted == nullptr || (!is_sum && wanted->writes == 1 && !wanted->old);
 }
 
-/// A date that all baselines agree on is another one tomorrow.
+/// A date that all baselines agree on is another one tomorrow, and the set-up may draw new ids.
 std::string lasting_text(const CellPattern& cell) {
-    return cell.is_exact() ? without_times(cell.text()) : cell.text();
+    return general_text({.value = cell.text(), .span = cell.example().span});
 }
 
 RowDifference row_of(How how, const RowPattern& pattern, bool needs_cells) {
@@ -62,11 +62,12 @@ public:
     }
 
     Comparison finish(bool has_failed) && {
+        for (const Reference::Link& link : reference_.links()) check(link);
         for (auto& [name, table] : tables_) match(table);
         for (auto& [name, table] : tables_) {
             for (const Change* const change : table.found)
                 result_.changes.push_back(shown(*change));
-            if (!table.missing.empty() || !table.extra.empty())
+            if (!table.missing.empty() || !table.extra.empty() || !table.broken_links.empty())
                 result_.differences.push_back(difference_of(name, table));
         }
         if (has_failed && !result_.changes.empty() &&
@@ -86,6 +87,7 @@ private:
         std::vector<const Change*> found;
         std::vector<const RowPattern*> missing;
         std::vector<const Change*> extra;
+        std::vector<RowDifference> broken_links;
 
         const RowPattern* pattern_of(const Change& change) const {
             const auto at = std::ranges::find_if(
@@ -93,6 +95,38 @@ private:
             return at == wanted.end() ? nullptr : *at;
         }
     };
+
+    /// An earlier attempt may have sent a value that is replaced by now, but the last one must not.
+    void check(const Reference::Link& link) {
+        const RowPattern& row = reference_.required()[link.row];
+        const RowPattern& sent = reference_.required()[link.sent];
+        const std::vector<const Change*>& rows = tables_[row.place].found;
+        Table& table = tables_[sent.place];
+        const auto is_sent = [&](const Change* each) { return sent.matches(*each); };
+        const auto last = std::find_if(table.found.rbegin(), table.found.rend(), is_sent);
+        // With several like it, nothing shows which of them must have the value.
+        if (last == table.found.rend() ||
+            std::ranges::count_if(
+                table.wanted, [&](const RowPattern* each) { return each->matches(**last); }) > 1)
+            return;
+        bool is_stored = false;
+        for (const Change* const each : rows) {
+            if (!row.matches(*each)) continue;
+            if ((*last)
+                    ->cells.at(link.sent_column)
+                    .value.find(each->cells.at(link.row_column).value) != std::string::npos)
+                return;
+            is_stored = true;
+        }
+        if (!is_stored) return;
+        const std::string source = fmt::format("{}.{}", row.place, link.row_column);
+        table.broken_links.push_back(
+            {.how = How::different,
+             .table = sent.place,
+             .cells = {{link.sent_column, fmt::format("<lacks the stored {}>", source)}},
+             .baseline = {{link.sent_column, "<has it>"}}});
+        is_damage_plain_ = true;
+    }
 
     void match(Table& table) {
         const auto owners = largest_matching(
@@ -149,7 +183,7 @@ private:
     }
 
     TableDifference difference_of(const std::string& name, Table& table) {
-        TableDifference difference = {.table = name};
+        TableDifference difference = {.table = name, .details = table.broken_links};
         for (const RowPattern* const row : table.wanted)
             difference.baseline_rows += rows_gained(row->operation);
         for (const Change* const row : table.found) difference.rows += rows_gained(row->operation);
@@ -161,8 +195,9 @@ private:
         };
         if (difference.rows > difference.baseline_rows && std::ranges::any_of(table.extra, is_copy))
             difference.kind = TableDifference::Kind::repeated;
-        else if (table.extra.empty() || (difference.rows < difference.baseline_rows &&
-                                         std::ranges::all_of(table.extra, is_insert)))
+        else if ((table.extra.empty() && !table.missing.empty()) ||
+                 (difference.rows < difference.baseline_rows &&
+                  std::ranges::all_of(table.extra, is_insert)))
             difference.kind = TableDifference::Kind::lost;
 
         for (const Change* const change : table.extra) {
@@ -175,6 +210,7 @@ private:
             for (const auto& [column, cell] : change->cells)
                 row.cells[column] = text_of(table, column, cell);
             offer(name, change->kind == Write::Kind::row && is_insert(change));
+            result_.has_new_values |= !is_copy(change);
         }
         for (const RowPattern* const wanted : table.missing) {
             difference.details.push_back(
@@ -220,14 +256,17 @@ private:
             const int writes = found ? found->writes : 0;
             const int usual_writes = wanted ? wanted->example().writes : 0;
             (writes == usual_writes ? result_.other_values : result_.other_counts).insert(name);
+            result_.has_new_values |=
+                found && (!wanted || wanted->text().empty() || wanted->text() == "NULL");
             result_.lacks_writes |= writes < usual_writes;
             // The last update has chosen another word, as `failed` in place of `paid`.
             is_marked &= wanted && found && wanted->is_exact() && writes == usual_writes &&
                          writes > 1 && !found->value.empty() && found->value != "NULL" &&
                          !number_in(found->value);
-            offer(name, may_be_bookkeeping(
-                            wanted ? &wanted->example() : nullptr, found,
-                            trial_.writes[change.writes.front()].cause == Write::Cause::unknown));
+            offer(name, (wanted || column.find('.') == std::string::npos) &&
+                            may_be_bookkeeping(wanted ? &wanted->example() : nullptr, found,
+                                               trial_.writes[change.writes.front()].cause ==
+                                                   Write::Cause::unknown));
         }
         if (is_marked)
             marked_rows_.push_back(fmt::format("{}: {}", change.place, cells_text(row.cells)));
@@ -249,9 +288,13 @@ private:
             result_.ignorable.clear();
             is_damage_plain_ = false;
             for (const auto& [name, table] : tables_)
-                for (const Change* const change : table.found)
+                for (const Change* const change : table.found) {
+                    // A row of the baseline that names the request is its work.
+                    const bool is_work = table.pattern_of(*change) != nullptr &&
+                                         content_of(*change).find("{key}") != std::string::npos;
                     offer(name, change->kind == Write::Kind::row &&
-                                    change->operation == Operation::insert);
+                                    change->operation == Operation::insert && !is_work);
+                }
         }
         const auto is_offered = [&](const RowPattern& row) {
             return result_.ignorable.contains(row.place);

@@ -50,6 +50,45 @@ void align(std::vector<Samples>& rows, Samples changes) {
         if (change != nullptr) rows.push_back({change});
 }
 
+/// Whether the column has another value in each trial, too long to be anywhere else by accident.
+bool is_random_token(const Samples& row, const std::string& column) {
+    constexpr std::size_t shortest = 6;
+    constexpr std::size_t longest = 500;
+    std::set<std::string> values;
+    for (const Change* const change : row)
+        if (const Cell& cell = change->cells.at(column);
+            cell.value.size() >= shortest && cell.value.size() <= longest &&
+            !time_in(cell.value, cell.span.from) && without_times(cell.value) == cell.value &&
+            !(number_in(cell.value) && (cell.is_new_key || !cell.parent.empty())))
+            values.insert(cell.value);
+    return values.size() == row.size();
+}
+
+std::vector<Reference::Link> links_of(const std::vector<RowPattern>& patterns,
+                                      const std::vector<Samples>& samples) {
+    constexpr std::size_t most_sent = 50;
+    std::vector<std::size_t> sent;
+    for (std::size_t i = 0; i < patterns.size() && sent.size() < most_sent; ++i)
+        if (patterns[i].kind != Write::Kind::row) sent.push_back(i);
+    std::vector<Reference::Link> links;
+    for (std::size_t row = 0; row < patterns.size() && !sent.empty(); ++row)
+        for (const auto& stored : patterns[row].cells) {
+            if (patterns[row].kind != Write::Kind::row ||
+                !is_random_token(samples[row], stored.first))
+                continue;
+            for (const std::size_t each : sent)
+                for (const auto& cell : patterns[each].cells)
+                    if (std::ranges::equal(
+                            samples[row], samples[each], [&](const Change* from, const Change* to) {
+                                return to->cells.at(cell.first)
+                                           .value.find(from->cells.at(stored.first).value) !=
+                                       std::string::npos;
+                            }))
+                        links.push_back({row, stored.first, each, cell.first});
+        }
+    return links;
+}
+
 }  // namespace
 
 Reference::Reference(Evidence evidence)
@@ -66,13 +105,15 @@ Reference::Reference(Evidence evidence)
                 changes[{change.place, change.operation}].push_back(&change);
             for (const auto& [target, samples] : changes) align(rows[target], samples);
         }
+    std::vector<Samples> regular;
     Samples irregular;
     for (const auto& [target, list] : rows)
         for (const Samples& samples : list)
             if (samples.size() == trials.size())
-                required_.emplace_back(samples);
+                required_.emplace_back(regular.emplace_back(samples));
             else
                 irregular.insert(irregular.end(), samples.begin(), samples.end());
+    links_ = links_of(required_, regular);
     optional_ = patterns_by_shape(irregular);
 }
 

@@ -21,6 +21,15 @@ public:
         IgnoreList ignored = {};
     };
 
+    /// A random value that is stored in a row, and sent in a mail, call or message.
+    struct Link {
+        /// Each is an index of `required`, with a column.
+        std::size_t row = 0;
+        std::string row_column;
+        std::size_t sent = 0;
+        std::string sent_column;
+    };
+
     explicit Reference(Evidence evidence);
 
     /// Without the background, and without what is ignored.
@@ -32,6 +41,7 @@ public:
     const std::vector<RowPattern>& required() const { return required_; }
     /// Changes that only some trials without faults have. Each matches any number.
     const std::vector<RowPattern>& optional() const { return optional_; }
+    const std::vector<Link>& links() const { return links_; }
     /// Tables and columns that are not compared by value, because they differ without any fault.
     std::set<std::string> unstable() const;
     /// Places where a baseline adds equal rows, and nothing shows who wrote them.
@@ -44,6 +54,7 @@ private:
     Background background_;
     std::vector<RowPattern> required_;
     std::vector<RowPattern> optional_;
+    std::vector<Link> links_;
     std::set<std::string> doubtful_;
 };
 

@@ -19,7 +19,7 @@ std::string difference_text(const TableDifference& difference) {
     const std::int64_t rows = difference.rows;
     const std::int64_t wanted = difference.baseline_rows;
     if (rows == wanted)
-        return table + (difference.kind == TableDifference::Kind::lost ? " is not updated"
+        return table + (difference.kind == TableDifference::Kind::lost ? " lacks an update"
                                                                        : " has other values");
     if (rows < 0 || wanted < 0)
         return fmt::format("the rows of {} change by {} where the baseline has {}", table, rows,

@@ -68,6 +68,8 @@ struct Comparison {
     std::set<std::string> other_values = {};
     std::set<std::string> other_counts = {};
     bool lacks_writes = false;
+    /// It has a row that is no copy, or has set a cell that the baseline leaves empty.
+    bool has_new_values = false;
     /// With these in --ignore, nothing would differ. Empty unless they could be a log or a cache.
     std::set<std::string> ignorable = {};
 };

@@ -74,6 +74,8 @@ struct TrialPlan {
     /// In an application, time goes on after the horizon or `idle_for`, until each long timer that
     /// is pending then has fired, such as that of a nightly job.
     bool awaits_later_timers = false;
+    /// Each of the first steps takes longer, so that the durations that a service measures differ.
+    bool is_slow = false;
     /// The number for `{n}` in its one message, if --prepare has used that already. Otherwise 0.
     std::uint64_t number = 0;
     friend bool operator==(const TrialPlan&, const TrialPlan&) = default;

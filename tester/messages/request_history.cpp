@@ -48,11 +48,19 @@ std::string masked(std::string_view text) {
     return plain;
 }
 
+std::size_t path_start(std::string_view name) {
+    if (const std::size_t blank = name.find(" /"); blank != std::string_view::npos)
+        return blank + 1;
+    for (const char* const method : {"GET ", "HEAD ", "POST ", "PUT ", "PATCH ", "DELETE "})
+        if (name.starts_with(method)) return name.find('/');
+    return std::string_view::npos;
+}
+
 std::string without_path_ids(std::string_view name) {
-    const auto path = name.find(" /");
+    const auto path = path_start(name);
     if (path == std::string_view::npos) return std::string(name);
-    std::string plain(name.substr(0, path + 1));
-    for (std::size_t at = path + 1, end = 0; at < name.size(); at = end) {
+    std::string plain(name.substr(0, path));
+    for (std::size_t at = path, end = 0; at < name.size(); at = end) {
         end = std::min(name.find('/', at + 1), name.size());
         const std::string_view segment = name.substr(at + 1, end - at - 1);
         // A single digit is usually the version of an API.

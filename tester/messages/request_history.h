@@ -18,6 +18,8 @@ std::string masked(std::string_view text);
 
 /// `POST /users/{id}/mail` for `POST /users/42/mail`. Names without a path stay as they are.
 std::string without_path_ids(std::string_view name);
+/// In `POST /charges` or `POST api.payments.test/charges`. `npos` for any other request.
+std::size_t path_start(std::string_view name);
 
 /// What two requests have in common if the same line of code sent them.
 std::string shape_of(const model::Request& request);

@@ -4,6 +4,7 @@
 #include <bit>
 #include <chrono>
 #include <ctime>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -30,10 +31,10 @@ std::size_t value_size(Type type, std::string_view bytes) {
     constexpr Type symbol{0x0E};
     constexpr Type code_with_scope{0x0F};
     constexpr Type timestamp{0x11};
-    constexpr Type decimal{0x13};
     constexpr Type greatest{0x7F};
     constexpr Type least{0xFF};
     switch (type) {
+    case Type::decimal: return 16;
     case Type::null: return 0;
     case Type::boolean: return 1;
     case Type::int32: return 4;
@@ -51,7 +52,7 @@ std::size_t value_size(Type type, std::string_view bytes) {
     if (type == code || type == symbol) return 4 + length_at(bytes);
     if (type == pointer) return 16 + length_at(bytes);
     if (type == code_with_scope) return length_at(bytes);
-    return type == timestamp ? 8 : type == decimal ? 16 : bytes.size() + 1;
+    return type == timestamp ? 8 : bytes.size() + 1;
 }
 
 std::string date_text(std::int64_t milliseconds) {
@@ -63,6 +64,22 @@ std::string date_text(std::int64_t milliseconds) {
     return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:03}", parts.tm_year + 1900,
                        parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
                        (time - seconds).count());
+}
+
+/// IEEE 754 decimal128, with a binary coefficient. Nothing for infinity and NaN.
+std::optional<std::string> decimal_text(std::uint64_t low, std::uint64_t high) {
+    constexpr int bias = 6176;
+    constexpr int most_digits = 34;
+    constexpr unsigned high_bits = 49;
+    if ((high >> 61U & 3U) == 3U) return {};
+    const int exponent = static_cast<int>(high >> high_bits & 0x3FFFU) - bias;
+    const auto coefficient = __uint128_t{high & ((std::uint64_t{1} << high_bits) - 1)} << 64U | low;
+    const char* const sign = high >> 63U == 0 ? "" : "-";
+    if (exponent > 0 || exponent < -most_digits)
+        return fmt::format("{}{}e{:+}", sign, coefficient, exponent);
+    std::string digits = fmt::format("{:0{}}", coefficient, 1 - exponent);
+    if (exponent < 0) digits.insert(digits.end() + exponent, '.');
+    return sign + digits;
 }
 
 }  // namespace
@@ -99,6 +116,10 @@ std::string text_of(const Field& field) {
     case Type::number: return fmt::format("{}", std::bit_cast<double>(bits));
     case Type::date: return date_text(static_cast<std::int64_t>(bits));
     case Type::text: return std::string(field.value.substr(4, field.value.size() - 5));
+    case Type::decimal:
+        if (const auto text = decimal_text(bits, little_endian(field.value.substr(8))))
+            return *text;
+        break;
     default: break;
     }
     std::string digits;

@@ -21,7 +21,8 @@ enum class Type : std::uint8_t {
     null = 0x0A,
     pattern = 0x0B,
     int32 = 0x10,
-    int64 = 0x12
+    int64 = 0x12,
+    decimal = 0x13
 };
 
 struct Field {

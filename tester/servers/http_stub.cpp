@@ -147,6 +147,7 @@ public:
                           .texts = texts_of(http),
                           .faults = {failed_call.name, slow_call.name},
                           .line = line_of_request(http)};
+        if (!host.empty()) client.request.former_names.push_back(name);
         return &client.request;
     }
 

@@ -316,7 +316,7 @@ std::string Requests::name_of(const Exchange& exchange, const model::Request& re
     const bool names_no_place = request.name.find(' ') == std::string::npos;
     if (exchange.is_inferred || (trial_.setup.is_application() && names_no_place))
         return inferred_name(request);
-    const bool has_path = request.name.find(" /") != std::string::npos;
+    const bool has_path = path_start(request.name) != std::string::npos;
     return has_path ? without_path_ids(ledger_.tracker().generalised(request.name)) : request.name;
 }
 

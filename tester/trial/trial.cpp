@@ -242,6 +242,10 @@ bool Trial::take_turn() {
     const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
     if (!request || request->item_ids != requests_.of(id).item_ids) return true;
     worker.waited += state_.now() - std::max(gate.find(id)->asked_at, state_.progress.began);
+    constexpr std::size_t slow_steps = 100;
+    if (state_.plan.is_slow && state_.shared_time.stands() &&
+        state_.record.steps.size() < slow_steps)
+        state_.shared_time.pass(timing::slow_step);
     if (const WorkerFault* const fault = steps_.begin(id, worker, *request, Steps::Timing::early))
         injector_.inject(*fault, id, worker);
     else

@@ -189,6 +189,19 @@ TEST(Endings, OneMoreMailIsUnavoidableIfTheFirstWasNotRecorded) {
             {{unrecorded, mail("Hello"), mail("Hello"), mail("Bye")}, "TWICE"}});
 }
 
+TEST(Endings, TheLastMailMustHaveTheCodeThatIsStored) {
+    const auto code = [](int n) { return fmt::format("GIFT{}X", n * 7919); };
+    Write first = mail("Use " + code(5));
+    first.is_unrecorded = true;
+    expect(evidence_of([&](int n) {
+               return Writes{set("NULL", code(n)), mail("Use " + code(n))};
+           }),
+           {{{set("NULL", code(5)), first, mail("Use " + code(5))}, ""},
+            {{set("NULL", code(5)), first, set(code(5), code(6)), mail("Use " + code(6))}, ""},
+            {{set("NULL", code(5)), first, mail("Use " + code(6))}, "DIFFERENT"},
+            {{set("NULL", code(5)), mail("Use " + code(6))}, "DIFFERENT"}});
+}
+
 TEST(Endings, AFailedRequestMayLeaveARecordOfItsFailureAndNothingElse) {
     const Write begun = insert("users", {{"id", "1"}, {"cell", "pending"}});
     const Write charge = insert("POST /charges", {{"cents", "999"}}, Kind::call);

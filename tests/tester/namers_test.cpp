@@ -90,6 +90,12 @@ TEST(Namers, SkipOnlyStatementsAboutMysqlAccounts) {
     EXPECT_FALSE(is_skipped("grant all on shop.* to app; insert into paid values (1)"));
 }
 
+TEST(Bson, PrintsADecimal) {
+    const std::string thousand = "\xe8\x03" + std::string(12, '\0');
+    EXPECT_EQ(bson::text_of({bson::Type::decimal, "", thousand + "<0"}), "10.00");
+    EXPECT_EQ(bson::text_of({bson::Type::decimal, "", thousand + "6\xb0"}), "-0.01000");
+}
+
 TEST(Bson, ReadsTheFieldsAfterObsoleteTypes) {
     const std::string undefined_and_symbol = "\x06u\0\x0Es\0\2\0\0\0x\0"s;
     const std::string document =

@@ -7,6 +7,7 @@ import random
 import smtplib
 import sys
 import time
+import uuid
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
@@ -19,6 +20,7 @@ SCHEMA = """
 create table orders (key text primary key, status text);
 create table invoices (id serial primary key, key text);
 create table sessions (key text);
+create table vouchers (code text);
 create table accounts (id int primary key, balance int);
 insert into accounts values (1, 10000);
 """
@@ -45,6 +47,7 @@ def saga(key, refunds=True):
     except OSError:
         if refunds:
             call("/refunds", key)
+        sql("insert into vouchers values (%s)", f"SORRY-{uuid.uuid4().hex[:8]}")
         order(key, "cancelled")
     else:
         order(key, "shipped")
@@ -88,6 +91,13 @@ def telemetry(key):
     with suppress(OSError):
         urlopen("http://metrics.test/")
     order(key)
+
+
+def upload(key):
+    began = time.monotonic()
+    with suppress(OSError):
+        urlopen(Request(f"http://files.test/invoices/{uuid.uuid4()}.txt", b"999", method="PUT"))
+    order(key, f"uploaded in {time.monotonic() - began:.3f} s")
 
 
 def due_date(key):

@@ -32,7 +32,7 @@ class Essentials(WithApplication):
         checks = ("--check", "select id from accounts where balance < 8500", "--check", "true")
         found = self.finds({"DIFFERENT", "CHECK"}, *application("debit", "answer-lost"), *checks)
         self.assertNotIn("suggested_ignores", found["DIFFERENT"])
-        self.assertEqual(found["CHECK"]["rows"], ["1"])
+        self.assertEqual(found["CHECK"]["rows"], ["from the check: 1"])
         self.gives(1, ["returns 1 row"], "--case", found["CHECK"]["case"])
 
     def test_login_is_not_compared(self):
@@ -80,6 +80,11 @@ class Endings(WithApplication):
 
     def test_data_is_judged_after_an_exit(self):
         self.finds({"ENDED", "HALF DONE"}, *application("exits", "request-lost"))
+
+    def test_call_to_a_host_with_an_id_in_its_path_and_a_measured_duration(self):
+        options = (*application("upload", "failed", "paused"), "--host", "files.test:80")
+        found = self.finds({"LOST"}, *options)
+        self.assertEqual(found["LOST"]["fault"]["command"], "PUT files.test/invoices/{id}")
 
     def test_bad_commands(self):
         options = application("order", "paused")
