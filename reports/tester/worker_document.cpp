@@ -70,7 +70,8 @@ Json json_of(const ToldFinding& told) {
                  {"untested_advice", advice_for(finding)}};
     if (finding.is_race()) json.add("race", true);
     if (const auto rows = row_lines(finding); !rows.empty()) json.add("rows", rows);
-    if (const auto names = suggested_ignores(finding); !names.empty())
+    if (const auto names = suggested_ignores(finding);
+        !names.empty() || finding.breach.promise == tester::Promise::none_different)
         json.add("suggested_ignores", names);
     if (const auto doubts = doubts_about(finding); !doubts.empty()) json.add("questions", doubts);
     if (!told.key.empty()) json.add("message", told.key);

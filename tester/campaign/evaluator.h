@@ -59,6 +59,8 @@ public:
 };
 
 std::unique_ptr<Evaluator> message_evaluator(TrialHost& host, const TrialContext& context);
+/// The gaps of that evaluator.
+std::vector<Gap> message_gaps(const Setup& setup, const Baseline& baseline, const Usage& usage);
 /// `servers` are those of the context. The sandbox is null with --no-isolation.
 std::unique_ptr<Evaluator> ending_evaluator(TrialHost& host, const TrialContext& context,
                                             ServerSet& servers, const Sandbox* sandbox);

@@ -100,11 +100,7 @@ public:
     }
 
     std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const override {
-        std::vector<Gap> gaps;
-        check_settlement(baseline, gaps);
-        if (setup_.postgres) check_database(baseline.points, usage, gaps);
-        list_inputs(setup_, usage, gaps);
-        return gaps;
+        return message_gaps(setup_, baseline, usage);
     }
 
 private:
@@ -116,6 +112,14 @@ private:
 };
 
 }  // namespace
+
+std::vector<Gap> message_gaps(const Setup& setup, const Baseline& baseline, const Usage& usage) {
+    std::vector<Gap> gaps;
+    check_settlement(baseline, gaps);
+    if (setup.postgres) check_database(baseline.points, usage, gaps);
+    list_inputs(setup, usage, gaps);
+    return gaps;
+}
 
 std::unique_ptr<Evaluator> message_evaluator(TrialHost& host, const TrialContext& context) {
     return std::make_unique<MessageEvaluator>(host, context);

@@ -56,11 +56,12 @@ struct EndingLine {
             }
             if (rest[at] != '\\' || at + 1 == rest.size()) {
                 text += rest[at];
-            } else if (unsigned byte = 0; rest[++at] == 'x' && at + 3 < rest.size()) {
-                std::from_chars(&rest[at + 1], &rest[at + 3], byte, 16);
+            } else if (unsigned byte = 0; rest[at + 1] == 'x' && at + 4 < rest.size()) {
+                std::from_chars(&rest[at + 2], &rest[at + 4], byte, 16);
                 text += static_cast<char>(byte);
-                at += 2;
+                at += 3;
             } else {
+                ++at;
                 text += rest[at] == 'n' ? '\n' : rest[at];
             }
         }

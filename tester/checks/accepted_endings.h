@@ -23,7 +23,7 @@ namespace redeliver::tester {
 class AcceptedEndings {
 public:
     /// Returns false if the line is no part of an ending. Throws scenarios::BadInput.
-    bool read(std::string_view line, const scenarios::Place& place);
+    bool read(std::string_view text, const scenarios::Place& place);
     void add(const Ending& ending, const TrialPlan& example);
 
     bool has(const Ending& ending) const;

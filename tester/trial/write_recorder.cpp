@@ -29,7 +29,7 @@ void WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         // A poll is a step only if it has found something.
         const Meaning meaning = connection.request.meaning;
         if (meaning == Meaning::reads || meaning == Meaning::claims ||
-            meaning == Meaning::settles || (trial.record.traits.at(*step).is_late))
+            meaning == Meaning::settles || trial.record.traits.at(*step).is_late)
             ++deliveries_[worker.client];
     }
     // The reply to a function call does not show that it has written.

@@ -10,6 +10,7 @@
 #include "scenarios/json/bad_input.h"
 #include "tester/campaign/campaign.h"
 #include "tester/campaign/coverage.h"
+#include "tester/campaign/evaluator.h"
 #include "tester/campaign/plans.h"
 #include "tester/messages/message_template.h"
 #include "tester/topology/case.h"
@@ -398,8 +399,8 @@ protected:
         result.baseline.settling = {"XACK"};
     }
     std::vector<Gap> gaps(const tester::Setup& setup = {}) const {
-        return gaps_of(result, {.faults = {Fault::killed_before}, .expected = both_once}, setup, {},
-                       "");
+        return gaps_of(result, {.faults = {Fault::killed_before}, .expected = both_once}, setup,
+                       {.own_gaps = message_gaps(setup, result.baseline, {})}, "");
     }
 
     CampaignResult result;

@@ -107,7 +107,7 @@ TEST(EndingsProperty, EveryLostOrRepeatedWriteIsNoticedOrNamed) {
         // Three draws from a wide range may lie close together. A control sorts that out.
         if (std::ranges::count(application.statements, Statement::Value::wide, &Statement::value) ==
                 0 &&
-            verdict_of(reference, trial(9, application.run(9))) != "")
+            !verdict_of(reference, trial(9, application.run(9))).empty())
             ADD_FAILURE() << "false alarm with seed " << seed;
         for (const Statement& statement : application.statements) {
             const bool adds = statement.verb <= Statement::Verb::add;
