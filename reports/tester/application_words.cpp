@@ -44,8 +44,9 @@ std::string row_text(const Row& row, const Row& others = {}, std::string_view ma
     std::vector<std::string> cells;
     for (const auto& [column, value] : row) {
         // Long values that differ only near their end must not look equal.
-        std::string_view own = value;
-        std::string_view other = others.contains(column) ? std::string_view(others.at(column)) : "";
+        const std::string_view own = value;
+        const std::string_view other =
+            others.contains(column) ? std::string_view(others.at(column)) : "";
         const auto same =
             static_cast<std::size_t>(std::ranges::mismatch(own, other).in1 - own.begin());
         const std::size_t skipped =

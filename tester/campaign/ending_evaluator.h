@@ -22,7 +22,7 @@ public:
     void set_up() override;
     void before_start() override;
     void after_start(const Record& start) override;
-    Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) override;
+    Record observe(const TrialPlan& wanted, std::uint32_t messages, const Loop& loop) override;
     bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override;
     // ending_baselines.cpp: the trials without faults.
     Record learn(const TrialPlan& plan, std::uint32_t messages) override;
