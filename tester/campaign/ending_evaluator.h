@@ -107,7 +107,7 @@ private:
     bool is_watching_background_ = false;
     std::uint64_t starts_at_begin_ = 0;
     std::set<std::string> refused_while_idle_;
-    /// Of the last trial.
+    /// What the last trial has written.
     TrialWrites writes_;
 };
 

@@ -55,7 +55,7 @@ bool Decider::awaits_later_timers() {
         if (const Milliseconds left = timer.due - progress.skipped; left > Milliseconds::zero())
             next = std::min(left, next.value_or(left));
     if (next && *next <= (most_jumps - jumps) * trial_.limits.longest_jump.value_or(*next)) {
-        // The jumps grow anew after any work, whose own timeouts a long jump would fire.
+        // The jumps start small after any work, whose own timeouts a long jump would fire.
         const std::string what = "a later timer";
         const bool has_begun = memory_.stretch && memory_.stretch->situation == what;
         return skips_quiet_time(

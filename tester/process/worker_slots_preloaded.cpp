@@ -13,14 +13,14 @@ constexpr Nanoseconds round_length = 100 * millisecond;
 
 /// What a thread's earlier waits say about its next one.
 struct Habits {
-    /// Of the last wait.
+    /// The deadline and the length of the last wait.
     Nanoseconds deadline = 0;
     Nanoseconds length = 0;
     Purpose purpose = Purpose::poll;
     std::bitset<longest_poll / round_length + 1> round_lengths;
     /// How many short waits may still be the gaps between a scheduler's jobs.
     int gaps = 0;
-    /// Of the last few computed timeouts, and a score of how often none of them fitted the next.
+    /// The last few computed deadlines, and a score of how often none of them fitted the next.
     std::array<Nanoseconds, 4> deadlines = {};
     std::size_t count = 0;
     int misfits = 0;
@@ -98,7 +98,7 @@ void describe(ClockPage::Wait& slot, Nanoseconds length) {
         habits.length = slot.length;
         habits.purpose = purpose;
     }
-    // A loop that polls sets its alarm anew each time. Work that sleeps several times under one
+    // A loop that polls sets its alarm again each time. Work that sleeps several times under one
     // alarm would run into it if the sleeps were stretched.
     constexpr int most_sleeps = 100;
     const bool races_alarm = timeouts_under_alarm > 0 && timeouts_under_alarm <= most_sleeps;

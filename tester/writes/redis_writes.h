@@ -37,7 +37,7 @@ private:
         /// Since its last write.
         bool is_read = false;
         bool grows = false;
-        /// Of a hash.
+        /// The fields of a hash that were incremented.
         std::set<std::string> growing_fields;
         /// Entries whose change was not reported, because the key expires.
         std::set<std::string> hidden;
