@@ -52,10 +52,17 @@ std::size_t count_of(const std::vector<Tried>& tried, Tried::Outcome outcome) {
     return static_cast<std::size_t>(std::ranges::count(tried, outcome, &Tried::outcome));
 }
 
+std::size_t count_covered(const std::vector<Tried>& tried) {
+    return static_cast<std::size_t>(std::ranges::count_if(tried, &Tried::is_covered));
+}
+
 /// `35 of 35 tried in 12 s`, and how many of them showed nothing.
 std::string how_many(const std::vector<Tried>& tried, std::size_t planned, double seconds) {
     std::string text =
         fmt::format("{} of {} tried in {}", tried.size(), planned, seconds_text(seconds));
+    if (const std::size_t covered = count_covered(tried); covered > 0)
+        text += fmt::format(" ({} run, {} covered by an equivalent kill)", tried.size() - covered,
+                            covered);
     if (const auto missed = count_of(tried, Tried::Outcome::not_reached); missed > 0)
         text += fmt::format("; {} of them never fired", missed);
     if (const auto open = count_of(tried, Tried::Outcome::undecided); open > 0)
@@ -348,7 +355,7 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
     if (words.passes)
         return fmt::format("passed: no {}violation in {} with faults{}",
                            count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
-                           counted(all.size(), "trial"), limits_of(words));
+                           counted(all.size() - count_covered(all), "trial"), limits_of(words));
     std::vector<std::string> reasons;
     if (!words.stopped.empty()) reasons.push_back(words.stopped);
     if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))

@@ -1,5 +1,6 @@
 #include "reports/tester/worker_document.h"
 
+#include <algorithm>
 #include <array>
 
 #include "reports/tester/advice.h"
@@ -47,6 +48,7 @@ Json json_of(const Tried& tried) {
                 return Json{{"what", info_of(breach.promise).breach}, {"message", breach.message}};
             }));
     if (!tried.why.empty()) json.add("why", tried.why);
+    if (tried.is_covered) json.add("covered", true);
     return json;
 }
 
@@ -104,6 +106,7 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                    {"effects_in", words.effects_from}}},
                  {"planned", result.planned},
                  {"tried", json_list(result.tried, json_of_any)},
+                 {"covered", std::ranges::count_if(result.tried, &Tried::is_covered)},
                  {"findings", json_list(findings, json_of_any)},
                  {"not_tested", json_list(words.gaps, json_of_any)},
                  {"notes", words.notes},

@@ -32,6 +32,8 @@ struct Tried {
     std::vector<PlannedFault> then = {};
     /// See `Comparison::tolerated`.
     std::set<std::string> tolerated = {};
+    /// It was not run, because another trial's kill must end in the same way.
+    bool is_covered = false;
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.

@@ -245,6 +245,10 @@ const std::vector<OptionInfo>& option_table() {
          Scope::other,
          {},
          "--random"},
+        {"--exhaustive", "", "exhaustive",
+         "run every kill, also those that must end alike, give every trial the whole horizon in "
+         "small steps, and run --publish anew for each trial",
+         "true", field(&Options::is_exhaustive, Type::flag), Scope::campaign},
         {"--jobs", "N", "jobs",
          "trials to run side by side (default: one for each core, up to 8 if trials must wait, or "
          "1 with --postgres or --effects)",

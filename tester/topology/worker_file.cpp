@@ -21,7 +21,7 @@ using scenarios::json::Value;
 /// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`. Version 6 adds
 /// `inputs`, `key` and `within_s`, and the third generation of faults. Version 7 adds applications,
 /// `smtp` and `relays`, version 8 `env_file` and `allow_paths`, and version 9 `prepare`, `checks`,
-/// `compare_files` and accepted endings.
+/// `compare_files`, `exhaustive` and accepted endings.
 constexpr std::uint32_t worker_file_version = 9;
 constexpr std::uint32_t first_version_with_all_faults = 6;
 constexpr std::uint32_t first_version_with_outages = 3;
