@@ -19,6 +19,7 @@
 #include "cli/program.h"
 #include "reports/text/words.h"
 #include "scenarios/json/parse.h"
+#include "tester/topology/shard.h"
 
 namespace redeliver::cli {
 
@@ -64,7 +65,8 @@ JournalHeader read_header(const std::string& line, const std::string& path) {
         throw UsageError(fmt::format("{}: found a journal of version {}, allowed is {}", path,
                                      describe(member("journal")), journal_version));
     JournalHeader header{.build = member("build").text, .stories = member("stories").text};
-    header.shards = parse_number(path + ": shards", member("shards").text, {1, most_shards});
+    header.shards =
+        parse_number(path + ": shards", member("shards").text, {1, tester::most_shards});
     header.shard = parse_number(path + ": shard", member("shard").text, {1, header.shards});
     for (const scenarios::json::Value& word : member("arguments").children)
         header.arguments.push_back(word.text);

@@ -14,8 +14,6 @@
 
 namespace redeliver::cli {
 
-inline constexpr std::uint64_t most_shards = 10'000;
-
 /// Which shard of which campaign a journal belongs to.
 struct JournalHeader {
     std::uint64_t shard = 1;

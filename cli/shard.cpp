@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+#include <stdexcept>
 
 #include "cli/errors.h"
 #include "cli/interruption.h"
-#include "cli/numbers.h"
 #include "cli/program.h"
 #include "cli/run.h"
 #include "explore/search/campaign.h"
@@ -16,22 +16,15 @@
 #include "scenarios/build_info.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/printable.h"
+#include "tester/topology/shard.h"
 
 namespace redeliver::cli {
 
-JournalHeader parse_shard(const std::string& text, const std::vector<std::string>& words) {
-    const std::size_t slash = text.find('/');
-    JournalHeader header{.arguments = campaign_arguments(words)};
-    try {
-        const std::string shards = slash == std::string::npos ? "" : text.substr(slash + 1);
-        header.shards = parse_number("--shard", shards, {1, most_shards});
-        header.shard = parse_number("--shard", text.substr(0, slash), {1, header.shards});
-    } catch (const UsageError&) {
-        throw UsageError(fmt::format(
-            "--shard: found '{}', allowed is I/N with I from 1 to N and N up to {}, such as 2/8",
-            scenarios::printable(text, 40), most_shards));
-    }
-    return header;
+JournalHeader parse_shard(const std::string& text, const std::vector<std::string>& words) try {
+    const tester::Shard shard = tester::read_shard(text);
+    return {.shard = shard.index, .shards = shard.count, .arguments = campaign_arguments(words)};
+} catch (const std::invalid_argument& error) {
+    throw UsageError(error.what());
 }
 
 std::vector<std::string> campaign_arguments(const std::vector<std::string>& words) {

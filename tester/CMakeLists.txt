@@ -17,6 +17,8 @@ add_folder_library(tester
         campaign/process_runner.cpp
         campaign/run.cpp
         campaign/set_up_command.cpp
+        campaign/shard_merge.cpp
+        campaign/shards.cpp
         campaign/user_checks.cpp
         checks/accepted_endings.cpp
         checks/checks.cpp
@@ -144,6 +146,7 @@ add_folder_library(tester
         topology/option_values.cpp
         topology/options.cpp
         topology/setup.cpp
+        topology/shard.cpp
         topology/topology.cpp
         topology/worker_file.cpp
         trial/commit_watch.cpp

@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "sim/choices.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/plans.h"
@@ -86,7 +88,9 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
             std::erase_if(singles, [](const PlannedFault& each) {
                 return each.fault == Fault::long_outage && is_request(each.at);
             }) > 0;
-    const auto starts = plan_starts(result_.calm, plan_.faults);
+    auto starts = plan_starts(result_.calm, plan_.faults);
+    singles = plan_.shard.select(singles, result_.whole_plan);
+    if (plan_.has_starts) starts = plan_.shard.select(starts, result_.whole_plan);
     result_.planned = singles.size();
     result_.is_planned = true;
     plan_.on_planned();
@@ -343,24 +347,45 @@ std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& res
 }
 
 std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known) {
-    std::vector<EndingGroup> groups;
+    std::vector<EndingGroup> endings;
     for (const Tried& tried : every_trial(result)) {
-        EndingGroup own = {.ending = {}, .is_accepted = true};
+        EndingGroup own = {.ending = {}, .trials = 1, .is_accepted = true};
         for (const Breach& breach : tried.breaches)
             if (!breach.ending.rows.empty()) {
                 own.ending = breach.ending;
                 own.is_accepted &= known.has(breach, plan_of(tried));
             }
-        if (own.ending.rows.empty()) continue;
+        if (!own.ending.rows.empty()) endings.push_back(std::move(own));
+    }
+    return grouped_endings(endings);
+}
+
+std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings) {
+    std::vector<EndingGroup> groups;
+    for (const EndingGroup& own : endings) {
         const auto same = std::ranges::find_if(groups, [&](const EndingGroup& each) {
             return each.is_accepted == own.is_accepted && covers(each.ending, own.ending);
         });
-        ++(same == groups.end() ? groups.emplace_back(own) : *same).trials;
+        if (same == groups.end())
+            groups.push_back(own);
+        else
+            same->trials += own.trials;
     }
     std::ranges::stable_sort(groups, std::greater(), [](const EndingGroup& each) {
         return std::pair(!each.is_accepted, each.trials);
     });
     return groups;
+}
+
+std::vector<std::string> tolerance_notes(const CampaignResult& result) {
+    std::map<std::string, std::size_t> tolerated;
+    for (const Tried& tried : every_trial(result))
+        for (const std::string& text : tried.tolerated) ++tolerated[text];
+    std::vector<std::string> notes;
+    notes.reserve(tolerated.size());
+    for (const auto& [text, trials] : tolerated)
+        notes.push_back(fmt::format("in {} trial{}, {}", trials, trials > 1 ? "s" : "", text));
+    return notes;
 }
 
 KnownBreaches accepting_everything(const CampaignResult& result) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tester/campaign/baseline.h"
+#include "tester/campaign/shards.h"
 #include "tester/checks/checks.h"
 #include "tester/checks/known.h"
 #include "tester/history/plan.h"
@@ -87,6 +88,7 @@ struct CampaignPlan {
     bool needs_all_messages = false;
     /// The kinds that are not planned, and that --with could add.
     std::vector<Fault> optional_faults = {};
+    ShardFilter shard = {};
     /// Asked before each trial with faults.
     std::function<bool()> has_time = [] { return true; };
     /// Called once the injection points are known.
@@ -120,6 +122,10 @@ struct CampaignResult {
     bool is_finished = false;
     std::size_t planned = 0;
     std::vector<Tried> tried;
+    /// The single faults and the faults at start-up, also those that are left to other shards.
+    std::vector<PlannedFault> whole_plan;
+    /// After a merge: the faults that some shard planned and none tried.
+    std::vector<PlannedFault> untried;
     Further starts;
     Further pairs;
     Further random;
@@ -153,8 +159,11 @@ struct EndingGroup {
     std::size_t trials = 0;
     bool is_accepted = false;
 };
-/// Those that are not accepted come first, and then the most frequent.
+/// Adds up equal endings. Those that are not accepted come first, and then the most frequent.
+std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings);
 std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known);
+/// One note for each difference that is no violation, with the number of its trials.
+std::vector<std::string> tolerance_notes(const CampaignResult& result);
 /// The lines of an --accept file with which this campaign would have passed.
 KnownBreaches accepting_everything(const CampaignResult& result);
 

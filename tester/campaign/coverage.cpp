@@ -24,7 +24,8 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
         if (!names.empty())
             gaps.push_back({.kind = Gap::Kind::requests,
                             .text = fmt::format("{}: {}", which, listed(names)),
-                            .limits_result = limits_result});
+                            .limits_result = limits_result,
+                            .names = names});
         steps.merge(names);
     };
     std::map<Skipped, Names> skipped;
@@ -139,8 +140,9 @@ void list_accepted(const CampaignResult& result, const KnownBreaches& known,
     for (const std::string& line : known.unmatched(every_breach(result)))
         lines.insert(fmt::format("'{}'", line));
     if (!lines.empty())
-        gaps.push_back(
-            {Gap::Kind::option, "these lines of --accept matched no violation: " + listed(lines)});
+        gaps.push_back({.kind = Gap::Kind::option,
+                        .text = "these lines of --accept matched no violation: " + listed(lines),
+                        .names = lines});
 }
 
 }  // namespace

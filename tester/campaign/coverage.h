@@ -31,6 +31,8 @@ struct Gap {
     bool prevents_pass = false;
     /// The result holds for only a part of the work, so its line names this gap.
     bool limits_result = false;
+    /// The text ends with a list of these. They depend on the trials, so shards differ in them.
+    std::set<std::string> names = {};
 };
 
 /// What the workers did over all trials, besides their steps.

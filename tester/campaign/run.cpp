@@ -172,6 +172,8 @@ private:
             .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
             .needs_all_messages = !options_.setup.inputs.empty(),
             .optional_faults = faults_.optional,
+            .shard = {options_.shard.value_or(Shard()), faults_.faults, options_.setup.messages,
+                      options_.is_exhaustive},
             .has_time = [this] { return !is_past_deadline(); },
             .on_planned = [this, &campaign] { listener_.on_planned(campaign); },
             .on_queued = [this](const auto& trials) { runner_->queue(trials); },
@@ -232,12 +234,8 @@ private:
                                 faults_.left_out);
         summary_.passes = passes(campaign, summary_.gaps);
         summary_.endings = endings_of(campaign, plan.known);
-        std::map<std::string, std::size_t> tolerated;
-        for (const Tried& tried : every_trial(campaign))
-            for (const std::string& text : tried.tolerated) ++tolerated[text];
-        for (const auto& [text, trials] : tolerated)
-            summary_.notes.push_back(
-                fmt::format("in {} trial{}, {}", trials, trials > 1 ? "s" : "", text));
+        for (std::string& note : tolerance_notes(campaign))
+            summary_.notes.push_back(std::move(note));
         for (std::string& note : runner.notes()) summary_.notes.push_back(std::move(note));
         if (!runner_->why_serial().empty())
             summary_.notes.push_back(

@@ -10,6 +10,7 @@
 #include "tester/servers/stub_answers.h"
 #include "tester/topology/env_file.h"
 #include "tester/topology/setup.h"
+#include "tester/topology/shard.h"
 
 namespace redeliver::tester {
 
@@ -40,6 +41,7 @@ struct Options {
     std::optional<std::uint64_t> seconds = {};
     /// 0 tries everything.
     std::uint32_t enough_findings = 0;
+    std::optional<Shard> shard = {};
     std::optional<std::string> accepted = {};
     std::string folder = "out";
     bool is_json = false;

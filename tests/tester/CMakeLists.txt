@@ -29,6 +29,7 @@ add_layer_tests(tester
         row_pairs_test.cpp
         server_writes_test.cpp
         several_faults_test.cpp
+        shards_test.cpp
         statements_test.cpp
         time_test.cpp
         worker_log_test.cpp
