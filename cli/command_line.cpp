@@ -15,6 +15,7 @@
 #include "cli/output.h"
 #include "cli/shell_files.h"
 #include "cli/terminal.h"
+#include "cli/test_merge.h"
 #include "explore/trial/trial.h"
 #include "reports/text/words.h"
 #include "scenarios/json/bad_input.h"
@@ -42,7 +43,9 @@ struct CarryOut {
     ExitCode operator()(const ExplainOptions& options) const { return explain(options, streams); }
     ExitCode operator()(const ExploreOptions& options) const { return explore(options, streams); }
     ExitCode operator()(const MergeOptions& options) const {
-        const Merge merge(options);
+        const ShardFiles files = find_shard_files(options.places);
+        if (!files.tests.empty()) return merge_tests(files.tests, options, streams);
+        const Merge merge(files.journals, options);
         // The folder may hold an earlier campaign than the one that its owner has in mind.
         streams.err.print(scenarios::printable("redeliver: merging " +
                                                reports::counted(merge.header().shards, "shard") +

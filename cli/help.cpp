@@ -210,12 +210,16 @@ journal, and the same command continues it after a kill. A shard exits with 0 wh
 whatever it found. 'merge' prints what one machine would have printed, and has its exit code. It
 needs the same build of the program, and the story files under the same paths.
 
+The shards of 'test' are merged in the same way, by default into the folder 'out'. Such a shard
+exits with the code for its own part, and starts from the beginning after a kill.
+
 Examples:
   redeliver run standard --seeds 100000 --shard 1/2 --out shards
   redeliver run standard --seeds 100000 --shard 2/2 --out shards
   redeliver merge shards --out findings
 
-docs/guides/campaigns.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.)";
+docs/guides/campaigns.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.
+docs/guides/ci.md has one for 'test'.)";
 
 const std::string_view after_report =
     R"(Writes the trial as a trace, DIR/trace.jsonl, and generates every format from it. Also writes

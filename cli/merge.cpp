@@ -9,6 +9,7 @@
 
 #include "cli/errors.h"
 #include "cli/shard.h"
+#include "cli/test_shard.h"
 #include "sim/ensure.h"
 
 namespace redeliver::cli {
@@ -16,24 +17,46 @@ namespace redeliver::cli {
 namespace {
 
 /// Also in subfolders, because CI systems download each job's files into a folder of their own.
-std::vector<std::filesystem::path> journals_at(const std::string& place) {
+std::vector<std::filesystem::path> shard_files_at(const std::string& place) {
     namespace fs = std::filesystem;
     std::vector<fs::path> found;
     try {
         if (fs::is_regular_file(place)) return {place};
-        for (const fs::directory_entry& entry : fs::recursive_directory_iterator(place))
-            if (entry.is_regular_file() && JournalFile::has_journal_name(entry.path()))
-                found.push_back(entry.path());
+        for (fs::recursive_directory_iterator entry(place), end; entry != end; ++entry) {
+            const fs::path& path = entry->path();
+            // These are an application's own files, whatever their names.
+            if (path.filename() == "changed-files") entry.disable_recursion_pending();
+            if (entry->is_regular_file() &&
+                (JournalFile::has_journal_name(path) || path.filename() == shard_file_name))
+                found.push_back(path);
+        }
     } catch (const fs::filesystem_error& error) {
         throw UsageError(fmt::format("cannot read {}: {}", place, error.code().message()));
     }
     if (found.empty())
-        throw UsageError(place + ": found no journal; give the --out folder of a run with --shard");
+        throw UsageError(
+            place +
+            ": found no journal and no shard.json; give the --out folder of a run with --shard");
     std::ranges::sort(found);
     return found;
 }
 
-/// `2/8, 5/8`. A long list is cut short, so that the message stays one readable line.
+}  // namespace
+
+ShardFiles find_shard_files(const std::vector<std::string>& places) {
+    ShardFiles files;
+    std::set<std::filesystem::path> seen;
+    for (const std::string& place : places)
+        for (const std::filesystem::path& path : shard_files_at(place))
+            if (seen.insert(std::filesystem::canonical(path)).second)
+                (path.filename() == shard_file_name ? files.tests : files.journals).push_back(path);
+    if (!files.journals.empty() && !files.tests.empty())
+        throw UsageError(fmt::format(
+            "{} is of a simulation, but {} is of `redeliver test`; merge them separately",
+            files.journals.front().string(), files.tests.front().string()));
+    return files;
+}
+
 std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t of) {
     constexpr std::size_t most_named = 20;
     std::string text;
@@ -43,14 +66,8 @@ std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t 
     return text;
 }
 
-}  // namespace
-
-Merge::Merge(const MergeOptions& options) {
-    std::set<std::filesystem::path> seen;
-    for (const std::string& place : options.places)
-        for (std::filesystem::path& path : journals_at(place))
-            if (seen.insert(std::filesystem::canonical(path)).second)
-                files_.emplace_back(std::move(path));
+Merge::Merge(const std::vector<std::filesystem::path>& journals, const MergeOptions& options) {
+    for (const std::filesystem::path& path : journals) files_.emplace_back(path);
     check_shards();
     words_ = header().arguments;
     // A journal is a file from elsewhere: it must not start another command, or choose a folder.

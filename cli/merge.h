@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,13 +20,24 @@ struct MergeOptions {
     std::optional<std::string> folder;
 };
 
+/// The files of the shards at these places, each once. One of the lists is empty.
+struct ShardFiles {
+    std::vector<std::filesystem::path> journals;
+    std::vector<std::filesystem::path> tests;
+};
+/// Throws UsageError.
+ShardFiles find_shard_files(const std::vector<std::string>& places);
+
+/// `2/8, 5/8`. A long list is cut short, so that the message stays one readable line.
+std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t of);
+
 /// The journals of all shards of one campaign. `redeliver merge` runs that campaign's command on
 /// them: it finds every trial done, and goes on to the verdict and the explanations.
 class Merge {
 public:
-    /// Finds the journals. Throws UsageError, naming each shard that is missing, repeated,
+    /// Reads the journals. Throws UsageError, naming each shard that is missing, repeated,
     /// unfinished or of another campaign.
-    explicit Merge(const MergeOptions& options);
+    Merge(const std::vector<std::filesystem::path>& journals, const MergeOptions& options);
 
     const JournalHeader& header() const { return files_.front().header(); }
     /// The campaign's command, with the options of `merge`.

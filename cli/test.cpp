@@ -12,6 +12,7 @@
 #include "cli/files.h"
 #include "cli/interruption.h"
 #include "cli/test_progress.h"
+#include "cli/test_shard.h"
 #include "cli/worker_findings.h"
 #include "reports/tester/summary.h"
 #include "reports/text/json_text.h"
@@ -117,9 +118,16 @@ private:
         if (result_.is_interrupted) return Interruption::exit_code();
         if (result_.failure) write_failure(*result_.failure);
         // CI must not take the files of an earlier run for the result of this one.
-        if (!result_.campaign && !options_.replayed) keep_reports({}, {}, {});
+        if (!result_.campaign && !options_.replayed) {
+            if (options_.shard) {
+                keep_shard({}, {});
+                mark_as_shard(options_, words_);
+            }
+            keep_reports({}, {});
+        }
         if (result_.failure) return code == ExitCode::not_as_expected ? code : ExitCode::usage;
-        if (!result_.campaign) display_.print("result", "inconclusive: " + words_.stopped);
+        if (!result_.campaign)
+            display_.print("result", shard_prefix(words_) + "inconclusive: " + words_.stopped);
         return code;
     }
 
@@ -139,7 +147,7 @@ private:
                                         ? ""
                                         : record.keys.at(breach.message - 1) + "  ";
             display_.print(info_of(breach.promise).breach, key + reports::sentence(finding));
-            display_.print(reports::rows_and_questions(finding));
+            display_.print(reports::rows_and_questions(reports::in_words(finding)));
         }
         for (const tester::EndedWorker& ended : record.ended)
             display_.print(reports::output_lines(*ended.log));
@@ -155,8 +163,9 @@ private:
     /// Writes the files first: after SIGHUP, nobody may be reading the output.
     ExitCode write_campaign(const tester::CampaignResult& campaign) {
         Writing writing;
+        words_.facts = reports::record_facts(campaign);
         for (const tester::Finding& each : campaign.findings) {
-            findings_.push_back({.finding = &each});
+            findings_.push_back(reports::in_words(each));
             writing.attempt([&] { findings_.back() = files_.keep(each, result_); });
         }
         if (options_.accepted) writing.attempt([&] { write_accepted(campaign); });
@@ -168,7 +177,15 @@ private:
             });
         std::vector<reports::ToldFinding> examples;
         writing.attempt([&] { examples = files_.keep_examples(campaign.examples, result_); });
-        keep_reports(campaign, findings_, examples);
+        if (options_.shard) {
+            writing.attempt([&] {
+                // A shard that lacks the files of a finding must not look complete.
+                writing.finish();
+                keep_shard(campaign, examples);
+            });
+            mark_as_shard(options_, words_);
+        }
+        keep_reports(campaign, examples);
         display_.print(options_.is_json
                            ? reports::worker_document(campaign, words_, options_.command, findings_)
                            : reports::summary(campaign, words_, findings_, streams_.look));
@@ -178,17 +195,27 @@ private:
         return words_.passes ? ExitCode::as_expected : ExitCode::inconclusive;
     }
 
+    reports::WorkerRun whole_run(const tester::CampaignResult& campaign,
+                                 const std::vector<reports::ToldFinding>& examples) const {
+        return {.result = campaign,
+                .words = words_,
+                .worker = files_.worker_line(),
+                .command = typed_without_password(),
+                .folder = files_.folder(),
+                .findings = findings_,
+                .examples = examples};
+    }
+
+    void keep_shard(const tester::CampaignResult& campaign,
+                    const std::vector<reports::ToldFinding>& examples) const {
+        write_test_shard(options_, whole_run(campaign, examples),
+                         result_.failure ? result_.failure->what() : "");
+    }
+
     /// A run without findings needs no output folder, so a failure to write is only a note.
     void keep_reports(const tester::CampaignResult& campaign,
-                      const std::vector<reports::ToldFinding>& findings,
                       const std::vector<reports::ToldFinding>& examples) try {
-        words_.index_page = files_.keep_reports({.result = campaign,
-                                                 .words = words_,
-                                                 .worker = files_.worker_line(),
-                                                 .command = typed_without_password(),
-                                                 .folder = options_.folder,
-                                                 .findings = findings,
-                                                 .examples = examples});
+        words_.index_page = files_.keep_reports(whole_run(campaign, examples));
     } catch (const OutputError& error) {
         words_.notes.push_back(
             fmt::format("the index page and the files for CI are missing: {}", error.what()));
@@ -264,6 +291,7 @@ ExitCode test(const TestOptions& options, Streams& streams) {
         return ExitCode::as_expected;
     }
     const Interruption interruption(Interruption::Hangup::handled);
+    if (options.shard) begin_test_shard(options);
     const WorkerFiles files(options);
     TestDisplay display(options, streams);
     if (const std::string risks = isolation_warning(options.setup); !risks.empty())

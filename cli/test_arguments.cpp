@@ -109,6 +109,9 @@ InitWorkerOptions TestArguments::init_options() const try {
     add_typed(options.test);
     if (options.test.case_file || options.test.is_json || options.test.prints_schema)
         throw UsageError("init worker: --schema, --case and --json work only with redeliver test");
+    if (options.test.shard)
+        throw UsageError(
+            "init worker: all shards share the file, so pass --shard to redeliver test");
     tester::Setup& setup = options.test.setup;
     if (worker_.empty() && !setup.procfile && setup.services.empty() &&
         std::filesystem::exists("Procfile"))

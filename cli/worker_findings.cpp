@@ -6,8 +6,11 @@
 #include <fmt/format.h>
 
 #include "cli/files.h"
+#include "cli/test_shard.h"
 #include "reports/exports/exports.h"
 #include "reports/tester/worker_trace.h"
+#include "reports/text/json_text.h"
+#include "reports/text/markup.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 #include "tester/topology/case.h"
@@ -51,12 +54,15 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
 
 }  // namespace
 
+WorkerFiles::WorkerFiles(const TestOptions& options)
+    : options_(options), folder_(results_folder(options)) {}
+
 /// Files of an earlier run are replaced. Those written since this run began belong to a run at the
 /// same time, or to another finding, so the name gets a number.
 fs::path WorkerFiles::claim_folder(const std::string& name) const {
     for (int number = 1;; ++number) {
         const fs::path folder =
-            (fs::path(options_.folder) / (number == 1 ? name : fmt::format("{}.{}", name, number)))
+            (fs::path(folder_) / (number == 1 ? name : fmt::format("{}.{}", name, number)))
                 .lexically_normal();
         std::error_code error;
         if (fs::create_directories(folder, error) || error) return folder;
@@ -115,26 +121,85 @@ std::vector<reports::ToldFinding> WorkerFiles::keep_examples(
     return told;
 }
 
+reports::ToldFinding WorkerFiles::copy(const ShardFinding& finding) const {
+    const reports::ToldFinding& from = finding.told;
+    const fs::path folder = claim_folder(reports::file_name(*from.finding, from.key));
+    reports::ToldFinding told =
+        copy_trial(finding, folder.string() + ".json", folder / "report.html");
+    // The verdict needs none of the rest, and an upload may leave out logs and hidden files.
+    std::error_code error;
+    told.logs.clear();
+    for (const std::string& log : from.logs)
+        if (const fs::path to = folder / fs::path(log).filename(); fs::copy_file(log, to, error))
+            told.logs.push_back(to);
+    const fs::path copies = folder / "changed-files";
+    fs::remove_all(copies, error);
+    if (from.files.empty()) return told;
+    fs::copy(from.files, copies, fs::copy_options::recursive | fs::copy_options::skip_symlinks,
+             error);
+    told.files = error ? "" : copies.string();
+    return told;
+}
+
+std::vector<reports::ToldFinding> WorkerFiles::copy_examples(
+    const std::vector<ShardFinding>& examples) const {
+    if (examples.empty()) return {};
+    const fs::path folder = claim_folder(examples_folder);
+    std::vector<reports::ToldFinding> told;
+    for (const ShardFinding& example : examples) {
+        const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();
+        told.push_back(copy_trial(example, stem + ".json", stem + ".html"));
+    }
+    return told;
+}
+
+reports::ToldFinding WorkerFiles::copy_trial(const ShardFinding& finding, std::string case_file,
+                                             std::string page) const {
+    reports::ToldFinding told = finding.told;
+    told.case_file = std::move(case_file);
+    told.page = std::move(page);
+    told.replay = replay_line(told.case_file);
+    write_file(fs::absolute(told.case_file), read_file(finding.told.case_file));
+    // The page has its replay command twice: as markup, and in the JSON of its trace.
+    const std::string former = replay_line(finding.former_case);
+    const auto as_json = [](const std::string& line) {
+        return tester::replaced(reports::Json(line).text(), "<", "\\u003c");
+    };
+    const auto as_markup = [](const std::string& line) {
+        return reports::markup_text(line) + "</code>";
+    };
+    std::string html = read_file(finding.told.page);
+    html = tester::replaced(html, as_json(former), as_json(told.replay));
+    html = tester::replaced(html, as_markup(former), as_markup(told.replay));
+    write_file(fs::absolute(told.page), html);
+    return told;
+}
+
+std::string WorkerFiles::replay_line(const std::string& case_file) const {
+    return "redeliver test --case " + one_line_word(case_file) +
+           (options_.command.empty() ? "" : " -- " + worker_line());
+}
+
 std::string WorkerFiles::keep_reports(const reports::WorkerRun& run) const {
-    const fs::path folder = fs::absolute(options_.folder);
+    const fs::path folder = fs::absolute(folder_);
     write_file(folder / "report.html", worker_index(run));
     write_file(folder / "junit.xml", worker_junit(run));
     write_file(folder / "summary.md", worker_summary(run));
     write_file(folder / "annotations.txt", worker_annotations(run));
-    return (fs::path(options_.folder) / "report.html").lexically_normal().string();
+    return (fs::path(folder_) / "report.html").lexically_normal().string();
 }
 
 reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
                                              const tester::Result& result, std::string case_file,
                                              std::string page) const {
-    reports::ToldFinding told = {
-        .finding = &finding, .case_file = std::move(case_file), .page = std::move(page)};
+    reports::ToldFinding told = reports::in_words(finding);
+    told.case_file = std::move(case_file);
+    told.page = std::move(page);
     if (finding.breach.message > 0 && !result.setup.request)
         told.key = shown_key(result.setup, finding.breach.message);
     for (const std::uint32_t message : finding.others)
         told.other_keys.push_back(shown_key(result.setup, message));
-    told.replay = "redeliver test --case " + one_line_word(told.case_file);
-    if (!options_.command.empty()) told.replay += " -- " + worker_line();
+    told.replay = replay_line(told.case_file);
 
     write_file(fs::absolute(told.case_file), write_case(case_of(finding, result)));
     reports::WorkerTrial trial = {result.broker, worker_line(), told.replay, {}};

@@ -12,18 +12,31 @@
 
 namespace redeliver::cli {
 
+/// A finding whose files are in the folder of a shard.
+struct ShardFinding {
+    reports::ToldFinding told;
+    /// The path of its case on the shard's machine, which its page shows.
+    std::string former_case;
+};
+
 /// The files of one run of `redeliver test` in its output folder.
 class WorkerFiles {
 public:
     using Logs = std::vector<std::shared_ptr<const tester::WorkerLog>>;
 
-    explicit WorkerFiles(const TestOptions& options) : options_(options) {}
+    explicit WorkerFiles(const TestOptions& options);
+
+    const std::string& folder() const { return folder_; }
 
     /// Writes the case, the page and the workers' logs, and says where they are.
     reports::ToldFinding keep(const tester::Finding& finding, const tester::Result& result) const;
     /// Writes a case and a page for each example, all in one folder.
     std::vector<reports::ToldFinding> keep_examples(const std::vector<tester::Finding>& examples,
                                                     const tester::Result& result) const;
+    /// The same two for a merge, which copies what a shard has written.
+    reports::ToldFinding copy(const ShardFinding& finding) const;
+    std::vector<reports::ToldFinding> copy_examples(
+        const std::vector<ShardFinding>& examples) const;
     /// Writes the index page and the files for CI. Returns the path of the page.
     std::string keep_reports(const reports::WorkerRun& run) const;
     /// The worker's command as a shell reads it.
@@ -34,9 +47,13 @@ public:
 private:
     reports::ToldFinding keep_trial(const tester::Finding& finding, const tester::Result& result,
                                     std::string case_file, std::string page) const;
+    reports::ToldFinding copy_trial(const ShardFinding& finding, std::string case_file,
+                                    std::string page) const;
+    std::string replay_line(const std::string& case_file) const;
     std::filesystem::path claim_folder(const std::string& name) const;
 
     const TestOptions& options_;
+    std::string folder_;
     std::filesystem::file_time_type began_ = std::filesystem::file_time_type::clock::now();
 };
 

@@ -30,6 +30,12 @@ std::string whole_line(std::string_view label, std::string_view text) {
     return fmt::format("{:{}}{}\n", label, label_width, scenarios::printable(text));
 }
 
+std::string whole_lines(std::string_view label, const std::vector<std::string>& lines) {
+    std::string text;
+    for (const std::string& line : lines) text += whole_line(text.empty() ? label : "", line);
+    return text;
+}
+
 std::string seconds_text(double seconds) {
     return seconds < 10 ? fmt::format("{:.2f} s", seconds) : fmt::format("{:.0f} s", seconds);
 }
@@ -107,21 +113,17 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
 std::string finding_lines(const ToldFinding& told, const Look& look) {
     const tester::Finding& finding = *told.finding;
     std::string lines = labelled(info_of(finding.breach.promise).breach, finding_text(told), look);
-    const auto log =
-        finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
-        : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
-                                                       : nullptr;
-    if (log) lines += output_lines(*log);
-    lines += rows_and_questions(finding);
-    if (!place_of(finding.breach, finding.record).empty())
+    if (told.output) lines += whole_lines("output", *told.output);
+    lines += rows_and_questions(told);
+    if (told.names_place)
         lines += labelled(
             "", "If that place does not show an effect, choose one with --effects-in.", look);
     if (!told.replay.empty())
         lines += whole_line("replay", told.replay) + whole_line("page", told.page);
-    if ((log || !finding.is_confirmed()) && !told.logs.empty())
+    if ((told.output || !finding.is_confirmed()) && !told.logs.empty())
         lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
     if (!told.files.empty()) lines += whole_line("files", told.files);
-    return lines + labelled("advice", fmt::format("(not tested) {}", advice_for(finding)), look);
+    return lines + labelled("advice", fmt::format("(not tested) {}", told.advice), look);
 }
 
 /// ` after 2 hours`: how long redeliver waited before it said that nothing more will happen.
@@ -286,7 +288,63 @@ std::string limits_of(const CampaignWords& words) {
     return text;
 }
 
+std::string run_verdict(const CampaignResult& result, const CampaignWords& words) {
+    const std::vector<Tried> all = every_trial(result);
+    if (words.passes && all.empty() && words.shard)
+        return "no fault belongs to it" + limits_of(words);
+    if (words.passes && all.empty())
+        return "no fault was injected: the kinds that --only names have no injection point" +
+               limits_of(words);
+    if (words.passes)
+        return fmt::format("passed: no {}violation in {} with faults{}",
+                           count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
+                           counted(all.size() - count_covered(all), "trial"), limits_of(words));
+    std::vector<std::string> reasons;
+    if (!words.stopped.empty()) reasons.push_back(words.stopped);
+    if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))
+        return reasons.empty() ? ""
+                               : "failed, and incomplete: " + reasons.front() + limits_of(words);
+    if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
+    if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
+        reasons.push_back(counted(missed, "planned fault") + " never fired");
+    if (const auto open = count_of(all, Tried::Outcome::undecided); open > 0)
+        reasons.push_back(counted(open, "trial") + " undecided");
+    for (const tester::Gap& gap : words.gaps)
+        if (gap.prevents_pass) reasons.push_back(gap.text);
+    return fmt::format("inconclusive: {}{}", fmt::join(reasons, "; "), limits_of(words));
+}
+
+std::string delay_text(const tester::Finding& slowest) {
+    if (slowest.delay() < std::chrono::seconds{1}) return "under 1 s in every trial";
+    return fmt::format("up to {}, when {}", tester::time_text(slowest.delay()), cause_of(slowest));
+}
+
 }  // namespace
+
+RecordFacts record_facts(const CampaignResult& result) {
+    RecordFacts facts = {.steps = result.calm.steps.size()};
+    for (const auto& [message, times] : result.calm.effects) facts.effects += times;
+    if (const auto& slowest = result.slowest)
+        facts.delay = RecordFacts::Delay{std::chrono::duration<double>(slowest->delay()).count(),
+                                         delay_text(*slowest), faults_of(slowest->plan)};
+    return facts;
+}
+
+ToldFinding in_words(const tester::Finding& finding) {
+    ToldFinding told = {.finding = &finding,
+                        .sentence = sentence(finding),
+                        .advice = std::string(advice_for(finding)),
+                        .rows = row_lines(finding),
+                        .questions = doubts_about(finding),
+                        .ignores = suggested_ignores(finding),
+                        .names_place = !place_of(finding.breach, finding.record).empty()};
+    const auto log =
+        finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
+        : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
+                                                       : nullptr;
+    if (log) told.output = tester::failure_lines(log->text());
+    return told;
+}
 
 std::string labelled(std::string_view label, const std::string& text, const Look& look) {
     return paragraph(painted(Tone::strong, label, look), label, label_width, text, look);
@@ -322,7 +380,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look) {
     std::string text = trial_tables(result, words, look);
-    if (result.slowest) text += labelled("delay", delay_text(*result.slowest), look);
+    if (words.facts.delay) text += labelled("delay", words.facts.delay->text, look);
     constexpr std::size_t most_endings = 8;
     for (std::size_t i = 0; i < std::min(words.endings.size(), most_endings); ++i)
         text += labelled(i == 0 ? "endings" : "", ending_text(words.endings[i]), look);
@@ -343,32 +401,18 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);
     else if (!limits_of(words).empty())
-        text += labelled("result", "failed" + limits_of(words), look);
+        text += labelled("result", shard_prefix(words) + "failed" + limits_of(words), look);
     return text;
 }
 
+std::string shard_prefix(const CampaignWords& words) {
+    return words.shard ? fmt::format("shard {}, only a part of the test: ", words.shard->text())
+                       : "";
+}
+
 std::string result_text(const CampaignResult& result, const CampaignWords& words) {
-    const std::vector<Tried> all = every_trial(result);
-    if (words.passes && all.empty())
-        return "no fault was injected: the kinds that --only names have no injection point" +
-               limits_of(words);
-    if (words.passes)
-        return fmt::format("passed: no {}violation in {} with faults{}",
-                           count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
-                           counted(all.size() - count_covered(all), "trial"), limits_of(words));
-    std::vector<std::string> reasons;
-    if (!words.stopped.empty()) reasons.push_back(words.stopped);
-    if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))
-        return reasons.empty() ? ""
-                               : "failed, and incomplete: " + reasons.front() + limits_of(words);
-    if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
-    if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
-        reasons.push_back(counted(missed, "planned fault") + " never fired");
-    if (const auto open = count_of(all, Tried::Outcome::undecided); open > 0)
-        reasons.push_back(counted(open, "trial") + " undecided");
-    for (const tester::Gap& gap : words.gaps)
-        if (gap.prevents_pass) reasons.push_back(gap.text);
-    return fmt::format("inconclusive: {}{}", fmt::join(reasons, "; "), limits_of(words));
+    const std::string verdict = run_verdict(result, words);
+    return verdict.empty() ? "" : shard_prefix(words) + verdict;
 }
 
 std::string finding_text(const ToldFinding& told) {
@@ -376,7 +420,7 @@ std::string finding_text(const ToldFinding& told) {
     std::string text = told.key;
     if (finding.extent > 0)
         text += (text.empty() ? "in " : " in ") + counted(finding.extent, "trial");
-    text += (text.empty() ? "" : ": ") + sentence(finding);
+    text += (text.empty() ? "" : ": ") + told.sentence;
     if (!told.other_keys.empty())
         text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
     text += finding.is_race()
@@ -390,21 +434,12 @@ std::string finding_text(const ToldFinding& told) {
     return text;
 }
 
-std::string rows_and_questions(const tester::Finding& finding) {
-    std::string text;
-    for (const std::string& line : row_lines(finding))
-        text += whole_line(text.empty() ? "rows" : "", line);
-    std::string_view label = "question";
-    for (const std::string& doubt : doubts_about(finding))
-        text += whole_line(std::exchange(label, ""), doubt);
-    return text;
+std::string rows_and_questions(const ToldFinding& told) {
+    return whole_lines("rows", told.rows) + whole_lines("question", told.questions);
 }
 
 std::string output_lines(const tester::WorkerLog& log) {
-    std::string text;
-    for (const std::string& line : tester::failure_lines(log.text()))
-        text += whole_line(text.empty() ? "output" : "", line);
-    return text;
+    return whole_lines("output", tester::failure_lines(log.text()));
 }
 
 std::string sentence(const tester::Finding& finding) {
@@ -412,11 +447,6 @@ std::string sentence(const tester::Finding& finding) {
     return fmt::format("{}; {}{}", cause_of(finding),
                        service.empty() ? "" : fmt::format("in {}, ", service),
                        consequence_of(finding));
-}
-
-std::string delay_text(const tester::Finding& slowest) {
-    if (slowest.delay() < std::chrono::seconds{1}) return "under 1 s in every trial";
-    return fmt::format("up to {}, when {}", tester::time_text(slowest.delay()), cause_of(slowest));
 }
 
 std::string file_name(const tester::Finding& finding, const std::string& key) {

@@ -1,9 +1,7 @@
 #include "reports/tester/worker_document.h"
 
 #include <algorithm>
-#include <array>
 
-#include "reports/tester/advice.h"
 #include "reports/tester/application_words.h"
 #include "reports/text/json_text.h"
 
@@ -28,19 +26,9 @@ Json json_of(const std::vector<PlannedFault>& faults) {
     return json_list(faults, [](const PlannedFault& fault) { return json_of(fault); });
 }
 
-std::string_view name_of(Tried::Outcome outcome) {
-    switch (outcome) {
-    case Tried::Outcome::as_promised: return "as_promised";
-    case Tried::Outcome::broken: return "broken";
-    case Tried::Outcome::known: return "known";
-    case Tried::Outcome::not_reached: return "not_reached";
-    case Tried::Outcome::undecided: return "undecided";
-    }
-    return "";
-}
-
 Json json_of(const Tried& tried) {
-    Json json = {{"fault", json_of(tried.fault)}, {"outcome", name_of(tried.outcome)}};
+    Json json = {{"fault", json_of(tried.fault)},
+                 {"outcome", trial_outcome_names.at(static_cast<std::size_t>(tried.outcome))}};
     if (!tried.then.empty()) json.add("then", json_of(tried.then));
     if (!tried.breaches.empty())
         json.add(
@@ -53,10 +41,7 @@ Json json_of(const Tried& tried) {
 }
 
 Json json_of(const tester::Gap& gap) {
-    constexpr std::array<std::string_view, 9> kinds = {"requests", "faults",     "effects",
-                                                       "option",   "settlement", "database",
-                                                       "baseline", "inputs",     "servers"};
-    return {{"kind", kinds.at(static_cast<std::size_t>(gap.kind))},
+    return {{"kind", gap_kind_names.at(static_cast<std::size_t>(gap.kind))},
             {"text", gap.text},
             {"prevents_pass", gap.prevents_pass}};
 }
@@ -64,18 +49,17 @@ Json json_of(const tester::Gap& gap) {
 Json json_of(const ToldFinding& told) {
     const tester::Finding& finding = *told.finding;
     Json json = {{"what", info_of(finding.breach.promise).breach},
-                 {"sentence", sentence(finding)},
+                 {"sentence", told.sentence},
                  {"extent", finding.extent},
                  {"tries", finding.tries},
                  {"hits", finding.hits},
                  {"confirmed", finding.is_confirmed()},
-                 {"untested_advice", advice_for(finding)}};
+                 {"untested_advice", told.advice}};
     if (finding.is_race()) json.add("race", true);
-    if (const auto rows = row_lines(finding); !rows.empty()) json.add("rows", rows);
-    if (const auto names = suggested_ignores(finding);
-        !names.empty() || finding.breach.promise == tester::Promise::none_different)
-        json.add("suggested_ignores", names);
-    if (const auto doubts = doubts_about(finding); !doubts.empty()) json.add("questions", doubts);
+    if (!told.rows.empty()) json.add("rows", told.rows);
+    if (!told.ignores.empty() || finding.breach.promise == tester::Promise::none_different)
+        json.add("suggested_ignores", told.ignores);
+    if (!told.questions.empty()) json.add("questions", told.questions);
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));
@@ -95,14 +79,12 @@ Json json_of(const ToldFinding& told) {
 std::string worker_document(const tester::CampaignResult& result, const CampaignWords& words,
                             const std::vector<std::string>& command,
                             const std::vector<ToldFinding>& findings) {
-    std::uint64_t effects = 0;
-    for (const auto& [message, times] : result.calm.effects) effects += times;
     const auto json_of_any = [](const auto& item) { return json_of(item); };
     Json json = {{"as_expected", words.passes},
                  {"command", command},
                  {"calm",
-                  {{"steps", result.calm.steps.size()},
-                   {"effects", effects},
+                  {{"steps", words.facts.steps},
+                   {"effects", words.facts.effects},
                    {"effects_in", words.effects_from}}},
                  {"planned", result.planned},
                  {"tried", json_list(result.tried, json_of_any)},
@@ -111,10 +93,11 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                  {"not_tested", json_list(words.gaps, json_of_any)},
                  {"notes", words.notes},
                  {"seconds", words.seconds}};
-    if (const auto& slowest = result.slowest)
+    if (words.shard) json.add("shard", words.shard->text());
+    if (!result.untried.empty()) json.add("untried", json_of(result.untried));
+    if (const auto& delay = words.facts.delay)
         json.add("longest_delay",
-                 {{"seconds", std::chrono::duration<double>(slowest->delay()).count()},
-                  {"faults", json_of(faults_of(slowest->plan))}});
+                 {{"seconds", delay->seconds}, {"faults", json_of(delay->faults)}});
     if (const auto lines = change_lines(result.calm); !lines.empty())
         json.add("baseline_changes", lines);
     if (!words.endings.empty())

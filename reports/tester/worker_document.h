@@ -1,12 +1,21 @@
 #pragma once
 
+#include <array>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "reports/tester/summary.h"
 #include "tester/campaign/campaign.h"
 
 namespace redeliver::reports {
+
+/// The words in JSON for `Tried::Outcome` and `Gap::Kind`, in the order of their values.
+inline constexpr auto trial_outcome_names =
+    std::to_array<std::string_view>({"as_promised", "broken", "known", "not_reached", "undecided"});
+inline constexpr auto gap_kind_names =
+    std::to_array<std::string_view>({"requests", "faults", "effects", "option", "settlement",
+                                     "database", "baseline", "inputs", "servers"});
 
 /// What `redeliver test --json` prints: docs/schemas/worker-report.schema.json describes it.
 std::string worker_document(const tester::CampaignResult& result, const CampaignWords& words,

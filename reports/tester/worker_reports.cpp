@@ -10,7 +10,6 @@
 #include "reports/campaign/overview.h"
 #include "reports/exports/github_text.h"
 #include "reports/exports/junit_xml.h"
-#include "reports/tester/advice.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
 #include "tester/campaign/findings.h"
@@ -92,12 +91,12 @@ std::string run_headline(const WorkerRun& run) {
     for (const ToldFinding& told : run.findings)
         if (told.finding->is_confirmed() && std::ranges::count(words, violation_word(told)) == 0)
             words.push_back(violation_word(told));
-    return fmt::format("failed: {}{}{}", fmt::join(words, ", "),
+    return fmt::format("{}failed: {}{}{}", shard_prefix(run.words), fmt::join(words, ", "),
                        run.words.stopped.empty() ? "" : "; incomplete: ", run.words.stopped);
 }
 
 std::string advice_line(const ToldFinding& told) {
-    return fmt::format("Advice (not tested): {}", advice_for(*told.finding));
+    return fmt::format("Advice (not tested): {}", told.advice);
 }
 
 // ------------------------------------------------------------------ the index page
@@ -130,7 +129,7 @@ std::string grid_cell_html(const WorkerRun& run, const FaultGrid& grid, const Ta
     std::string links;
     for (const ToldFinding* const told : examples_in(run, cell))
         links += fmt::format(" <a href=\"{}\" title=\"{}\">{}</a>", page_link(run, *told),
-                             markup_text(sentence(*told->finding)), violation_word(*told));
+                             markup_text(told->sentence), violation_word(*told));
     return fmt::format("<td class=\"{}\">{}{}</td>",
                        verdict.outcome == TrialOutcome::broken        ? "bad"
                        : verdict.outcome == TrialOutcome::as_promised ? "good"
@@ -171,7 +170,7 @@ JunitCase case_of_finding(const ToldFinding& told) {
                       .type = std::string(violation_word(told)),
                       .message = fmt::format("{} {}", violation_word(told), finding_text(told))};
     if (!told.replay.empty()) test.body = {{"replay", told.replay}, {"page", told.page}};
-    test.body.emplace_back("advice", fmt::format("(not tested) {}", advice_for(*told.finding)));
+    test.body.emplace_back("advice", fmt::format("(not tested) {}", told.advice));
     return test;
 }
 
@@ -187,10 +186,9 @@ JunitCase case_of_cell(const WorkerRun& run, const TableCell& cell, const CellVe
     test.type = is_failure ? "violation" : "inconclusive";
     test.message = verdict.text;
     for (const ToldFinding* const told : examples_in(run, cell))
-        test.body.insert(test.body.end(),
-                         {{std::string(violation_word(*told)), sentence(*told->finding)},
-                          {"replay", told->replay},
-                          {"page", told->page}});
+        test.body.insert(test.body.end(), {{std::string(violation_word(*told)), told->sentence},
+                                           {"replay", told->replay},
+                                           {"page", told->page}});
     return test;
 }
 
@@ -232,13 +230,15 @@ std::string worker_index(const WorkerRun& run) {
                          .command = run.command};
     if (!run.words.effects_from.empty())
         headline.facts.emplace_back("effects in", run.words.effects_from);
-    if (run.result.slowest) headline.facts.emplace_back("delay", delay_text(*run.result.slowest));
+    if (const auto& delay = run.words.facts.delay)
+        headline.facts.emplace_back("delay", delay->text);
     return overview_page("redeliver test", headline_html(headline, parts) + html);
 }
 
 std::string worker_junit(const WorkerRun& run) {
     const std::vector<std::pair<std::string, std::string>> properties = {{"worker", run.worker}};
     JunitSuite whole = {"redeliver test", properties, {}};
+    if (run.words.shard) whole.name += ", shard " + run.words.shard->text();
     for (const ToldFinding& told : run.findings) whole.cases.push_back(case_of_finding(told));
     if (run.words.passes)
         whole.cases.push_back({.name = "result"});

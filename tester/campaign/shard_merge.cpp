@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <string>
 #include <tuple>
@@ -28,6 +29,17 @@ void merge_trials(const ShardResult& part, MergedShards& merged) {
     for (const auto time :
          {&Summary::seconds, &Summary::on_singles, &Summary::on_starts, &Summary::on_pairs})
         merged.summary.*time += part.summary.*time;
+}
+
+/// Tables list the steps in the order of the trials.
+void sort_as_planned(const ShardResults& shards, CampaignResult& whole) {
+    std::map<PlannedFault, std::size_t> positions;
+    for (const ShardResult& part : shards)
+        for (const PlannedFault& each : part.campaign.whole_plan)
+            positions.emplace(each, positions.size());
+    for (std::vector<Tried>* const trials : {&whole.tried, &whole.starts.tried})
+        std::ranges::stable_sort(*trials, {},
+                                 [&](const Tried& each) { return positions[each.fault]; });
 }
 
 /// Keeps one finding for each promise: a confirmed one if there is any, and the simplest of those.
@@ -196,6 +208,7 @@ MergedShards merge_shards(const std::vector<ShardResult>& shards) {
         merge_findings(shards[i].campaign.findings, i, merged);
         merge_examples(shards[i].campaign.examples, i, merged);
     }
+    sort_as_planned(shards, merged.campaign);
     const auto joined = [&](std::string Summary::*text) {
         const auto text_of = [&](const ShardResult& part) {
             return std::vector{part.summary.*text};

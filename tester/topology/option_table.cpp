@@ -25,6 +25,12 @@ OptionField no_isolation() {
             }};
 }
 
+OptionField shard_field() {
+    return {.set = [](Options& options, const OptionField::Value* value) {
+        if (value) options.shard = read_shard(value->text);
+    }};
+}
+
 OptionField database_url(std::optional<std::string> Setup::*member) {
     OptionField url = field(member, OptionField::Type::text);
     url.get = [member](const Options& options) {
@@ -257,6 +263,9 @@ const std::vector<OptionInfo>& option_table() {
          field(&Options::seconds, Type::number, 1, 1'000'000), Scope::campaign},
         {"--first", "[N]", "first", "stop at the first finding, or at N different ones", "1",
          field(&Options::enough_findings, Type::count, 1, 100), Scope::campaign},
+        {"--shard", "I/N", "",
+         "try only part I of N of the faults, and write the result into --out; see 'merge'", "",
+         shard_field(), Scope::campaign},
         {"--accept", "FILE", "accept",
          "violations and endings to accept; a missing file is written, and a worker file may list "
          "the lines itself",

@@ -140,6 +140,18 @@ void check_servers_and_faults(Options& options, const ReadFile& read_file) {
     if (options.folder.empty()) throw std::invalid_argument("--out: found '', expected a folder");
 }
 
+void check_sharding(const Options& options) {
+    if (options.random > 0)
+        throw std::invalid_argument(
+            "--shard cannot be combined with --random, whose trials depend on all earlier ones: "
+            "run --random as a job of its own");
+    // Each shard would write only its own violations, and the next shard might read them.
+    if (options.accepted && !std::filesystem::exists(*options.accepted))
+        throw std::invalid_argument(fmt::format(
+            "--accept: {} is missing, and a shard cannot write it: run once without --shard",
+            *options.accepted));
+}
+
 }  // namespace
 
 void check_for_file(Options& options, const ReadFile& read_file) {
@@ -162,6 +174,7 @@ void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed
     if (options.command.empty() ? !has_services : options.command.front().empty())
         throw std::invalid_argument(
             "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
+    if (options.shard) check_sharding(options);
     if (options.accepted) options.known = {};
     if (options.accepted && std::filesystem::exists(*options.accepted)) {
         options.known = KnownBreaches(read_file(*options.accepted), *options.accepted);

@@ -214,6 +214,13 @@ TEST(WorkerJson, IsAsItsSchemasSay) {
     expect("begins_once",
            {"--only", "answer-lost", "--messages", "1", "--workers", "1", "--at-start"});
     expect("none", {"--message", "order=o-{n} account=a-{k}"});
+
+    expect("no_unique_key", {"--only", "killed-before", "--shard", "1/1"});
+    std::ifstream shard(folder.path() / "out/shard-1-of-1/shard.json");
+    EXPECT_EQ(objections(Json::parse(shard), schema_named("worker-shard.schema")), "");
+    const Finished merged =
+        run_program({.arguments = {"merge", "out", "--json"}, .folder = folder.path()});
+    EXPECT_EQ(objections(Json::parse(merged.out), schema_named("worker-report.schema")), "");
 }
 
 }  // namespace schema_test

@@ -71,6 +71,53 @@ TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
     EXPECT_THAT(refused.err, AllOf(HasSubstr("--case"), HasSubstr("--json")));
 }
 
+TEST_F(WorkersTest, MergesAllShardsOfOneRunAndNoOthers) {
+    const auto shard = [&](const std::string& mistake, const std::string& part,
+                           const std::string& out) {
+        return test(mistake, {"--only", "killed-before", "--shard", part, "--out", out});
+    };
+    const auto merge = [&](int exit_code, std::vector<std::string> words) {
+        words.insert(words.begin(), "merge");
+        const Finished finished = run_program({.arguments = words, .folder = folder.path()});
+        EXPECT_EQ(finished.exit_code, exit_code) << finished.out << finished.err;
+        return finished.out + finished.err;
+    };
+    const auto file = [&](const std::string& name) {
+        return (std::ostringstream() << std::ifstream(folder.path() / name).rdbuf()).str();
+    };
+    EXPECT_THAT(shard("none", "1/2", "right").out, HasSubstr("shard 1/2, only a part"));
+    EXPECT_THAT(merge(64, {"right"}), HasSubstr("missing shards: 2/2"));
+    shard("none", "2/2", "right");
+    EXPECT_THAT(merge(0, {"right"}), HasSubstr("result     passed"));
+    EXPECT_THAT(file("right/shard-1-of-2/shard.json"), Not(HasSubstr("worker.py")));
+
+    // The name needs escapes in a shell, in JSON and in HTML.
+    const std::string elsewhere = "<é> & 'b'";
+    shard("no_unique_key", "1/2", elsewhere);
+    shard("no_unique_key", "2/2", elsewhere);
+    std::filesystem::rename(folder.path() / elsewhere, folder.path() / "wrong");
+    EXPECT_THAT(merge(1, {"wrong"}), AllOf(HasSubstr("TWICE      o-1 in 3 trials"),
+                                           HasSubstr("--case out/twice-o-1.json -- python3")));
+    EXPECT_EQ(test("no_unique_key", {"--case", "out/twice-o-1.json"}).exit_code, 1);
+    EXPECT_EQ(file("out/twice-o-1/report.html").find("-of-2/"), std::string::npos);
+    EXPECT_THAT(file("out/junit.xml"), HasSubstr("<failure"));
+
+    EXPECT_THAT(merge(64, {"right/shard-1-of-2", "wrong/shard-2-of-2"}),
+                HasSubstr("differ in command"));
+    std::filesystem::copy(folder.path() / "right/shard-1-of-2", folder.path() / "copy");
+    EXPECT_THAT(merge(64, {"right", "copy"}), HasSubstr("shard 1/2 is there twice"));
+    folder.write("copy/texts.json", "{}");
+    EXPECT_THAT(merge(64, {"copy"}), HasSubstr("copy/texts.json is missing or damaged"));
+    std::string changed = file("copy/shard.json");
+    folder.write("copy/shard.json", changed.replace(changed.find("XACK"), 4, "XADD"));
+    EXPECT_THAT(merge(64, {"copy"}), HasSubstr("its checksum does not match"));
+
+    EXPECT_THAT(test("none", {"--shard", "1/2", "--random", "5"}).err,
+                HasSubstr("--shard cannot be combined with --random"));
+    EXPECT_THAT(test("none", {"--shard", "1/2", "--accept", "new.txt"}).err,
+                HasSubstr("a shard cannot write it"));
+}
+
 TEST_F(WorkersTest, WritesAnIndexAndFilesForCI) {
     const auto file = [&](const std::string& name) {
         std::ostringstream text;

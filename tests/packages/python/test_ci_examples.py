@@ -25,6 +25,7 @@ def load(name):
     [
         ("github.yml", "github-workflows"),
         ("github-application.yml", "github-workflows"),
+        ("github-shards.yml", "github-workflows"),
         ("gitlab.yml", "gitlab-ci"),
     ],
 )
@@ -79,6 +80,20 @@ def test_the_github_job_for_an_application(is_faulty):
     assert ("DIFFERENT" in Path("step-summary.md").read_text()) == is_faulty
     folder = steps[-1]["with"]["path"]
     check_results(folder, Path(folder, "junit.xml"), is_faulty, "different*")
+
+
+def test_the_github_jobs_with_shards(is_faulty, monkeypatch):
+    jobs = load("github-shards.yml")["jobs"]
+    install, test = (step["run"] for step in jobs["shard"]["steps"] if "run" in step)
+    assert run_shell(install) == 0
+    shards = jobs["shard"]["strategy"]["matrix"]["shard"]
+    for shard in shards:
+        monkeypatch.setenv("SHARD", f"{shard}/{len(shards)}")
+        assert run_shell(test) in (0, int(is_faulty))
+    steps = jobs["merge"]["steps"]
+    assert [run_shell(step["run"]) for step in steps if "run" in step] == [0, int(is_faulty), 0]
+    folder = steps[-1]["with"]["path"]
+    check_results(folder, Path(folder, "junit.xml"), is_faulty)
 
 
 def test_the_gitlab_job(is_faulty):

@@ -1,0 +1,110 @@
+#include "cli/test_shard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "cli/files.h"
+#include "cli/shard.h"
+#include "reports/tester/shard_file.h"
+#include "reports/text/words.h"
+#include "tester/topology/option_table.h"
+
+namespace redeliver::cli {
+namespace {
+
+/// Without passwords of databases and the content of --env-file, which may differ between machines.
+std::map<std::string, std::string> option_checksums(const TestOptions& options) {
+    // These change neither the plan nor the verdict on a trial.
+    constexpr auto may_differ =
+        std::to_array<std::string_view>({"--jobs", "--seconds", "--first", "--out"});
+    std::map<std::string, std::string> values;
+    for (const tester::OptionInfo& option : tester::option_table())
+        if (!option.key.empty() && std::ranges::count(may_differ, option.flag) == 0)
+            if (const auto value = option.field.get(options))
+                values[std::string(option.flag.empty() ? option.key : option.flag)] = print(*value);
+    values["--accept"] = options.known.text();
+    values["kinds of fault"] = std::to_string(options.fault_generation);
+    if (options.setup.definitions) values["--definitions"] = options.definitions_text;
+    if (options.setup.answers) values["--answers"] = read_file(*options.setup.answers);
+    for (auto& [name, value] : values) value = reports::shard_checksum(value);
+    return values;
+}
+
+std::string without_shard_option(std::string typed) {
+    constexpr std::string_view flag = " --shard";
+    // The value follows a blank or an equals sign.
+    if (const std::size_t at = typed.find(flag); at != std::string::npos)
+        typed.erase(at, typed.find(' ', at + flag.size() + 1) - at);
+    return typed;
+}
+
+/// Makes the paths of a finding relative to the shard's folder, and records their checksums.
+void list_finding_files(reports::ToldFinding& told, reports::StoredShard& shard) {
+    const auto relative = [&](const std::string& path) {
+        return std::filesystem::path(path).lexically_relative(shard.folder).string();
+    };
+    for (std::string* const path : {&told.case_file, &told.page}) {
+        shard.files[relative(*path)] = reports::shard_checksum(read_file(*path));
+        *path = relative(*path);
+    }
+    for (std::string& log : told.logs) log = relative(log);
+    if (!told.files.empty()) told.files = relative(told.files);
+}
+
+}  // namespace
+
+std::string results_folder(const TestOptions& options) {
+    if (!options.shard) return options.folder;
+    const std::string name =
+        fmt::format("shard-{}-of-{}", options.shard->index, options.shard->count);
+    return (std::filesystem::path(options.folder) / name).lexically_normal().string();
+}
+
+void begin_test_shard(const TestOptions& options) {
+    const std::filesystem::path folder = results_folder(options);
+    try_folder(folder);
+    std::error_code error;
+    std::filesystem::remove(folder / shard_file_name, error);
+    if (error)
+        throw OutputError("cannot remove " + (folder / shard_file_name).string(), error.value());
+}
+
+void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
+                      const std::string& failure) {
+    const tester::Summary& summary = run.words;
+    reports::StoredShard shard = {.build = journal_build(),
+                                  .options = option_checksums(options),
+                                  .result = {options.shard.value(), run.result, summary},
+                                  .typed = without_shard_option(run.command),
+                                  .command = options.command,
+                                  .worker = run.worker,
+                                  .folder = run.folder,
+                                  .failure = failure,
+                                  .facts = run.words.facts,
+                                  .findings = run.findings,
+                                  .examples = run.examples};
+    for (reports::ToldFinding& told : shard.findings) list_finding_files(told, shard);
+    for (reports::ToldFinding& told : shard.examples) list_finding_files(told, shard);
+    const std::filesystem::path folder = std::filesystem::absolute(run.folder);
+    const std::string texts = write_shard_texts(shard);
+    shard.files[std::string(shard_texts_name)] = reports::shard_checksum(texts);
+    write_file(folder / shard_texts_name, texts);
+    write_file(folder / shard_file_name, write_shard_file(shard));
+}
+
+void mark_as_shard(const TestOptions& options, reports::CampaignWords& words) {
+    using tester::Gap;
+    words.shard = options.shard;
+    for (Gap& gap : words.gaps)
+        if (gap.kind == Gap::Kind::option) gap.text.insert(0, "in this shard, ");
+    words.gaps.push_back(
+        {.kind = Gap::Kind::faults,
+         .text = "the faults of the other shards (for the verdict, run: redeliver merge " +
+                 reports::shell_word(options.folder) + ")",
+         .limits_result = true});
+}
+
+}  // namespace redeliver::cli

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "cli/test.h"
+#include "reports/tester/worker_reports.h"
+
+/// The folder that `redeliver test --shard` writes, and `merge` reads.
+namespace redeliver::cli {
+
+inline constexpr std::string_view shard_file_name = "shard.json";
+inline constexpr std::string_view shard_texts_name = "texts.json";
+
+/// The folder for the files of a run. A shard has its own in --out, so that shards can share that.
+std::string results_folder(const TestOptions& options);
+
+/// Removes the shard's earlier result, which `merge` must not find if this run is killed. Throws
+/// OutputError if no new one can be written.
+void begin_test_shard(const TestOptions& options);
+/// Writes the files for `merge`. Throws OutputError.
+void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
+                      const std::string& failure);
+/// Makes the shard's own reports say that they are about only a part of the run.
+void mark_as_shard(const TestOptions& options, reports::CampaignWords& words);
+
+}  // namespace redeliver::cli

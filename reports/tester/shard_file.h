@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/tester/summary.h"
+#include "tester/campaign/shard_merge.h"
+
+/// What a shard of `redeliver test` leaves for `merge`. The shard file says what was planned and
+/// tried: see docs/schemas/worker-shard.schema.json. Whatever can quote the worker's command, its
+/// output or its data is in a second file, which is as private as the pages beside it.
+namespace redeliver::reports {
+
+struct StoredShard {
+    std::string build = {};
+    /// A checksum for each option that all shards must share.
+    std::map<std::string, std::string> options = {};
+    /// A checksum for each other file that `merge` needs.
+    std::map<std::string, std::string> files = {};
+    tester::ShardResult result = {};
+
+    /// The command line of the run, without --shard.
+    std::string typed = {};
+    std::vector<std::string> command = {};
+    /// The command on one line, or the names of the services.
+    std::string worker = {};
+    /// The shard's folder on its own machine. All other paths are relative to it.
+    std::string folder = {};
+    /// Why the workers could not be tested, if they could not.
+    std::string failure = {};
+    RecordFacts facts = {};
+    /// In the order of those in the result, to which they do not point.
+    std::vector<ToldFinding> findings = {};
+    std::vector<ToldFinding> examples = {};
+};
+
+/// Eight hexadecimal digits. It detects accidents, and is no signature.
+std::string shard_checksum(std::string_view bytes);
+
+std::string write_shard_file(StoredShard shard);
+std::string write_shard_texts(StoredShard shard);
+
+// Both throw scenarios::BadInput.
+
+StoredShard read_shard_file(std::string_view text, const std::string& file);
+/// Only the build that wrote the texts can read them.
+void read_shard_texts(std::string_view text, const std::string& file, StoredShard& shard);
+
+}  // namespace redeliver::reports
