@@ -59,8 +59,11 @@ inline constexpr Milliseconds longest_step = 250ms;
 /// Replicas start this far apart. Otherwise their timers would race, and they would take the same
 /// names and random seeds from the clock.
 inline constexpr Milliseconds start_interval = 7ms;
-/// The first wait for a thread that runs. Later ones grow.
-inline constexpr std::chrono::microseconds first_look = 100us;
+/// The first wait for a thread that runs. Later ones double while nothing arrives.
+inline constexpr std::chrono::microseconds first_look = 300us;
+inline constexpr Milliseconds latest_look = 20ms;
+/// Workers that keep getting replies count as busy for this long without a look at their threads.
+inline constexpr Milliseconds longest_guess = 5ms;
 
 // Processes.
 

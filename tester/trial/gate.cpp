@@ -189,7 +189,8 @@ void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& other
     for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
     const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout);
     const ::timespec time = {seconds.count(), std::chrono::nanoseconds(timeout - seconds).count()};
-    ::ppoll(events.data(), events.size(), &time, nullptr);
+    if (::ppoll(events.data(), events.size(), &time, nullptr) > 0) last_event_ = real_now();
+    if (timeout.count() > 0) has_just_sent_ = false;
 
     auto event = events.begin();
     for (const ConnectionId id : ids) {
@@ -354,6 +355,7 @@ void Gate::send(ConnectionId id, const model::Response& reply) {
     if (!socket.output.empty()) {
         const ::ssize_t size = ::send(socket.descriptor.get(), socket.output.data(),
                                       socket.output.size(), MSG_NOSIGNAL);
+        has_just_sent_ = true;
         // A client that has gone may still have sent requests, which a real server would execute.
         if (size < 0 && !would_block()) socket.output.clear();
         if (size > 0) socket.output.erase(0, static_cast<std::size_t>(size));

@@ -96,6 +96,10 @@ public:
     /// Accepts, reads and writes what it can. First it waits up to `timeout` for a socket or for
     /// one of the other descriptors.
     void poll(std::chrono::microseconds timeout, const std::vector<int>& others);
+    /// Whether a client has been sent something since the last poll that could wait.
+    bool has_just_sent() const { return has_just_sent_; }
+    /// When a poll last found anything, on the machine's clock.
+    Moment last_event() const { return last_event_; }
     /// Sends at once what `poll` would send without a request, such as heartbeats.
     void send_unasked(const model::Server& server);
     /// Whether a client has sent something that `poll` has yet to read, or has made room for the
@@ -171,6 +175,8 @@ private:
     std::uint32_t last_client_ = 0;
     std::uint64_t last_connection_ = 0;
     std::uint64_t last_request_ = 0;
+    bool has_just_sent_ = false;
+    Moment last_event_{};
 };
 
 }  // namespace redeliver::tester

@@ -18,19 +18,45 @@ void TimeFlow::look() {
     state_ = State::at_rest;
     most_.reset();
     least_ = {};
+    const auto is_settled = [&] { return state_ == State::busy && trial_.shared_time.stands(); };
+    if (awaits_real_server() || is_probably_busy()) state_ = State::busy;
+    if (is_settled()) return;
+    guessing_since_.reset();
     if (PublishCommand* const command = publisher_.command())
         look_at(command->program(), command->client(), false);
-    for (Worker& worker : trial_.pool.workers()) {
+    std::vector<Worker>& workers = trial_.pool.workers();
+    for (std::size_t i = 0; i < workers.size() && !is_settled(); ++i) {
+        Worker& worker = workers[(first_ + i) % workers.size()];
         if (!worker.child || worker.state == Worker::State::paused) continue;
         look_at(worker, worker.client, worker.is_ready);
         if (!publisher_.holds_workers() && has_reply_due(worker)) state_ = State::busy;
+        if (is_settled()) first_ = worker.index;
     }
+    // A service may have answered a call just before it went to sleep.
+    if (!is_settled() && awaits_real_server()) state_ = State::busy;
+}
+
+/// A worker that has just got a reply or a timeout is hardly asleep again, and /proc is slow to
+/// read. A wrong guess only costs one more poll.
+bool TimeFlow::is_probably_busy() {
+    bool was_woken = trial_.gate.has_just_sent();
+    for (const Worker& worker : trial_.pool.workers()) {
+        if (!worker.clock || worker.state == Worker::State::paused || worker.is_stopped) continue;
+        if (worker.account.is_paying()) return false;
+        was_woken = was_woken || (!guessing_since_ && worker.clock->has_due_wait());
+    }
+    if (!was_woken) return false;
+    if (!guessing_since_) guessing_since_ = real_now();
+    return real_now() - *guessing_since_ < timing::longest_guess;
+}
+
+bool TimeFlow::awaits_real_server() {
     if (!is_real_server_working()) {
         server_working_since_.reset();
-        return;
+        return false;
     }
     if (!server_working_since_) server_working_since_ = real_now();
-    if (real_now() - *server_working_since_ < timing::server_standstill) state_ = State::busy;
+    return real_now() - *server_working_since_ < timing::server_standstill;
 }
 
 void TimeFlow::look_at(Program& program, ClientId client, bool is_ready) {
@@ -132,9 +158,10 @@ void TimeFlow::move(Milliseconds wanted, bool keeps_pace) {
         // Nothing tells when a thread goes to sleep, and looking takes the processor from it.
         if (!busy_since_) busy_since_ = moment;
         waiting_since_.reset();
+        const Elapsed silence = moment - std::max(*busy_since_, trial_.gate.last_event());
         trial_.poll_timeout = std::clamp<std::chrono::microseconds>(
-            std::chrono::ceil<std::chrono::microseconds>(moment - *busy_since_) / 3,
-            timing::first_look, timing::quiet_poll);
+            std::chrono::ceil<std::chrono::microseconds>(silence), timing::first_look,
+            timing::latest_look);
         return;
     }
     busy_since_.reset();

@@ -20,7 +20,8 @@ public:
     void forget_look() { state_.reset(); }
     /// Whether the next step or decision may come. It always may while time runs by itself.
     bool is_at_rest();
-    /// Sets `is_awake` of each worker, unless that has been done since the last poll.
+    /// Sets `is_awake` of each worker, unless that has been done since the last poll. While time
+    /// stands still, it stops at the first sign that it must go on standing.
     void look();
     /// Lets up to `wanted` pass, or sets how long the next poll waits until some can.
     void pass(std::optional<Milliseconds> wanted);
@@ -39,6 +40,8 @@ private:
         at_rest
     };
 
+    bool is_probably_busy();
+    bool awaits_real_server();
     void look_at(Program& program, ClientId client, bool is_ready);
     bool has_reply_due(const Worker& worker);
     bool is_real_server_working();
@@ -51,7 +54,10 @@ private:
     /// The most that may pass for the workers that are awake, and the least for those that sleep.
     std::optional<Milliseconds> most_;
     Milliseconds least_{0};
+    /// The worker that was busy at the last look, with which the next one starts.
+    std::size_t first_ = 0;
     // On the machine's clock.
+    std::optional<Moment> guessing_since_;
     std::optional<Moment> busy_since_;
     std::optional<Moment> server_working_since_;
     std::optional<Moment> waiting_since_;
