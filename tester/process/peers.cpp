@@ -2,13 +2,14 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/un.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstring>
 #include <fstream>
-#include <map>
 #include <sstream>
 
 #include "tester/process/process_tree.h"
@@ -55,6 +56,49 @@ std::vector<std::vector<std::string>> rows_of(const std::string& path, std::size
         if (!sockets || sockets->contains(cells[inode])) rows.push_back(std::move(cells));
     }
     return rows;
+}
+
+/// A TCP socket that is connected, or listens if it has no peer.
+struct TcpEnds {
+    std::uint16_t own_port = 0;
+    std::optional<Peer> peer = {};
+};
+
+/// Asks the sockets themselves. Nothing if the system does not allow that.
+std::optional<std::vector<TcpEnds>> ask_tcp_sockets(const std::vector<pid_t>& processes) {
+    std::vector<TcpEnds> all;
+    for (const pid_t process : processes)
+        for (const auto& [number, target] : open_files_of(process)) {
+            if (!target.starts_with("socket:")) continue;
+            const Descriptor socket = copy_descriptor(process, number);
+            if (!socket.is_open()) return {};
+            ::tcp_info info{};
+            ::socklen_t size = sizeof info;
+            if (::getsockopt(socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
+                info.tcpi_state == TCP_CLOSE)
+                continue;
+            const auto end = [&](decltype(::getsockname)* call) {
+                ::sockaddr_storage address{};
+                size = sizeof address;
+                call(socket.get(), reinterpret_cast<::sockaddr*>(&address), &size);
+                return peer_of(address);
+            };
+            all.push_back({end(::getsockname).value_or(Peer()).port, end(::getpeername)});
+            // Only the tables show where a socket is still connecting.
+            if (!all.back().peer && info.tcpi_state != TCP_LISTEN) return {};
+        }
+    return all;
+}
+
+std::vector<TcpEnds> read_tcp_tables(const std::string& network,
+                                     const std::set<std::string>& sockets) {
+    std::vector<TcpEnds> all;
+    for (const char* const table : {"/tcp", "/tcp6"})
+        for (const auto& cells : rows_of(network + table, 9, &sockets)) {
+            all.push_back({peer_in_table(cells[1]).port});
+            if (cells[3] != listening) all.back().peer = peer_in_table(cells[2]);
+        }
+    return all;
 }
 
 }  // namespace
@@ -107,21 +151,24 @@ SocketUse socket_use_of(const std::vector<pid_t>& processes) {
     const std::set<std::string> sockets = sockets_of(processes);
     const std::string network = network_of(processes);
     SocketUse use;
-    std::multimap<std::uint16_t, Peer> by_own_port;
-    for (const char* const table : {"/tcp", "/tcp6"})
-        for (const auto& cells : rows_of(network + table, 9, &sockets)) {
-            const std::uint16_t own_port = peer_in_table(cells[1]).port;
-            if (cells[3] == listening)
-                use.listening_ports.insert(own_port);
-            else
-                by_own_port.emplace(own_port, peer_in_table(cells[2]));
-        }
+    auto all = ask_tcp_sockets(processes);
+    if (!all) all = read_tcp_tables(network, sockets);
+    for (const auto& [own_port, peer] : *all)
+        if (!peer) use.listening_ports.insert(own_port);
     // The others are connections that the processes have accepted.
-    for (const auto& [own_port, peer] : by_own_port)
-        if (!use.listening_ports.contains(own_port)) use.connected.insert(peer);
+    for (const auto& [own_port, peer] : *all)
+        if (peer && !use.listening_ports.contains(own_port)) use.connected.insert(*peer);
     for (const auto& cells : rows_of(network + "/unix", 6, &sockets))
         use.listening_paths.insert(cells.back());
     return use;
+}
+
+bool owns_connection(pid_t process, std::uint16_t client_port, std::uint16_t server_port) {
+    const auto all = ask_tcp_sockets({process});
+    if (!all) return has_connection({process}, client_port, server_port) == true;
+    return std::ranges::any_of(*all, [&](const TcpEnds& ends) {
+        return ends.own_port == client_port && ends.peer && ends.peer->port == server_port;
+    });
 }
 
 }  // namespace redeliver::tester

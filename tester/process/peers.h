@@ -36,7 +36,7 @@ std::optional<Peer> peer_of(const ::sockaddr_storage& address);
 /// The inode of each socket that the processes have open.
 std::set<std::string> sockets_of(const std::vector<pid_t>& processes);
 
-/// What the kernel's tables say about the sockets of some processes.
+/// What the kernel says about the sockets of some processes.
 struct SocketUse {
     /// Where their outgoing TCP connections lead.
     std::set<Peer> connected;
@@ -54,7 +54,11 @@ bool is_port_in_use(pid_t process, std::uint16_t port);
 /// The Unix sockets of the machine's servers, as far as those have given an absolute path.
 std::set<std::string> bound_socket_paths();
 
-/// It takes milliseconds, because the tables list the whole network namespace.
+// Where the system does not let redeliver copy a descriptor, these two read the kernel's tables.
+// That takes milliseconds.
+
 SocketUse socket_use_of(const std::vector<pid_t>& processes);
+/// Whether the process has the client's end of a loopback connection.
+bool owns_connection(pid_t process, std::uint16_t client_port, std::uint16_t server_port);
 
 }  // namespace redeliver::tester

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -132,8 +133,10 @@ std::string network_of(const std::vector<pid_t>& processes) {
 std::map<int, std::string> open_files_of(pid_t process) {
     std::map<int, std::string> files;
     for (const std::string& file : entries_of(process, "fd")) {
-        std::error_code error;
-        files[id_of(file)] = std::filesystem::read_symlink(file, error).string();
+        std::array<char, PATH_MAX> target;
+        const ::ssize_t size = ::readlink(file.c_str(), target.data(), target.size());
+        files[id_of(file)].assign(target.data(),
+                                  static_cast<std::size_t>(std::max<::ssize_t>(size, 0)));
     }
     return files;
 }

@@ -135,8 +135,11 @@ void WorkerPool::stop(Worker& worker) {
 }
 
 bool WorkerPool::share_ports(Worker& worker) {
+    // While time stands still, a look has just read its CPU time.
+    if (const Elapsed used = worker.child->threads().cpu_time();
+        time_.stands() && !worker.is_awake && std::exchange(worker.ports_checked_at, used) == used)
+        return false;
     const std::vector<pid_t> family = worker.child->processes();
-    // The kernel's tables take milliseconds to read.
     std::set<std::string> sockets = sockets_of(family);
     if (std::ranges::includes(worker.checked_sockets, sockets)) return false;
     worker.checked_sockets = std::move(sockets);
@@ -195,8 +198,7 @@ std::vector<pid_t> WorkerPool::clients_of(const Worker& worker) const {
     std::erase_if(clients, [&](pid_t process) {
         return std::ranges::none_of(gate_.connections_of(worker.client), [&](ConnectionId id) {
             const Gate::Connection& connection = *gate_.find(id);
-            return has_connection({process}, connection.client_port, connection.server_port) ==
-                   true;
+            return owns_connection(process, connection.client_port, connection.server_port);
         });
     });
     return clients;
@@ -269,7 +271,7 @@ void WorkerPool::add_to_clock(Worker& worker, const Gate::Connection& connection
     if (!worker.clock || !has_clock()) return;
     for (const pid_t process : worker.child->processes())
         if (!worker.clock->has_tried(process) && is_go_program(process) &&
-            has_connection({process}, connection.client_port, connection.server_port) == true)
+            owns_connection(process, connection.client_port, connection.server_port))
             worker.clock->add_go_process(process);
 }
 

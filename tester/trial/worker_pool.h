@@ -51,8 +51,9 @@ struct WorkerProcess : Program {
     std::set<Peer> peers = {};
     std::size_t peer_count = 0;
     std::set<std::string> sockets = {};
-    /// The same for `share_ports`.
+    /// The same for `share_ports`, and its CPU time then.
     std::set<std::string> checked_sockets = {};
+    std::optional<Elapsed> ports_checked_at = {};
     /// How often it has sent each shape of request since its last step or the last jump.
     std::map<std::string, std::uint32_t> polls = {};
     /// The process group behind each connection to a broker that pushes.

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/process/process_tree.h"
+#include "tester/process/peers.h"
 
 namespace redeliver::tester {
 
@@ -67,8 +67,7 @@ std::string WriteRecorder::writer_of(const Gate::Connection& connection, const W
     // Children inherit the sockets of their parent, which comes first.
     pid_t owner = 0;
     for (const pid_t process : worker.is_request ? std::vector<pid_t>() : worker.child->processes())
-        if (owner == 0 &&
-            has_connection({process}, connection.client_port, connection.server_port) == true)
+        if (owner == 0 && owns_connection(process, connection.client_port, connection.server_port))
             owner = process;
     return fmt::format("{} {} {}", worker.name, owner, deliveries_[worker.client]);
 }

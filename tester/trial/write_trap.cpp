@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "tester/process/process_tree.h"
+#include "tester/process/peers.h"
 
 namespace redeliver::tester {
 namespace {
@@ -17,7 +17,7 @@ pid_t group_behind(const Gate::Connection& connection, const Child& child) {
     if (std::ranges::all_of(family, [&](pid_t each) { return ::getpgid(each) == child.group(); }))
         return child.group();
     for (const pid_t process : family)
-        if (has_connection({process}, connection.client_port, connection.server_port) == true)
+        if (owns_connection(process, connection.client_port, connection.server_port))
             if (const pid_t group = ::getpgid(process); group > 1) return group;
     return child.group();
 }
