@@ -5,9 +5,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <bit>
 #include <climits>
+#include <functional>
 #include <string_view>
 #include <thread>
+
+#include <boost/container/small_vector.hpp>
 
 #include "tester/process/process_tree.h"
 
@@ -32,6 +36,15 @@ bool runs_without_page(pid_t process) {
         std::this_thread::sleep_for(std::chrono::milliseconds{2});
     }
     return true;
+}
+
+auto used_waits(ClockPage& page) {
+    boost::container::small_vector<std::reference_wrapper<ClockPage::Wait>, 64> used;
+    for (std::size_t word = 0; word < page.used_waits.size(); ++word)
+        for (std::uint64_t bits = page.used_waits[word].load(); bits != 0; bits &= bits - 1)
+            used.emplace_back(
+                page.waits[64 * word + static_cast<std::size_t>(std::countr_zero(bits))]);
+    return used;
 }
 
 }  // namespace
@@ -124,7 +137,7 @@ std::set<Peer> WorkerClock::peers() const {
 
 bool WorkerClock::has_unknown_timer(ThreadWatch& threads) const {
     std::vector<pid_t> waiting;
-    for (const ClockPage::Wait& wait : page_.waits)
+    for (const ClockPage::Wait& wait : used_waits(page_))
         if (const pid_t thread = wait.thread; thread != 0) waiting.push_back(thread);
     return has_kernel_timers() ||
            threads.has_unknown_timer(
@@ -146,7 +159,7 @@ void WorkerClock::follow() {
 bool WorkerClock::wake_due() {
     const std::int64_t now = monotonic_time().count();
     bool has_any = false;
-    for (ClockPage::Wait& wait : page_.waits) {
+    for (ClockPage::Wait& wait : used_waits(page_)) {
         if (wait.thread == 0 || wait.deadline > now) continue;
         // A thread that was killed in its wait has left it behind.
         if (const int process = wait.process;
@@ -161,12 +174,12 @@ bool WorkerClock::wake_due() {
 void WorkerClock::postpone_parents(Duration jump, const ThreadWatch& threads) {
     const Duration end = monotonic_time() + jump;
     std::map<pid_t, Duration> lateness_of_children;
-    for (const ClockPage::Wait& wait : page_.waits)
+    for (const ClockPage::Wait& wait : used_waits(page_))
         if (const pid_t parent = wait.process != 0 ? threads.parent_of(wait.process) : 0;
             parent != 0)
             lateness_of_children[parent] =
                 std::max(lateness_of_children[parent], end - Duration(wait.deadline));
-    for (ClockPage::Wait& wait : page_.waits) {
+    for (ClockPage::Wait& wait : used_waits(page_)) {
         if (wait.process == 0 || wait.is_timer || wait.purpose != ClockPage::Wait::Purpose::poll)
             continue;
         const Duration harmless =
@@ -184,7 +197,7 @@ bool WorkerClock::is_catching_up() const {
     // Catching up takes several short jumps, and a mere supervisor need not look after each long
     // one.
     constexpr int most_postponements = 4;
-    return std::ranges::any_of(page_.waits, [&](const ClockPage::Wait& wait) {
+    return std::ranges::any_of(used_waits(page_), [&](const ClockPage::Wait& wait) {
         return wait.thread != 0 &&
                wait.postponements >= (wait.has_connected ? 1 : most_postponements);
     });
@@ -211,7 +224,7 @@ void WorkerClock::release_timeouts() {
     page_.holds_timeouts = false;
     // While the clock runs, a slice may now end too late.
     const Duration soon = monotonic_time() + Duration(time_.stands_ ? 0 : ClockPage::longest_slice);
-    for (const ClockPage::Wait& wait : page_.waits)
+    for (const ClockPage::Wait& wait : used_waits(page_))
         if (const int process = wait.process; process != 0 && Duration(wait.deadline) <= soon)
             ::tgkill(process, wait.thread, ClockPage::wake_signal);
 }
@@ -225,7 +238,7 @@ std::optional<WorkerClock::Duration> WorkerClock::next_deadline() const {
     const Duration now =
         Duration(page_.ahead) + (time_.stands_ ? time_.standing_ : time_.now()).time_since_epoch();
     std::optional<Duration> next;
-    for (const ClockPage::Wait& wait : page_.waits)
+    for (const ClockPage::Wait& wait : used_waits(page_))
         if (wait.thread != 0)
             next = std::min(next.value_or(Duration::max()), Duration(wait.deadline) - now);
     for (const GoClock& clock : go_clocks_)
@@ -238,7 +251,7 @@ std::optional<WorkerClock::Duration> WorkerClock::next_deadline(
     ClockPage::Wait::Purpose purpose) const {
     const Duration now = monotonic_time();
     std::optional<Duration> next;
-    for (const ClockPage::Wait& wait : page_.waits)
+    for (const ClockPage::Wait& wait : used_waits(page_))
         if (wait.thread != 0 && wait.purpose == purpose && Duration(wait.deadline) > now)
             next = std::min(next.value_or(Duration::max()), Duration(wait.deadline) - now);
     return next;
@@ -247,7 +260,7 @@ std::optional<WorkerClock::Duration> WorkerClock::next_deadline(
 std::vector<WorkerClock::Duration> WorkerClock::deadlines_longer_than(Duration length) const {
     const Duration now = monotonic_time();
     std::vector<Duration> all;
-    for (const ClockPage::Wait& wait : page_.waits)
+    for (const ClockPage::Wait& wait : used_waits(page_))
         if (wait.thread != 0 && Duration(wait.length) > length && !has_ended(wait.thread))
             all.push_back(Duration(wait.deadline) - now);
     for (const GoClock& clock : go_clocks_)
@@ -256,19 +269,20 @@ std::vector<WorkerClock::Duration> WorkerClock::deadlines_longer_than(Duration l
 }
 
 bool WorkerClock::has_due_wait() const {
-    return std::ranges::any_of(page_.waits, [now = monotonic_time().count()](const auto& wait) {
-        return wait.thread != 0 && wait.deadline <= now;
-    });
+    return std::ranges::any_of(used_waits(page_),
+                               [now = monotonic_time().count()](const ClockPage::Wait& wait) {
+                                   return wait.thread != 0 && wait.deadline <= now;
+                               });
 }
 
 void WorkerClock::forget_overdue() {
     const std::int64_t now = monotonic_time().count();
-    for (ClockPage::Wait& wait : page_.waits)
+    for (ClockPage::Wait& wait : used_waits(page_))
         if (wait.thread != 0 && wait.deadline <= now) wait.thread = wait.process = 0;
 }
 
 bool WorkerClock::is_waiting(pid_t thread) const {
-    return std::ranges::any_of(page_.waits,
+    return std::ranges::any_of(used_waits(page_),
                                [&](const ClockPage::Wait& wait) { return wait.thread == thread; });
 }
 

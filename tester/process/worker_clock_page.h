@@ -77,6 +77,8 @@ struct ClockPage {
     /// The worker has given a socket a timeout, which runs on the machine's clock.
     std::atomic<bool> has_socket_timeouts;
     std::array<Wait, 1024> waits;
+    /// A bit for each slot that has ever been claimed, so that redeliver need not read them all.
+    std::array<std::atomic<std::uint64_t>, 1024 / 64> used_waits;
     std::atomic<std::size_t> peer_count;
     std::array<Peer, 128> peers;
 };

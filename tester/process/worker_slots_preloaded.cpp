@@ -64,8 +64,9 @@ Purpose purpose_of(Nanoseconds length, Nanoseconds deadline) {
 
 ClockPage::Wait* claim_slot(int thread) {
     for (std::size_t i = 0; i < page->waits.size(); ++i) {
-        ClockPage::Wait& slot =
-            page->waits[(static_cast<std::size_t>(thread) + i) % page->waits.size()];
+        const std::size_t index = (static_cast<std::size_t>(thread) + i) % page->waits.size();
+        ClockPage::Wait& slot = page->waits[index];
+        page->used_waits[index / 64] |= std::uint64_t{1} << (index % 64);
         if (int free = 0; !slot.thread.compare_exchange_strong(free, thread)) continue;
         slot.is_timer = slot.is_alarm = false;
         slot.postponements = 0;
