@@ -88,6 +88,8 @@ public:
     pid_t group() const { return program_; }
     /// Nothing while the program runs.
     std::optional<End> end();
+    /// Whether `end` has returned one.
+    bool is_end_known() const { return end_.has_value(); }
     /// Kills all of its processes. Returns false if any survives, like one behind sudo.
     bool kill();
 

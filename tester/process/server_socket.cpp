@@ -16,6 +16,15 @@
 #include "tester/process/not_testable.h"
 
 namespace redeliver::tester {
+namespace {
+
+thread_local std::vector<int> quiet_sockets;
+
+}  // namespace
+
+QuietSockets::QuietSockets(std::vector<int> descriptors) { quiet_sockets = std::move(descriptors); }
+
+QuietSockets::~QuietSockets() { quiet_sockets.clear(); }
 
 std::optional<ServerSocket> ServerSocket::connect(int family, const void* address,
                                                   std::size_t size) {
@@ -76,6 +85,8 @@ void ServerSocket::send(std::string_view bytes) {
 
 std::string ServerSocket::receive() {
     send({});
+    // A caller that asks again is waiting for something.
+    if (std::erase(quiet_sockets, socket_.get()) > 0) return {};
     std::string bytes;
     std::array<char, 65'536> block;
     while (!has_ended_ && bytes.size() < 16 * block.size()) {

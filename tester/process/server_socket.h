@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "model/server.h"
 #include "tester/process/descriptor.h"
@@ -48,6 +49,16 @@ private:
     std::string output_;
     std::size_t sent_ = 0;
     bool has_ended_ = false;
+};
+
+/// While this lives, `receive` on this thread trusts a poll that has just found nothing on these
+/// sockets, and saves the system call.
+class QuietSockets {
+public:
+    explicit QuietSockets(std::vector<int> descriptors);
+    ~QuietSockets();
+    QuietSockets(const QuietSockets&) = delete;
+    QuietSockets& operator=(const QuietSockets&) = delete;
 };
 
 /// Listens on a free loopback port, and says which. Throws NotTestable.

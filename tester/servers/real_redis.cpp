@@ -123,8 +123,8 @@ public:
 
     std::vector<model::Server::Socket> sockets() const override {
         std::vector<model::Server::Socket> all;
-        for (const auto& [connection, link] : links_)
-            if (link.has_subscribed) all.push_back(link.socket.watched());
+        all.reserve(links_.size());
+        for (const auto& [connection, link] : links_) all.push_back(link.socket.watched());
         return all;
     }
 

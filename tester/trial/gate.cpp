@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -38,8 +39,20 @@ void stop_signals(const Descriptor& socket) {
 
 }  // namespace
 
+void Gate::Client::update_listening(const Listener& listener) const {
+    const int socket = listener.descriptor.get();
+    ::epoll_event event = {EPOLLIN, {.fd = socket}};
+    if (!listener.is_listening())
+        ::epoll_ctl(listening.get(), EPOLL_CTL_DEL, socket, nullptr);
+    else if (::epoll_ctl(listening.get(), EPOLL_CTL_ADD, socket, &event) != 0)
+        throw NotTestable("cannot wait for connections: " + system_error_text());
+}
+
 ClientId Gate::add_client(std::shared_ptr<const WorkerLog> log) {
-    return clients_.emplace(ClientId{++last_client_}, Client{std::move(log)}).first->first;
+    Client client = {std::move(log), Descriptor(::epoll_create1(EPOLL_CLOEXEC))};
+    if (!client.listening.is_open())
+        throw NotTestable("cannot wait for connections: " + system_error_text());
+    return clients_.emplace(ClientId{++last_client_}, std::move(client)).first->first;
 }
 
 std::uint16_t Gate::listen(ClientId client, model::Server& server, NetworkFence* fence) {
@@ -47,7 +60,9 @@ std::uint16_t Gate::listen(ClientId client, model::Server& server, NetworkFence*
         std::uint16_t port = 0;
         Descriptor socket = fence ? fence->listen(port) : listen_on_loopback(port);
         ports_.insert(port);
-        clients_.at(client).listeners.push_back({std::move(socket), &server, port});
+        Client& owner = clients_.at(client);
+        owner.listeners.push_back({std::move(socket), &server, port});
+        owner.update_listening(owner.listeners.back());
         return port;
     };
     const std::uint16_t port = open_port();
@@ -69,6 +84,7 @@ void Gate::add_listener(ClientId client, model::Server& server, Descriptor socke
                          .port = port,
                          .known_port = route.value_or(first.port),
                          .is_down = first.is_down});
+    clients_.at(client).update_listening(listeners.back());
 }
 
 void Gate::watch(ClientId client, int descriptor, std::function<void()> read) {
@@ -115,8 +131,10 @@ bool Gate::has_connected(ClientId client, const model::Server& server) const {
 void Gate::begin_outage(ClientId client, const model::Server& server) {
     for (Listener& listener : clients_.at(client).listeners)
         if (listener.server == &server && !std::exchange(listener.is_down, true) &&
-            listener.port != 0)
+            listener.port != 0) {
             stop_listening(listener.descriptor, listener.port);
+            clients_.at(client).update_listening(listener);
+        }
     for (const ConnectionId id : connections_of(client))
         if (sockets_.at(id).server == &server) close(id);
 }
@@ -124,8 +142,10 @@ void Gate::begin_outage(ClientId client, const model::Server& server) {
 void Gate::end_outage() {
     for (auto& [id, client] : clients_)
         for (Listener& listener : client.listeners)
-            if (std::exchange(listener.is_down, false) && listener.port != 0)
+            if (std::exchange(listener.is_down, false) && listener.port != 0) {
                 listen_again(listener.descriptor);
+                client.update_listening(listener);
+            }
 }
 
 bool Gate::has_input(ClientId client, const std::vector<int>& others) const {
@@ -135,8 +155,7 @@ bool Gate::has_input(ClientId client, const std::vector<int>& others) const {
             events.push_back({socket.descriptor.get(),
                               static_cast<short>(POLLIN | (socket.output.empty() ? 0 : POLLOUT)),
                               0});
-    for (const Listener& listener : clients_.at(client).listeners)
-        if (listener.is_listening()) events.push_back({listener.descriptor.get(), POLLIN, 0});
+    events.push_back({clients_.at(client).listening.get(), POLLIN, 0});
     for (const auto& [descriptor, read] : clients_.at(client).watched)
         events.push_back({descriptor, POLLIN, 0});
     for (const int descriptor : others) events.push_back({descriptor, POLLIN, 0});
@@ -166,22 +185,24 @@ void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& other
     std::vector<::pollfd> events;
     std::vector<ConnectionId> ids;
     std::set<model::Server*> servers;
+    events.reserve(2 * (sockets_.size() + clients_.size()) + others.size());
+    ids.reserve(sockets_.size());
     for (const auto& [id, socket] : sockets_) {
-        const int wanted = (socket.has_left ? 0 : POLLIN) | (socket.output.empty() ? 0 : POLLOUT);
+        const int wanted =
+            (socket.has_left ? 0 : POLLIN | POLLRDHUP) | (socket.output.empty() ? 0 : POLLOUT);
         events.push_back(
             {wanted == 0 ? -1 : socket.descriptor.get(), static_cast<short>(wanted), 0});
         ids.push_back(id);
         servers.insert(socket.server);
     }
-    for (const auto& [id, client] : clients_)
-        for (const Listener& listener : client.listeners)
-            events.push_back({listener.is_listening() ? listener.descriptor.get() : -1, POLLIN, 0});
+    for (const auto& [id, client] : clients_) events.push_back({client.listening.get(), POLLIN, 0});
     std::vector<const std::function<void()>*> readers;
     for (const auto& [id, client] : clients_)
         for (const auto& [descriptor, read] : client.watched) {
             events.push_back({descriptor, POLLIN, 0});
             readers.push_back(&read);
         }
+    const std::size_t first_of_servers = events.size();
     for (const model::Server* const server : servers)
         for (const auto& [descriptor, has_output] : server->sockets())
             events.push_back(
@@ -192,16 +213,44 @@ void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& other
     if (::ppoll(events.data(), events.size(), &time, nullptr) > 0) last_event_ = real_now();
     if (timeout.count() > 0) has_just_sent_ = false;
 
+    std::vector<int> quiet;
+    found_.clear();
+    for (std::size_t i = first_of_servers; i < events.size(); ++i)
+        if (events[i].revents != 0)
+            found_.push_back(events[i].fd);
+        else if (i < events.size() - others.size())
+            quiet.push_back(events[i].fd);
+    const QuietSockets unread(std::move(quiet));
     auto event = events.begin();
     for (const ConnectionId id : ids) {
-        if (((event++)->revents & ~POLLOUT) != 0) read(id);
+        const int found = (event++)->revents;
+        if (found != 0) note_signal(sockets_.at(id));
+        if ((found & ~POLLOUT) != 0) read(id, (found & POLLRDHUP) != 0);
         hear_server(id);
     }
-    for (auto& [id, client] : clients_)
-        for (Listener& listener : client.listeners)
-            if ((event++)->revents != 0) accept(id, listener);
+    for (const auto& [id, client] : clients_)
+        if ((event++)->revents != 0) accept(id);
     for (const auto* const read : readers)
         if ((event++)->revents != 0) (*read)();
+}
+
+bool Gate::has_found(const std::vector<int>& descriptors) const {
+    return std::ranges::find_first_of(found_, descriptors) != found_.end();
+}
+
+void Gate::note_signal(const Socket& socket) {
+    clients_.at(socket.client).was_signalled |= socket.signal != 0;
+}
+
+void Gate::accept(ClientId client) {
+    Client& owner = clients_.at(client);
+    std::vector<::epoll_event> ready(owner.listeners.size());
+    const int count =
+        ::epoll_wait(owner.listening.get(), ready.data(), static_cast<int>(ready.size()), 0);
+    ready.resize(static_cast<std::size_t>(std::max(count, 0)));
+    for (Listener& listener : owner.listeners)
+        for (const ::epoll_event& event : ready)
+            if (event.data.fd == listener.descriptor.get()) accept(client, listener);
 }
 
 void Gate::accept(ClientId client, Listener& listener) {
@@ -233,7 +282,7 @@ void Gate::accept(ClientId client, Listener& listener) {
     }
 }
 
-void Gate::read(ConnectionId id) try {
+void Gate::read(ConnectionId id, bool has_hung_up) try {
     Socket& socket = sockets_.at(id);
     std::size_t& received = clients_.at(socket.client).received;
     std::array<char, 65'536> block;
@@ -250,6 +299,7 @@ void Gate::read(ConnectionId id) try {
         if (auto& input = clients_.at(socket.client).input; input && socket.server->inbox())
             input->push_back({std::string(socket.server->name()), id, bytes});
         received += static_cast<std::size_t>(size);
+        if (size < std::ssize(block) && !has_hung_up) break;
     }
     // Nagle's algorithm holds a client's next write until this one is acknowledged. If that were
     // delayed, the client would look asleep, and the clock would jump past its timeout.
@@ -356,6 +406,7 @@ void Gate::send(ConnectionId id, const model::Response& reply) {
         const ::ssize_t size = ::send(socket.descriptor.get(), socket.output.data(),
                                       socket.output.size(), MSG_NOSIGNAL);
         has_just_sent_ = true;
+        note_signal(socket);
         // A client that has gone may still have sent requests, which a real server would execute.
         if (size < 0 && !would_block()) socket.output.clear();
         if (size > 0) socket.output.erase(0, static_cast<std::size_t>(size));
@@ -386,6 +437,7 @@ void Gate::cut(ConnectionId id) {
 Descriptor Gate::abandon(ConnectionId id) {
     Socket socket = std::move(sockets_.extract(id).mapped());
     stop_signals(socket.descriptor);
+    note_signal(socket);
     socket.server->abandon(id);
     return std::move(socket.descriptor);
 }
@@ -394,6 +446,7 @@ void Gate::close(ConnectionId id) {
     // Another job may have just forked. Its child then keeps the socket open for a moment, and a
     // write would stop the client with nobody left to resume it.
     if (sockets_.at(id).signal != 0) stop_signals(sockets_.at(id).descriptor);
+    note_signal(sockets_.at(id));
     sockets_.at(id).server->close(id);
     sockets_.erase(id);
 }

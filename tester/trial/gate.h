@@ -96,6 +96,8 @@ public:
     /// Accepts, reads and writes what it can. First it waits up to `timeout` for a socket or for
     /// one of the other descriptors.
     void poll(std::chrono::microseconds timeout, const std::vector<int>& others);
+    /// Whether the last poll found input on any of these, which were among its `others`.
+    bool has_found(const std::vector<int>& descriptors) const;
     /// Whether a client has been sent something since the last poll that could wait.
     bool has_just_sent() const { return has_just_sent_; }
     /// When a poll last found anything, on the machine's clock.
@@ -121,6 +123,9 @@ public:
     /// The kernel sends this signal to a process group as soon as the client writes. On loopback,
     /// that is before its system call returns.
     void signal_on_input(ConnectionId id, pid_t group, int signal);
+    /// Whether anything has happened on such a connection since `forget_signal`.
+    bool was_signalled(ClientId client) const { return clients_.at(client).was_signalled; }
+    void forget_signal(ClientId client) { clients_.at(client).was_signalled = false; }
     /// Resets the connection. A reply that has not been sent is lost.
     void cut(ConnectionId id);
     /// Stops serving the connection, and returns its socket, which is still open.
@@ -152,15 +157,23 @@ private:
     };
     struct Client {
         std::shared_ptr<const WorkerLog> log;
+        /// An epoll set of those that listen. A service has dozens, which would slow every poll.
+        Descriptor listening;
         std::vector<Listener> listeners = {};
         std::map<int, std::function<void()>> watched = {};
         std::size_t received = 0;
         std::uint32_t http_status = 0;
         std::optional<std::vector<Input>> input = {};
+        bool was_signalled = false;
+
+        /// Call it when a listener is added, or `is_listening` changes.
+        void update_listening(const Listener& listener) const;
     };
 
+    void accept(ClientId client);
     void accept(ClientId client, Listener& listener);
-    void read(ConnectionId id);
+    void read(ConnectionId id, bool has_hung_up);
+    void note_signal(const Socket& socket);
     void hear_server(ConnectionId id);
     /// May close the connection.
     void send(ConnectionId id, const model::Response& reply);
@@ -175,6 +188,7 @@ private:
     std::uint32_t last_client_ = 0;
     std::uint64_t last_connection_ = 0;
     std::uint64_t last_request_ = 0;
+    std::vector<int> found_;
     bool has_just_sent_ = false;
     Moment last_event_{};
 };

@@ -33,7 +33,9 @@ void Supervisor::check_for_exits() {
         return request && request->role != model::Request::Role::waiting;
     };
     for (Worker& worker : trial_.pool.workers()) {
-        const auto end = worker.child ? worker.child->end() : std::nullopt;
+        const bool may_have_ended = worker.child && (worker.child->is_end_known() ||
+                                                     gate.has_found(worker.child->descriptors()));
+        const auto end = may_have_ended ? worker.child->end() : std::nullopt;
         // What it sent just before it exited is still on its way to the server.
         if (end && !(worker.is_served() &&
                      std::ranges::any_of(gate.connections_of(worker.client), has_request)))

@@ -303,7 +303,7 @@ void WorkerPool::use_real_time(std::string why) {
 
 void WorkerPool::read_output() {
     for (Worker& worker : workers_)
-        if (worker.child) read_output(worker);
+        if (worker.child && gate_.has_found(worker.child->descriptors())) read_output(worker);
 }
 
 void WorkerPool::read_output(Worker& worker) const {

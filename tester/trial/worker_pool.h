@@ -149,6 +149,7 @@ public:
     /// `127.0.0.1:25`, or the path of a Unix socket.
     const std::set<std::string>& other_servers() const { return other_servers_; }
 
+    /// Reads what the gate's last poll has found on the `descriptors`.
     void read_output();
     using LineWatcher = std::function<void(const Worker& worker, std::string_view line)>;
     void watch_lines(LineWatcher watcher) { line_watcher_ = std::move(watcher); }

@@ -31,6 +31,9 @@ void trap_writes_of(TrialState& trial, Worker& worker) {
             worker.process_groups[id] = group_behind(connection, *worker.child);
         gate.signal_on_input(id, worker.process_groups.at(id), worker.is_armed ? SIGKILL : SIGSTOP);
     }
+    // In real time, no look would find a worker that a late signal has stopped.
+    if (!gate.was_signalled(worker.client) && !worker.is_stopped && trial.shared_time.stands())
+        return;
     const auto is_own_write = [&](const Turn& turn) {
         const model::Request* const request = turn.worker == &worker && gate.find(turn.connection)
                                                   ? gate.request(turn.connection)
@@ -43,6 +46,7 @@ void trap_writes_of(TrialState& trial, Worker& worker) {
     if (std::ranges::any_of(trial.turns, is_own_write) || worker.state == Worker::State::paused ||
         worker.resumed_at || std::ranges::any_of(trial.servers.brokers(), has_unread_write))
         return;
+    gate.forget_signal(worker.client);
     for (const auto& [id, group] : worker.process_groups) ::kill(-group, SIGCONT);
     std::erase_if(worker.process_groups, [&](const auto& each) { return !gate.find(each.first); });
 }
