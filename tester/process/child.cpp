@@ -133,7 +133,8 @@ std::vector<pid_t> Child::processes() const {
     return keeper_ > 0 ? descendants_of(keeper_) : std::vector<pid_t>();
 }
 
-void Child::signal(int number) const {
+void Child::signal(int number) {
+    threads_.forget_sleep();
     const std::vector<pid_t> family = processes();
     if (family.empty()) return;
     // One call for the whole group gives no process the time to notice that another has died.

@@ -83,7 +83,7 @@ public:
     std::vector<int> descriptors() const;
 
     /// Signals all of its processes.
-    void signal(int number) const;
+    void signal(int number);
     /// The process group of the program, which its children usually share.
     pid_t group() const { return program_; }
     /// Nothing while the program runs.

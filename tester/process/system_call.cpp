@@ -88,6 +88,11 @@ bool SystemCall::is_timer_of_runtime() const {
     }
 }
 
+bool SystemCall::waits_for_family() const {
+    return number == SYS_wait4 || number == SYS_waitid ||
+           (number == SYS_futex && (arguments[1] & FUTEX_PRIVATE_FLAG) != 0 && !may_time_out());
+}
+
 std::string SystemCall::name() const {
     switch (number) {
 #ifdef SYS_poll

@@ -51,7 +51,9 @@ bool is_running(char state) { return state == 'R' || state == 'D'; }
 /// time, so a look counts only if no process has used any meanwhile.
 ThreadWatch::Look ThreadWatch::look() {
     const bool still_runs = runner_ && is_running(state_of(runner_->first, runner_->second));
-    add_cpu_time();
+    const bool has_run = add_cpu_time();
+    was_asleep_ = was_asleep_ && !has_run && is_still_asleep();
+    if (was_asleep_) return {};
     if (still_runs) return {.runs = true};
     runner_.reset();
     const std::string newest = newest_id();
@@ -69,7 +71,16 @@ ThreadWatch::Look ThreadWatch::look() {
     if (look.runs) return look;
     newest_id_ = newest;
     for (auto& [process, each] : processes_) each.listed_at = each.cpu_time;
+    was_asleep_ = !look.is_stopped;
     return look;
+}
+
+/// While no process runs, nothing can wake a passive thread.
+bool ThreadWatch::is_still_asleep() {
+    for (const auto& [process, each] : processes_)
+        for (const auto& [id, thread] : each.threads)
+            if (!thread.is_passive && state_of(process, id) != 'S') return false;
+    return !add_cpu_time();
 }
 
 /// A thread that lost its processor on the way into a wait shows as asleep, although what it waits
@@ -77,9 +88,13 @@ ThreadWatch::Look ThreadWatch::look() {
 bool ThreadWatch::has_preempted_thread() {
     for (auto& [id, process] : processes_) {
         if (process.listed_at == process.cpu_time) continue;
-        for (auto& [thread, files] : process.threads)
-            if (Line line; read(files.system_call, id, thread, "syscall", line).starts_with("run"))
-                return true;
+        for (auto& [thread, files] : process.threads) {
+            Line line;
+            const std::string_view call = read(files.system_call, id, thread, "syscall", line);
+            if (call.starts_with("run")) return true;
+            // Another program may signal a process, which wakes its first thread.
+            files.is_passive = id == root_ || (thread != id && SystemCall(call).waits_for_family());
+        }
     }
     return false;
 }
@@ -157,7 +172,7 @@ bool ThreadWatch::has_unknown_timer(const std::function<bool(pid_t)>& follows,
         if (!process.follows) process.follows = follows(id);
         if (!*process.follows) return true;
         for (auto& [thread, files] : process.threads) {
-            if (is_known(thread)) continue;
+            if (is_known(thread) || (was_asleep_ && files.is_passive)) continue;
             Line line;
             const std::string_view call = read(files.system_call, id, thread, "syscall", line);
             if (call.empty() ? state_of(id, thread) != 0 : may_end_by_itself(call)) return true;

@@ -29,6 +29,8 @@ public:
     explicit ThreadWatch(pid_t root) : root_(root) {}
 
     Look look();
+    /// Call it after sending a signal, which may wake any thread.
+    void forget_sleep() { was_asleep_ = false; }
     /// Of all processes, as far as the looks have seen it.
     std::chrono::nanoseconds cpu_time() const { return cpu_time_; }
     /// As of the last look. 0 if it is not known.
@@ -42,6 +44,8 @@ private:
     struct Thread {
         Descriptor state = Descriptor();
         Descriptor system_call = Descriptor();
+        /// Nothing outside these processes can end its wait.
+        bool is_passive = false;
     };
     struct Process {
         ::clockid_t clock = 0;
@@ -59,6 +63,7 @@ private:
 
     /// Returns whether any process has used a processor or has ended since the last call.
     bool add_cpu_time();
+    bool is_still_asleep();
     bool has_preempted_thread();
     void find_threads();
     char state_of(pid_t process, pid_t thread);
@@ -70,6 +75,8 @@ private:
     std::string newest_id_;
     /// The process and the thread that ran at the last look. They probably still do.
     std::optional<std::pair<pid_t, pid_t>> runner_;
+    /// The last look found no thread running or stopped.
+    bool was_asleep_ = false;
 };
 
 }  // namespace redeliver::tester

@@ -340,7 +340,8 @@ std::vector<ConnectionId> Gate::connections_of(ClientId client) const {
     for (const auto& [id, socket] : sockets_)
         if (socket.client == client) ids.push_back(id);
     // Unsigned arithmetic puts connections without a request last.
-    std::ranges::stable_sort(ids, {}, [&](ConnectionId id) { return sockets_.at(id).number - 1; });
+    std::ranges::sort(ids, {},
+                      [&](ConnectionId id) { return std::pair(sockets_.at(id).number - 1, id); });
     return ids;
 }
 

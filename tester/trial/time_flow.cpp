@@ -5,6 +5,13 @@
 
 namespace redeliver::tester {
 
+std::chrono::microseconds TimeFlow::poll_timeout() {
+    // A poll that returned at once would only be followed by one that waits.
+    if (trial_.poll_timeout.count() == 0 && trial_.shared_time.stands() && is_probably_busy())
+        return timing::first_look;
+    return trial_.poll_timeout;
+}
+
 bool TimeFlow::is_at_rest() {
     if (!trial_.shared_time.stands()) return true;
     look();

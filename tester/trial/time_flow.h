@@ -18,6 +18,8 @@ public:
 
     /// Call it after each poll, and after anything else that may wake a worker.
     void forget_look() { state_.reset(); }
+    /// How long the next poll should wait.
+    std::chrono::microseconds poll_timeout();
     /// Whether the next step or decision may come. It always may while time runs by itself.
     bool is_at_rest();
     /// Sets `is_awake` of each worker, unless that has been done since the last poll. While time

@@ -112,7 +112,7 @@ void Trial::poll() {
     Gate& gate = state_.gate;
     std::vector<int> descriptors = state_.pool.descriptors();
     std::ranges::copy(publisher_.descriptors(), std::back_inserter(descriptors));
-    gate.poll(state_.poll_timeout, descriptors);
+    gate.poll(flow_.poll_timeout(), descriptors);
     const auto since_jump =
         std::chrono::ceil<std::chrono::microseconds>(state_.now() - state_.progress.last_jump);
     state_.poll_timeout = state_.progress.is_skipping()
