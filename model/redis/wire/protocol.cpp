@@ -103,7 +103,12 @@ void RedisProtocol::execute(ConnectionId connection) {
     Client& client = clients_.at(connection);
     const Client::Replies replies = client.replies;
     if (replies == Client::Replies::skip_next) client.replies = Client::Replies::on;
-    const std::uint64_t changes = may_write ? backend_->changes() : 0;
+    // Each count costs a round trip to a real server.
+    const bool only_reads =
+        backend_->is_real() && (is_read_only(client.request.name) ||
+                                (client.pop && client.request.role != Request::Role::ordinary));
+    if (may_write && !only_reads && !(changes_ && backend_->is_real()))
+        changes_ = backend_->changes();
     const bool is_observed = may_write && !observers().empty();
     if (is_observed && client.request.is_script) backend_->begin_trace();
     Response reply = call(connection, client);
@@ -119,14 +124,17 @@ void RedisProtocol::execute(ConnectionId connection) {
     if (command == "MULTI" && reply.bytes == ok) client.transaction = Transaction{};
     if (command == "EXEC" || command == "DISCARD" || command == "RESET") client.transaction.reset();
     if (reply.bytes.starts_with("-ERR unknown command")) unknown_commands_.insert(command);
+    if (command == "SCRIPT" || command == "FUNCTION") changes_.reset();
     if (may_write) {
         reply.texts = strings_in(reply.bytes);
         reply.content = reply.bytes;
         reply.line = reply_line(reply);
         // Reading pending entries again counts as a delivery, but is not logged as a write.
         const bool delivers = client.read && !client.request.item_ids.empty();
-        reply.changed_data = delivers || backend_->changes() != changes;
+        const auto changes = only_reads ? changes_ : backend_->changes();
+        reply.changed_data = delivers || changes != changes_;
         if (reply.changed_data) data_changed();
+        changes_ = changes;
         for (const auto& observer : observers()) observer->executed(commands, reply.changed_data);
     }
     if (replies != Client::Replies::on && client.request.name != "CLIENT REPLY")
@@ -235,6 +243,22 @@ void RedisProtocol::data_changed() {
     cached_at_ = now_;
     snapshots_.clear();
     places_.reset();
+    changes_.reset();
+}
+
+/// A real server's snapshot has no times that are relative to the clock.
+bool RedisProtocol::is_unchanged_by_time() const {
+    const auto last = [now = to_millis(now_)](const auto& keys) {
+        return std::ranges::all_of(keys, [&](const auto& key) {
+            return !key.second.expires_at || *key.second.expires_at > now;
+        });
+    };
+    return backend_->is_real() && backend_->has_own_clock() && !may_fields_expire_ &&
+           std::ranges::all_of(snapshots_, [&](const auto& each) {
+               const Snapshot& all = each.second;
+               return last(all.streams) && last(all.strings) && last(all.sorted_sets) &&
+                      last(all.lists) && last(all.sets) && last(all.hashes);
+           });
 }
 
 const std::vector<Place>& RedisProtocol::places() {
@@ -307,7 +331,16 @@ void RedisProtocol::set_time(sim::WallTime now) {
     constexpr std::chrono::milliseconds resolution{20};
     now_ = now;
     backend_->set_time(now);
-    if (std::chrono::abs(now - cached_at_) >= resolution) data_changed();
+    if (std::chrono::abs(now - cached_at_) < resolution) return;
+    // Time alone fills no list.
+    for (auto& [id, client] : clients_)
+        if (client.pop && client.request.role == Request::Role::waiting &&
+            client.predicted_for == version_)
+            client.predicted_for = version_ + 1;
+    if (!is_unchanged_by_time()) return data_changed();
+    ++version_;
+    cached_at_ = now;
+    places_.reset();
 }
 
 void RedisProtocol::rewind(sim::WallTime now) {

@@ -131,6 +131,7 @@ private:
     std::uint32_t database_for(std::int64_t number);
     const Snapshot& data(std::uint32_t database);
     void data_changed();
+    bool is_unchanged_by_time() const;
 
     std::unique_ptr<Backend> backend_;
     Options options_;
@@ -154,6 +155,10 @@ private:
     sim::WallTime cached_at_{};
     std::map<std::uint32_t, Snapshot> snapshots_;
     std::optional<std::vector<Place>> places_;
+    /// A real server's count of changes after the last command, unless it may have moved since.
+    std::optional<std::uint64_t> changes_;
+    /// A client has named a command that lets a field of a hash expire. Snapshots do not show when.
+    bool may_fields_expire_ = false;
 
     std::set<std::string> notes_;
     std::set<std::string> unknown_commands_;

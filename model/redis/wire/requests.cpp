@@ -1,6 +1,7 @@
 // What a Redis request is, and what it would do if it were executed now.
 
 #include <algorithm>
+#include <array>
 #include <functional>
 
 #include <fmt/format.h>
@@ -34,6 +35,13 @@ bool needs_memory(std::string_view command) {
     return commands.contains(command);
 }
 
+bool names_field_expiry(std::string_view text) {
+    const std::string upper = upper_case(text);
+    return std::ranges::any_of(
+        std::array{"HEXPIRE", "HPEXPIRE", "HSETEX", "HGETEX"},
+        [&](const char* command) { return upper.find(command) != std::string::npos; });
+}
+
 void append(std::vector<std::string>& all, const std::vector<std::string>& more) {
     all.insert(all.end(), more.begin(), more.end());
 }
@@ -53,6 +61,7 @@ void RedisProtocol::describe(Client& client) {
                .line = line_of_words(words)};
     if (request.name == command && words.size() > 1) request.target = words[1];
     if (needs_memory(command)) request.faults.insert(faults::memory_full.name);
+    may_fields_expire_ |= command == "FCALL" || names_field_expiry(command);
     client.read = parse_stream_read(words);
     client.pop = parse_blocking_pop(words);
     if (client.pop)
@@ -95,6 +104,8 @@ void RedisProtocol::describe(Client& client) {
 void RedisProtocol::describe_script(const Words& words, Request& request) {
     if (words.size() < 3 || !backend_->is_real()) return;
     const auto load = [&](const std::string& source) {
+        changes_.reset();
+        may_fields_expire_ |= names_field_expiry(source);
         const std::vector<std::string> hash =
             strings_in(backend_->ask(0, {"SCRIPT", "LOAD", source}));
         if (!hash.empty()) scripts_[upper_case(hash.front())] = source;
