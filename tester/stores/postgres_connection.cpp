@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "tester/stores/byte_cursor.h"
 
 namespace redeliver::tester {
@@ -29,6 +31,7 @@ std::string_view text_of_error_response(ByteCursor message) {
 }  // namespace
 
 void PostgresConnection::log_in() {
+    for (auto& [query, name] : prepared_) name.clear();
     std::string startup("\0\3\0\0", 4);
     for (const auto& [name, setting] : parameters_)
         startup.append(name + '\0').append(setting + '\0');
@@ -37,7 +40,15 @@ void PostgresConnection::log_in() {
 }
 
 void PostgresConnection::run(const std::string& statements, const OnRow& on_row) {
-    send('Q' + with_postgres_length(statements + '\0'));
+    std::string text = statements;
+    if (const auto found = prepared_.find(statements); found != prepared_.end()) {
+        std::string& name = found->second;
+        const bool is_new = name.empty();
+        if (is_new) name = fmt::format("q{}", ++last_name_);
+        text =
+            (is_new ? fmt::format("prepare {} as {};", name, statements) : "") + "execute " + name;
+    }
+    send('Q' + with_postgres_length(text + '\0'));
     read_until_ready(on_row);
 }
 

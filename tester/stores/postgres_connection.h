@@ -17,12 +17,20 @@ public:
     PostgresConnection(const StorePrograms& programs, std::string path, Parameters parameters)
         : SqlConnection(programs, std::move(path)), parameters_(std::move(parameters)) {}
 
+    /// Returns the query, which the server will from now on plan only once.
+    const std::string& frequent(const std::string& query) {
+        return prepared_.try_emplace(query).first->first;
+    }
+
 private:
     void log_in() override;
     void run(const std::string& statements, const OnRow& on_row) override;
     void read_until_ready(const OnRow& on_row);
 
     Parameters parameters_;
+    /// The name of each frequent query. It is empty until this connection has prepared the query.
+    std::map<std::string, std::string> prepared_;
+    int last_name_ = 0;
 };
 
 }  // namespace redeliver::tester

@@ -262,13 +262,18 @@ void PostgresDatabase::forget_position(const std::string& oid, const std::string
 
 std::vector<RowChange> PostgresDatabase::read() {
     std::vector<LogEntry> entries;
-    connection_.for_each(take_entries, [&](Cells& row) {
+    connection_.for_each(connection_.frequent(take_entries), [&](Cells& row) {
         entries.push_back({*row[0], row[1].value_or(""), row[2].value_or(""), std::move(row[3]),
                            std::move(row[4]), row[5].value_or(""), row[6].value_or(""),
                            TimeOfDay(std::chrono::microseconds{std::stoll(*row[7])})});
     });
     // An extension can create a table without firing the event triggers.
-    const std::string newest = connection_.value("select max(oid) from pg_class");
+    const Cells catalog =
+        connection_
+            .ask(connection_.frequent(
+                "select max(oid), exists (select from pg_largeobject_metadata) from pg_class"))
+            .at(0);
+    const std::string& newest = *catalog[0];
     std::vector<RowChange> changes;
     if (std::exchange(newest_oid_, newest) != newest ||
         std::ranges::count(entries, "ddl", &LogEntry::kind) > 0)
@@ -297,8 +302,12 @@ std::vector<RowChange> PostgresDatabase::read() {
         change.after = std::move(entry->after);
     }
     is_behind_ = false;
-    for (auto& [oid, table] : compared_)
-        if (table.may_differ) std::ranges::move(compare(oid, table), std::back_inserter(changes));
+    for (auto& [oid, table] : compared_) {
+        const bool is_unused =
+            table.sql_name.starts_with("pg_largeobject") && table.rows.empty() && catalog[1] == "f";
+        if (table.may_differ && !is_unused)
+            std::ranges::move(compare(oid, table), std::back_inserter(changes));
+    }
     return changes;
 }
 

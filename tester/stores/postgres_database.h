@@ -26,7 +26,7 @@ public:
     bool revert(const TableBalances& tables);
     void drop(const std::string& oid);
 
-    SqlConnection& connection() { return connection_; }
+    PostgresConnection& connection() { return connection_; }
 
 private:
     /// A table that cannot have triggers: a materialized view, or a catalog of large objects.

@@ -43,8 +43,8 @@ PostgresLog::PostgresLog(const StorePrograms& programs, std::string socket,
       control_(programs, socket_, "postgres", "") {}
 
 std::vector<RowChange> PostgresLog::list_databases() {
-    const std::vector<Cells> listed = control_.connection().ask(
-        "select datname, oid from pg_database where datallowconn and datname !~ '^template[01]$'");
+    const std::vector<Cells> listed = control_.connection().ask(control_.connection().frequent(
+        "select datname, oid from pg_database where datallowconn and datname !~ '^template[01]$'"));
     RowBalance names;
     auto gone = std::exchange(databases_, {});
     for (const Cells& row : listed) {
@@ -88,7 +88,8 @@ bool PostgresLog::is_dropped(PostgresDatabase& database, const std::string& oid)
 }
 
 std::vector<RowChange> PostgresLog::read() {
-    const std::string snapshot = control_.connection().value("select txid_current_snapshot()");
+    PostgresConnection& control = control_.connection();
+    const std::string snapshot = control.value(control.frequent("select txid_current_snapshot()"));
     if (std::exchange(snapshot_, snapshot) == snapshot) return {};
     std::vector<RowChange> changes = list_databases();
     // Orders the writes of different databases by time, and keeps the order within each.
