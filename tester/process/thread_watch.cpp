@@ -57,7 +57,19 @@ ThreadWatch::Look ThreadWatch::look() {
     if (still_runs) return {.runs = true};
     runner_.reset();
     const std::string newest = newest_id();
-    if (newest.empty() || newest != newest_id_) find_threads();
+    Look look = read_states();
+    if (!look.runs && (newest.empty() || newest != newest_id_) && find_threads())
+        look = read_states();
+    if (look.runs) return look;
+    look.runs = has_preempted_thread() || add_cpu_time();
+    if (look.runs) return look;
+    newest_id_ = newest;
+    for (auto& [process, each] : processes_) each.listed_at = each.cpu_time;
+    was_asleep_ = !look.is_stopped;
+    return look;
+}
+
+ThreadWatch::Look ThreadWatch::read_states() {
     Look look;
     for (const auto& [process, each] : processes_)
         for (const auto& [thread, files] : each.threads) {
@@ -67,11 +79,6 @@ ThreadWatch::Look ThreadWatch::look() {
             runner_ = {process, thread};
             return {.runs = true};
         }
-    look.runs = has_preempted_thread() || add_cpu_time();
-    if (look.runs) return look;
-    newest_id_ = newest;
-    for (auto& [process, each] : processes_) each.listed_at = each.cpu_time;
-    was_asleep_ = !look.is_stopped;
     return look;
 }
 
@@ -117,7 +124,8 @@ bool ThreadWatch::add_cpu_time() {
 }
 
 /// Only a process that has run can have new threads or children.
-void ThreadWatch::find_threads() {
+bool ThreadWatch::find_threads() {
+    bool has_new = false;
     std::vector<pid_t> changed;
     const auto add = [&](pid_t id, pid_t parent) {
         if (::clockid_t clock = 0;
@@ -134,10 +142,12 @@ void ThreadWatch::find_threads() {
         changed.pop_back();
         std::map<pid_t, Thread> before = std::exchange(processes_.at(id).threads, {});
         for (const pid_t thread : thread_ids_of(id)) {
+            has_new |= !before.contains(thread);
             processes_.at(id).threads[thread] = std::move(before[thread]);
             for (const pid_t child : children_of(id, thread)) add(child, id);
         }
     }
+    return has_new;
 }
 
 pid_t ThreadWatch::parent_of(pid_t process) const {

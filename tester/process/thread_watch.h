@@ -65,7 +65,9 @@ private:
     bool add_cpu_time();
     bool is_still_asleep();
     bool has_preempted_thread();
-    void find_threads();
+    Look read_states();
+    /// Returns whether it has found a new one.
+    bool find_threads();
     char state_of(pid_t process, pid_t thread);
 
     pid_t root_;

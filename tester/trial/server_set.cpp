@@ -48,6 +48,12 @@ std::size_t ServerSet::index_of(std::string_view name) const {
     return static_cast<std::size_t>(found - all_.begin());
 }
 
+std::size_t ServerSet::index_of(const model::Server& server) const {
+    const auto found = std::ranges::find(all_, &server);
+    sim::ensure(found != all_.end(), "a runner uses only its own servers");
+    return static_cast<std::size_t>(found - all_.begin());
+}
+
 bool ServerSet::is_broker(const model::Server& server) const {
     return std::ranges::count(brokers_, &server) > 0;
 }

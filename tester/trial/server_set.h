@@ -35,7 +35,7 @@ public:
     Store* store_of(const model::Server& server) const { return members_[index_of(server)].store; }
     model::Server& at(std::size_t index) const { return *all_.at(index); }
     std::size_t index_of(std::string_view name) const;
-    std::size_t index_of(const model::Server& server) const { return index_of(server.name()); }
+    std::size_t index_of(const model::Server& server) const;
 
     bool is_broker(const model::Server& server) const;
     /// How it carries this test's messages. Nothing is set for a server that carries none.

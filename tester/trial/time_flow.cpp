@@ -166,9 +166,11 @@ void TimeFlow::move(Milliseconds wanted, bool keeps_pace) {
         if (!busy_since_) busy_since_ = moment;
         waiting_since_.reset();
         const Elapsed silence = moment - std::max(*busy_since_, trial_.gate.last_event());
+        // The kernel adds to the CPU time of a running thread only every few milliseconds.
+        const bool awaits_work = state_ == State::at_rest && most_ == Milliseconds::zero();
         trial_.poll_timeout = std::clamp<std::chrono::microseconds>(
-            std::chrono::ceil<std::chrono::microseconds>(silence), timing::first_look,
-            timing::latest_look);
+            std::chrono::ceil<std::chrono::microseconds>(silence),
+            awaits_work ? timing::busy_poll : timing::first_look, timing::latest_look);
         return;
     }
     busy_since_.reset();
