@@ -128,7 +128,9 @@ void complain(const std::string& complaint, Output& err) {
     try {
         err.print("redeliver: " + scenarios::printable(complaint) + "\n");
         err.flush();
-    } catch (const OutputError&) {}
+    } catch (const OutputError&) {
+        return;
+    }
 }
 
 /// Takes the numbers of standard streams that the caller has closed, so that no file that is opened

@@ -145,7 +145,7 @@ void members(auto& io, ToldFinding& told) {
 
 void members(auto& io, TextFile& file) {
     StoredShard& shard = file.shard;
-    tester::Summary& summary = shard.result.summary;
+    auto& [part, campaign, summary] = shard.result;
     io("typed", shard.typed);
     io("command", shard.command);
     io("worker", shard.worker);
@@ -166,7 +166,6 @@ void members(auto& io, TextFile& file) {
     io("findings", shard.findings);
     io("examples", shard.examples);
 
-    tester::CampaignResult& campaign = shard.result.campaign;
     for (const auto& [key, trials] :
          {std::pair("tried", &campaign.tried), std::pair("starts_tried", &campaign.starts.tried),
           std::pair("pairs_tried", &campaign.pairs.tried)}) {
@@ -205,7 +204,7 @@ constexpr bool is_map = requires {
 };
 
 template <class Type>
-Json encoded(Type item) {
+Json encoded(const Type& item) {
     if constexpr (std::is_arithmetic_v<Type> || std::is_same_v<Type, std::string>) {
         return item;
     } else if constexpr (std::is_enum_v<Type>) {
@@ -221,10 +220,13 @@ Json encoded(Type item) {
         const auto add = [&](std::string_view key, const auto& member) {
             object.add(key, encoded(member));
         };
-        if constexpr (is_map<Type>)
+        if constexpr (is_map<Type>) {
             for (const auto& [key, member] : item) add(key, member);
-        else
-            members(add, item);
+        } else {
+            // The lists of members also serve for reading, so they take nothing const.
+            Type copy = item;
+            members(add, copy);
+        }
         return object;
     }
 }
