@@ -37,6 +37,8 @@ Background::Background(const std::vector<TrialWrites>& idle,
             if (!change) continue;
             Place& place = places_[change->place];
             ++place.writes;
+            if (change->operation == Operation::insert)
+                place.added_shapes.insert(shape_of(*change));
             if (change->operation == Operation::update) {
                 place.rows.insert(key_cells(trial.writes[i]));
                 for (const auto& [column, cell] : change->cells)
@@ -105,6 +107,13 @@ bool Background::includes(const TrialWrites& trial, std::size_t position, bool i
     if (std::ranges::any_of(place.patterns,
                             [&](const auto& each) { return each.matches(*change); }))
         return true;
+    // On SIGTERM, a service deletes what it has registered at its start.
+    if (!is_shared && !write.after) {
+        TrialWrites reversed = {.writes = {write}, .began = trial.began, .ended = trial.ended};
+        std::swap(reversed.writes[0].before, reversed.writes[0].after);
+        const std::optional<Change> added = sample_of(reversed, 0);
+        if (added && place.added_shapes.contains(shape_of(*added))) return true;
+    }
     if (is_shared || is_step) return false;
     // Where only the background writes, its values may depend on the time or on other tables.
     if (is_update)

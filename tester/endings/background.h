@@ -27,6 +27,8 @@ public:
 private:
     struct Place {
         std::vector<RowPattern> patterns;
+        /// The `shape_of` each row that it inserts.
+        std::set<std::string> added_shapes;
         /// The columns that updates change, and the largest change of each that holds numbers.
         std::map<std::string, Number> columns;
         /// The keys of the rows that they change.

@@ -149,6 +149,18 @@ TEST(Endings, TheBackgroundIsSubtractedRowByRow) {
             {{debit(10000, 999), fee(9001), debit(8996, 999)}, "DIFFERENT"}});
 }
 
+TEST(Endings, AServiceMayDeleteWhatItHasRegistered) {
+    const auto entry = [](const char* name) { return insert("registry", {{"name", name}}); };
+    const auto deleted = [&](const char* name) {
+        Write write = entry(name);
+        std::swap(write.before, write.after);
+        return write;
+    };
+    expect(evidence_of([](int n) { return Writes{order(n)}; }, {by_timer(entry("worker 17"))}),
+           {{{order(later), deleted("worker 4")}, ""},
+            {{order(later), deleted("settings")}, "DIFFERENT"}});
+}
+
 TEST(Endings, WhatCannotBeToldFromTheBackgroundOrFromChanceIsNamed) {
     Reference::Evidence evidence = evidence_of(
         [](int n) {
