@@ -250,8 +250,11 @@ private:
         if (const auto& log = error.log(); log && !log->text().empty()) {
             text += reports::output_lines(*log);
             Writing().attempt([&] {
-                text += "log        " +
-                        scenarios::printable(files_.keep_logs({log}, "failed").front()) + "\n";
+                tester::NotTestable::Logs logs = {log};
+                for (const auto& other : error.other_logs())
+                    if (other != log && !other->text().empty()) logs.push_back(other);
+                for (const std::string& path : files_.keep_logs(logs, "failed"))
+                    text += "log        " + scenarios::printable(path) + "\n";
             });
         }
         display_.complain(text);

@@ -9,6 +9,7 @@ add_folder_library(tester
         campaign/ending_evaluator.cpp
         campaign/ending_follow_ups.cpp
         campaign/ending_gaps.cpp
+        campaign/ending_horizon.cpp
         campaign/evaluator.cpp
         campaign/findings.cpp
         campaign/message_evaluator.cpp
@@ -96,6 +97,7 @@ add_folder_library(tester
         servers/bson.cpp
         servers/database_address.cpp
         servers/dns.cpp
+        servers/harmless_requests.cpp
         servers/http_stub.cpp
         servers/mongodb_namer.cpp
         servers/mysql_namer.cpp
@@ -154,16 +156,19 @@ add_folder_library(tester
         trial/gate.cpp
         trial/heartbeats.cpp
         trial/injector.cpp
+        trial/kill_states.cpp
         trial/ledger.cpp
         trial/observer.cpp
         trial/page_recorder.cpp
         trial/private_network.cpp
         trial/publish_command.cpp
+        trial/publish_pattern.cpp
         trial/publisher.cpp
         trial/recovery_breaks.cpp
         trial/requests.cpp
         trial/rollout.cpp
         trial/server_set.cpp
+        trial/shared_publisher.cpp
         trial/silent_sockets.cpp
         trial/steps.cpp
         trial/supervisor.cpp
@@ -214,4 +219,5 @@ embed_preloaded(server_clock_library servers/server_clock_preloaded.cpp)
 embed_preloaded(worker_clock_library process/worker_clock_preloaded.cpp
                 -Wl,--no-as-needed -l:libdl.so.2)
 target_sources(redeliver_worker_clock_library PRIVATE
-    process/worker_slots_preloaded.cpp process/worker_timers_preloaded.cpp)
+    process/worker_files_preloaded.cpp process/worker_slots_preloaded.cpp
+    process/worker_timers_preloaded.cpp)

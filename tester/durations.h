@@ -149,6 +149,8 @@ inline constexpr Milliseconds after_tcp_timeout = 1min;
 inline constexpr Milliseconds auto_commit = 7s;
 /// While a request is held, the others get this long in real time before the first jump.
 inline constexpr Milliseconds hold_reaction = 20ms;
+/// Kills that are further apart never count as the same, because a timer may lie between them.
+inline constexpr Milliseconds same_moment = 20ms;
 
 // Skipping time.
 
@@ -235,6 +237,9 @@ inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
 inline constexpr Milliseconds slow_step = 11ms;
 /// A write within this time after a step probably follows from it.
 inline constexpr Milliseconds right_after = 1s;
+/// After so much quiet time, a trial that has reached the baseline's state may hurry. Most clients
+/// have reconnected by then.
+inline constexpr Milliseconds before_haste = 2s;
 /// Real time for the controls that tell a random value from a race.
 inline constexpr Milliseconds longest_controls = 3min;
 /// Skipped between a break of the connections and the request.

@@ -38,7 +38,8 @@ public:
 
     Baseline finish() && {
         StepList steps = named_steps();
-        const StepList inferred = inferred_steps();
+        // An application has one request, and all of its steps are about that.
+        const StepList inferred = baseline_.points.application ? StepList() : inferred_steps();
         steps.insert(steps.end(), inferred.begin(), inferred.end());
         std::erase_if(baseline_.irregular, [&](const auto& name) { return has_name(steps, name); });
         baseline_.points.steps = std::move(steps);

@@ -37,8 +37,13 @@ private:
 
     /// Returns whether a confirmed violation ends the campaign.
     bool check_without_faults(const TrialPlan& trial, const Record& record);
-    void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried);
-    void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried);
+    /// `kept` is a trial without faults, in processes that have run before.
+    void try_singles(const std::vector<PlannedFault>& faults, const Record& kept);
+    void cover_same_kills(const Record& record);
+    void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
+                  std::size_t planned);
+    void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried,
+                  std::size_t planned);
     void try_pairs();
     void try_random();
     void confirm_all();
@@ -61,6 +66,8 @@ private:
     Findings findings_;
     /// Faults that break a promise alone, with the names of their steps.
     std::set<std::pair<Fault, std::string>> guilty_;
+    /// Kills that run only if the trial of a later kill does not cover them.
+    std::vector<PlannedFault> deferred_;
     std::vector<Sequel> sequels_;
     std::map<std::pair<Group, Promise>, Slot> slots_;
     bool is_out_of_time_ = false;
@@ -94,10 +101,10 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
     result_.planned = singles.size();
     result_.is_planned = true;
     plan_.on_planned();
-    try_each(singles, result_.tried);
+    try_singles(singles, others.front().second);
     if (!has_enough() && plan_.has_starts) {
         result_.starts.planned = starts.size();
-        try_each(starts, result_.starts.tried);
+        try_each(starts, result_.starts.tried, starts.size());
     }
     if (!has_enough() && plan_.has_pairs) try_pairs();
     if (!has_enough() && plan_.random > 0) try_random();
@@ -129,17 +136,50 @@ bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record
     return ends;
 }
 
-void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried) {
+void Campaign::try_singles(const std::vector<PlannedFault>& faults, const Record& kept) {
+    // Trials with several faults build on the record of each single one.
+    const bool merges = !plan_.is_exhaustive && !plan_.has_pairs && plan_.random == 0;
+    std::vector<PlannedFault> first;
+    for (const PlannedFault& fault : likeliest_first(faults, result_.baseline.points)) {
+        const auto covers_it = [&](const auto& other) { return is_same_kill(fault, other, kept); };
+        (merges && std::ranges::any_of(faults, covers_it) ? deferred_ : first).push_back(fault);
+    }
+    try_each(first, result_.tried, faults.size());
+    const std::vector<PlannedFault> uncovered = std::exchange(deferred_, {});
+    if (!has_enough()) try_each(uncovered, result_.tried, faults.size());
+    std::map<PlannedFault, std::size_t> positions;
+    for (const PlannedFault& fault : faults) positions.emplace(fault, positions.size());
+    std::ranges::sort(result_.tried, {},
+                      [&](const Tried& each) { return positions.at(each.fault); });
+}
+
+/// The baseline only predicts which kills are the same. The proof is the trial that has just run,
+/// which passed the earlier ones on its way. A violation is never copied unless it is accepted.
+void Campaign::cover_same_kills(const Record& record) {
+    const Tried run = result_.tried.back();
+    if (run.outcome != Outcome::as_promised && run.outcome != Outcome::known) return;
+    std::erase_if(deferred_, [&](const PlannedFault& kill) {
+        if (!is_same_kill(kill, run.fault, record)) return false;
+        Tried covered = outcome_of({.fault = kill}, record);
+        covered.is_covered = true;
+        if (covered.outcome == run.outcome) result_.tried.push_back(covered);
+        return covered.outcome == run.outcome;
+    });
+}
+
+void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
+                        std::size_t planned) {
     std::vector<TrialPlan> trials;
     trials.reserve(faults.size());
     for (const PlannedFault& fault : faults) trials.push_back({.fault = fault});
-    try_each(trials, tried);
+    try_each(trials, tried, planned);
 }
 
-void Campaign::try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried) {
+void Campaign::try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried,
+                        std::size_t planned) {
     plan_.on_queued(trials);
     for (const TrialPlan& trial : trials)
-        if (!has_time() || try_out(trial, tried, trials.size())) break;
+        if (!has_time() || try_out(trial, tried, planned)) break;
     plan_.on_queued({});
 }
 
@@ -186,7 +226,7 @@ void Campaign::try_pairs() {
     }
     all.insert(all.end(), others.begin(), others.end());
     result_.pairs.planned = all.size();
-    try_each(all, result_.pairs.tried);
+    try_each(all, result_.pairs.tried, all.size());
 }
 
 /// Each adds a fault to a trial that has been seen, so that its step is known to come.
@@ -248,6 +288,7 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
         if (!finding.is_confirmed() && slot.confirmations_tried++ < Findings::most_culprits)
             findings_.repeat(finding, 1);
     }
+    if (!deferred_.empty()) cover_same_kills(record);
     plan_.on_trial(tried.size(), planned);
     return has_enough();
 }

@@ -86,6 +86,8 @@ struct CampaignPlan {
     std::uint32_t workers = 1;
     /// With several inputs, a case cannot say which messages to leave out.
     bool needs_all_messages = false;
+    /// Runs every kill, also those that must end like another.
+    bool is_exhaustive = false;
     /// The kinds that are not planned, and that --with could add.
     std::vector<Fault> optional_faults = {};
     ShardFilter shard = {};

@@ -17,6 +17,32 @@ constexpr std::size_t baseline_count = 3;
 
 }  // namespace
 
+/// A wrong port or path must not wait for the idle watch, which can take minutes.
+void EndingEvaluator::try_request() {
+    // Every poll passes for a step, because the background is not known yet.
+    const Calibration calibration = context_.calibration;
+    const RequestHistory requests = context_.seen.requests;
+    const Record record = host_.run_trial({.only_tries_request = true}, 1);
+    context_.calibration = calibration;
+    context_.seen.requests = requests;
+    if (host_.must_repeat()) return;
+    if (!record.ended.empty()) refuse_broken_baseline(record);
+    if (!std::ranges::find(pool_.workers(), request_name, &Worker::service)->child)
+        refuse_failed_request(record);
+    host_.prepare(Processes::fresh, {});
+}
+
+void EndingEvaluator::refuse_failed_request(const Record& record) const {
+    const std::string& failure = record.application.value().request_failure;
+    if (failure.empty()) return;
+    const auto log = std::ranges::find(record.logs, request_name, &WorkerLog::worker);
+    throw NotTestable(
+        fmt::format("the --request command failed without any fault: {}{}", failure,
+                    pool_.port_hint()),
+        log != record.logs.end() && !(*log)->text().empty() ? *log : telling_log(record),
+        record.logs);
+}
+
 /// Watches what the services do without a request: while they are idle, and when they restart.
 std::vector<TrialWrites> EndingEvaluator::watch_background() {
     host_.take_refused();
@@ -41,13 +67,7 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
     Record record = host_.run_trial(plan, 1);
     if (host_.must_repeat()) return record;
     refuse_broken_baseline(record);
-    if (const std::string& failure = record.application.value().request_failure; !failure.empty()) {
-        const auto log = std::ranges::find(record.logs, request_name, &WorkerLog::worker);
-        throw NotTestable(
-            fmt::format("the --request command failed without any fault: {}{}", failure,
-                        pool_.port_hint()),
-            log != record.logs.end() && !(*log)->text().empty() ? *log : telling_log(record));
-    }
+    refuse_failed_request(record);
     std::set<std::string> refused = host_.take_refused();
     std::erase_if(refused, [&](const std::string& host) {
         return refused_while_idle_.contains(host) || is_ignored(setup_.ignored, host);
@@ -66,6 +86,9 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
 /// The second is slow, so that durations do.
 Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*messages*/) {
     shared_ = std::make_shared<Shared>();
+    spare_baselines_.clear();
+    if (setup_.request && !std::exchange(has_tried_request_, true)) try_request();
+    if (host_.must_repeat()) return {};
     is_watching_background_ = true;
     Reference::Evidence evidence = {.idle = watch_background(), .ignored = setup_.ignored};
     is_watching_background_ = false;
@@ -79,6 +102,8 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
         record = run_baseline({.is_slow = evidence.baselines.size() == 1});
         if (host_.must_repeat()) return record;
         evidence.baselines.push_back(writes_);
+        learn_goal(record);
+        if (evidence.baselines.size() == 2) spare_baselines_.emplace(Processes::fresh, record);
         facts_.temporary_data.insert(recorder_.left_out().begin(), recorder_.left_out().end());
         for (const std::string& path : data_.changed_files()) {
             const auto names_it = [&](const std::string& pattern) {
@@ -120,6 +145,7 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
 /// first of two trials differs, that was chance.
 void EndingEvaluator::try_kept_processes() {
     facts_.needs_fresh_processes = true;
+    facts_.needs_rest = false;
     if (!restore_data()) return;
     const Record first = host_.run_trial({.is_probe = true}, 1);
     if (const ApplicationResult& result = first.application.value();
@@ -131,6 +157,23 @@ void EndingEvaluator::try_kept_processes() {
             return;
     }
     facts_.needs_fresh_processes = false;
+    const bool has_ended_early = first.waited < timing::application_start;
+    learn_goal(first);
+    if (haste_for({.is_probe = true}) == Haste::none) return;
+    // A probe ends with its work, so the next trial's request comes right after it.
+    if (!has_ended_early) run_again({.is_probe = true});
+    const Record next = run_again({});
+    facts_.needs_rest = next.application.value().ending() != facts_.ending ||
+                        next.steps.size() < first.steps.size();
+    if (facts_.needs_rest) return host_.discard_processes();
+    spare_baselines_.emplace(Processes::kept, next);
+    if (first.application.value().ending() == facts_.ending)
+        spare_baselines_.emplace(Processes::kept, first);
+}
+
+std::optional<Record> EndingEvaluator::take_baseline(Processes which) {
+    if (!spare_baselines_.contains(which)) return {};
+    return std::move(spare_baselines_.extract(spare_baselines_.lower_bound(which)).mapped());
 }
 
 /// A service may rely on a file that its first request has made, such as a folder for uploads.

@@ -109,7 +109,7 @@ std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number)
 }
 
 Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages, const Loop& loop) {
-    if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr);
+    if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr, {});
     TrialPlan plan = wanted;
     if (messages > 0 && setup_.prepare) {
         plan.number = context_.numbers.reserve(1);
@@ -126,9 +126,10 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
         }
     }
     if (messages > 0) are_processes_new_ = false;
+    if (plan.only_tries_request) return loop(plan, nullptr, {});
     const bool compares = setup_.compares_data();
     if (compares) recorder_.begin();
-    Record record = loop(plan, compares ? &recorder_ : nullptr);
+    Record record = compares ? run_with_haste(plan, loop) : loop(plan, nullptr, {});
     if (compares) {
         writes_ = recorder_.finish(plan, record);
         std::ranges::move(data_.file_writes(setup_.compared_files),

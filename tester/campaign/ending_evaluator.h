@@ -26,6 +26,7 @@ public:
     bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override;
     // ending_baselines.cpp: the trials without faults.
     Record learn(const TrialPlan& plan, std::uint32_t messages) override;
+    std::optional<Record> take_baseline(Processes which) override;
     // ending_follow_ups.cpp: probes, controls and longer waits.
     void follow_up(const TrialPlan& plan, Record& record) override;
     // ending_gaps.cpp
@@ -41,6 +42,11 @@ private:
         /// It has rows if the baseline itself repeats a write.
         Ending ending;
         bool needs_fresh_processes = false;
+        /// A request goes differently right after another one, as behind a cache or a rate limit.
+        bool needs_rest = false;
+        /// The steps and the kinds of change of a request that is finished.
+        std::multiset<std::string> goal_steps;
+        std::set<std::string> goal_shapes;
         /// A new process leaves files of its own, such as a token, which a restore would take away.
         bool has_files_per_process = false;
         /// What the request writes, and nothing compares.
@@ -63,6 +69,10 @@ private:
         std::set<std::string> sampled;
         RandomCells random_cells;
         bool has_skipped_probe = false;
+        /// The `situations_of` trials that have reached the goal, and whether one went on from
+        /// there.
+        std::set<std::string> watched;
+        bool has_late_steps = false;
     };
 
     void begin_data();
@@ -74,6 +84,16 @@ private:
     void compare_writes(const TrialWrites& writes, Record& record, bool is_late = false) const;
     Record run_again(const TrialPlan& plan, Milliseconds ahead = {});
 
+    // ending_horizon.cpp
+    void learn_goal(const Record& baseline);
+    Haste haste_for(const TrialPlan& plan);
+    static std::set<std::string> situations_of(const TrialPlan& plan);
+    /// Whether the trial has the baseline's whole state, with nothing pending in any server.
+    bool is_at_goal(const TrialPlan& plan, const Record& record) const;
+    Record run_with_haste(const TrialPlan& plan, const Loop& loop);
+
+    void try_request();
+    void refuse_failed_request(const Record& record) const;
     std::vector<TrialWrites> watch_background();
     Record run_baseline(const TrialPlan& plan = {});
     Record learn_by_key();
@@ -103,10 +123,12 @@ private:
     Facts facts_;
     std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
     bool has_loaded_seed_ = false;
+    bool has_tried_request_ = false;
     bool are_processes_new_ = true;
     bool is_watching_background_ = false;
     std::uint64_t starts_at_begin_ = 0;
     std::set<std::string> refused_while_idle_;
+    std::multimap<Processes, Record> spare_baselines_;
     /// What the last trial has written.
     TrialWrites writes_;
 };

@@ -34,8 +34,9 @@ public:
 /// are in the order of their first call, and each may throw NotTestable.
 class Evaluator {
 public:
-    /// Runs the loop of a trial. The recorder may be null.
-    using Loop = std::function<Record(const TrialPlan&, WriteRecorder*)>;
+    /// Runs the loop of a trial. The other arguments go into its `TrialContext`.
+    using Loop = std::function<Record(const TrialPlan&, WriteRecorder*,
+                                      const std::function<Haste(const Record&)>&)>;
 
     virtual ~Evaluator() = default;
 
@@ -47,6 +48,8 @@ public:
     virtual void after_start(const Record& start) = 0;
     /// Runs the first trials without faults, and returns one of them.
     virtual Record learn(const TrialPlan& plan, std::uint32_t messages) = 0;
+    /// Another of those trials, so that it need not run again. Each is returned only once.
+    virtual std::optional<Record> take_baseline(Processes /*which*/) { return {}; }
     /// Runs a trial, and adds what the checks need to its record.
     virtual Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) = 0;
     /// Runs the further trials that the verdict on this one needs.

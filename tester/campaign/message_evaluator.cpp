@@ -80,7 +80,7 @@ public:
     }
 
     Record observe(const TrialPlan& plan, std::uint32_t /*messages*/, const Loop& loop) override {
-        return loop(plan, nullptr);
+        return loop(plan, nullptr, {});
     }
 
     bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override {

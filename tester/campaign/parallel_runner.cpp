@@ -134,7 +134,7 @@ std::set<std::string> ParallelRunner::troubles_of(const TrialPlan& plan,
     if (!record.was_struck) return {"a planned fault never fired"};
     std::set<std::string> troubles;
     for (const Breach& breach : judge(record, alone_.expected()))
-        if (!known_.has(breach, plan)) troubles.emplace(info_of(breach.promise).breach);
+        if (!options_.known.has(breach, plan)) troubles.emplace(info_of(breach.promise).breach);
     return troubles;
 }
 
@@ -142,8 +142,9 @@ bool ParallelRunner::is_violation(const TrialPlan& plan, const Record& record) c
     // If only some of several faults fired, the trials of those alone decide.
     if (!record.was_struck && !plan.then.empty()) return false;
     const TrialPlan fired = record.was_struck ? plan : TrialPlan();
-    return std::ranges::any_of(judge(record, alone_.expected()),
-                               [&](const auto& breach) { return !known_.has(breach, fired); });
+    return std::ranges::any_of(judge(record, alone_.expected()), [&](const auto& breach) {
+        return !options_.known.has(breach, fired);
+    });
 }
 
 Record ParallelRunner::verified(const TrialPlan& plan, Record record) {

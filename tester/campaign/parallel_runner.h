@@ -34,8 +34,6 @@ public:
 
     /// If the workers turn out to need much processor time, there is at most one job for each core.
     void adapt_to_load() { adapts_to_load_ = true; }
-    /// These violations are no bad results.
-    void accept(KnownBreaches known) { known_ = std::move(known); }
     /// Announces the next calls of `run`, and forgets those that were announced before.
     void queue(std::vector<TrialPlan> plans);
     Record run(const TrialPlan& plan);
@@ -64,7 +62,6 @@ private:
     ProcessRunner::Options options_;
     std::uint32_t jobs_;
     bool adapts_to_load_ = false;
-    KnownBreaches known_;
     ProcessRunner alone_;
     std::vector<TrialPlan> plans_;
     std::set<std::string> seen_alone_;

@@ -1,6 +1,7 @@
 #include "tester/campaign/plans.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -84,6 +85,42 @@ std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fau
     }
     all.insert(all.end(), others.begin(), others.end());
     return all;
+}
+
+std::vector<PlannedFault> likeliest_first(std::vector<PlannedFault> faults, const Record& calm) {
+    std::map<std::pair<std::string, std::uint32_t>, const Step*> last_changes;
+    std::set<std::string> names;
+    std::set<std::pair<Fault, Step>> likely;
+    for (const Step& step : calm.steps) {
+        const auto traits = calm.traits.find(step);
+        if (traits == calm.traits.end() || !traits->second.leaves_trace || traits->second.is_fetch)
+            continue;
+        const Step* const change = std::exchange(last_changes[{step.service, step.message}], &step);
+        if (change && names.insert(step.name()).second)
+            likely.insert({{Fault::answer_lost, *change}, {Fault::killed_before, step}});
+    }
+    std::ranges::stable_partition(faults, [&](const PlannedFault& each) {
+        return likely.contains({each.fault, each.at});
+    });
+    return faults;
+}
+
+bool is_same_kill(const PlannedFault& earlier, const PlannedFault& later, const Record& record) {
+    const auto state_at = [&](const PlannedFault& kill) {
+        const auto found = record.traits.find(kill.at);
+        return found == record.traits.end()        ? 0
+               : kill.fault == Fault::killed_after ? found->second.state_after
+                                                   : found->second.state_before;
+    };
+    const auto moment_of = [&](const PlannedFault& kill) {
+        return std::pair(std::ranges::find(record.steps, kill.at),
+                         kill.fault == Fault::killed_after);
+    };
+    // A fault at an inferred step has a trial with fewer messages.
+    return kills(earlier.fault) && kills(later.fault) &&
+           (earlier.fault == Fault::renamed) == (later.fault == Fault::renamed) &&
+           earlier.at.is_inferred == later.at.is_inferred && state_at(earlier) != 0 &&
+           state_at(earlier) == state_at(later) && moment_of(earlier) < moment_of(later);
 }
 
 std::vector<PlannedFault> plan_starts(const Record& calm, const std::vector<Fault>& faults) {

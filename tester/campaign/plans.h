@@ -15,6 +15,13 @@ namespace redeliver::tester {
 std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fault>& faults,
                                        const Effects& expected);
 
+/// Moves the likeliest faults to the front: a kill between a change and the next step that records
+/// it, and the loss of that change's reply.
+std::vector<PlannedFault> likeliest_first(std::vector<PlannedFault> faults, const Record& calm);
+
+/// Whether the trial shows that the first kill would have left the same behind as the later one.
+bool is_same_kill(const PlannedFault& earlier, const PlannedFault& later, const Record& record);
+
 /// What can strike workers that start: once at each command.
 std::vector<PlannedFault> plan_starts(const Record& calm, const std::vector<Fault>& faults);
 

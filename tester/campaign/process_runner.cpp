@@ -79,10 +79,23 @@ ProcessRunner::ProcessRunner(Options options)
 }
 
 TrialContext ProcessRunner::context() {
-    return {
-        options_.setup, options_.topology, message_, poison_,      servers_,   time_,        gate_,
-        pool_,          effects_,          numbers_, calibration_, shortcuts_, *recoveries_, seen_,
-        options_.attend};
+    return {options_.setup,
+            options_.topology,
+            message_,
+            poison_,
+            servers_,
+            time_,
+            gate_,
+            pool_,
+            effects_,
+            numbers_,
+            calibration_,
+            shortcuts_,
+            *recoveries_,
+            seen_,
+            options_.attend,
+            shared_publisher_,
+            options_.is_exhaustive};
 }
 
 void ProcessRunner::report_refusals() {
@@ -115,6 +128,7 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     seen_ = other.seen_;
     effects_.copy_choice(other.effects_);
     numbers_.start_after(other.numbers_);
+    shared_publisher_.copy_baseline(other.shared_publisher_);
     has_checked_clock_ = true;
     evaluator_->copy_baseline(*other.evaluator_);
 }
@@ -137,6 +151,7 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
         auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
         shortest = std::min(shortest, delay);
     }
+    seen_.has_failed_when_worn |= theirs.has_failed_when_worn;
     seen_.has_resent |= theirs.has_resent;
     seen_.was_restarted |= theirs.was_restarted;
     seen_.polls_database |= theirs.polls_database;
@@ -163,6 +178,8 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
 
 Record ProcessRunner::run(const TrialPlan& plan) {
     if (plan.fault) end_baseline();
+    if (plan == TrialPlan{.processes = plan.processes})
+        if (auto record = evaluator_->take_baseline(plan.processes)) return std::move(*record);
     return plan.confirms ? confirm(plan) : run_until_unspoilt(plan);
 }
 
@@ -210,6 +227,25 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
                plan.fault->at.command == idle_step_of(server->name());
     });
     prepare(needs_empty_caches ? Processes::fresh : plan.processes);
+    const bool were_worn = are_worn_;
+    Record record = run_until_fired(plan, messages);
+    const auto has_violation = [&] {
+        return std::ranges::any_of(judge(record, expected()), [&](const Breach& breach) {
+            return !options_.known.has(breach, plan);
+        });
+    };
+    // What is left of an earlier fault must not be blamed on this one.
+    if (const bool had_violation = were_worn && has_violation();
+        had_violation || (were_worn && record.ending == Record::Ending::undecided)) {
+        prepare(Processes::fresh);
+        record = run_until_fired(plan, messages);
+        seen_.has_failed_when_worn |= had_violation && !has_violation();
+    }
+    if (!must_repeat_) evaluator_->follow_up(plan, record);
+    return record;
+}
+
+Record ProcessRunner::run_until_fired(const TrialPlan& plan, std::uint32_t messages) {
     Record record = run_trial(plan, messages);
     // Timers and races can keep a step away, and some steps come only in a new process.
     for (const Processes which : {plan.processes, Processes::kept, Processes::fresh}) {
@@ -221,7 +257,6 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
         prepare(which);
         record = run_trial(plan, messages, true);
     }
-    if (!must_repeat_) evaluator_->follow_up(plan, record);
     return record;
 }
 
@@ -301,10 +336,11 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
 
 Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches) {
-    Record record =
-        evaluator_->observe(plan, messages, [&](const TrialPlan& exact, WriteRecorder* writes) {
+    Record record = evaluator_->observe(
+        plan, messages, [&](const TrialPlan& exact, WriteRecorder* writes, const auto& haste) {
             TrialContext parts = context();
             parts.writes = writes;
+            parts.haste = haste;
             Trial trial(parts, exact, messages);
             if (matches_batches) trial.match_batches();
             Record result = trial.run();
@@ -313,6 +349,8 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
             if (messages > 0 && trial.has_marked_workers()) can_keep_ = false;
             return result;
         });
+    are_worn_ |= has_stale_connections();
+    if (are_worn_ && (options_.is_exhaustive || !pool_.has_clock())) can_keep_ = false;
     if (sandbox_) report_refusals();
     describe_servers(record);
     if (!message_.is_ordered()) record.order.clear();
@@ -376,8 +414,29 @@ void ProcessRunner::start_missing() {
             pool_.start(worker);
 }
 
+bool ProcessRunner::has_stale_connections() {
+    return std::ranges::any_of(pool_.workers(), [](const Worker& worker) {
+        return worker.child && worker.may_have_stale_connection;
+    });
+}
+
+/// Messages without a fault make the workers replace those connections, which is much cheaper than
+/// new processes. False if that fails.
+bool ProcessRunner::flush_stale_connections() {
+    for (std::size_t i = 0; i < 2 * pool_.workers().size() && has_stale_connections(); ++i) {
+        if (!can_keep_ || !evaluator_->clean_up(std::exchange(used_places_, {}))) return false;
+        // Its retries say nothing about how long work usually takes.
+        Knowledge before = {calibration_, shortcuts_, seen_.requests};
+        const Record record = run_trial({.is_probe = true}, message_count_of(options_.setup));
+        calibration_ = std::move(before.calibration);
+        seen_.requests = std::move(before.requests);
+        if (!judge(record, expected()).empty()) return false;
+    }
+    return !has_stale_connections();
+}
+
 void ProcessRunner::prepare(Processes which, Milliseconds ahead) {
-    if (which == Processes::kept && can_keep_ &&
+    if (which == Processes::kept && flush_stale_connections() && can_keep_ &&
         evaluator_->clean_up(std::exchange(used_places_, {})))
         return;
     start_all(ahead);
@@ -419,7 +478,8 @@ void ProcessRunner::check_guess() const {
 }
 
 void ProcessRunner::stop() {
-    can_keep_ = false;
+    can_keep_ = are_worn_ = false;
+    shared_publisher_.stop();
     for (Worker& worker : pool_.workers()) pool_.stop(worker);
 }
 
@@ -476,6 +536,11 @@ std::vector<std::string> ProcessRunner::notes() const {
     for (const auto& [topic, delay] : seen_.retry_delays)
         notes.push_back(
             fmt::format("a message in '{}' is retried after about {}", topic, time_text(delay)));
+    if (seen_.has_failed_when_worn)
+        notes.emplace_back(
+            "a violation showed only in processes that had lost connections in an earlier trial, "
+            "and "
+            "not in new ones: look for it with --faults 2");
     if (seen_.has_resent)
         notes.emplace_back(
             "after some faults a message reached the broker twice, so consumers must deduplicate");

@@ -11,6 +11,7 @@
 #include "tester/campaign/evaluator.h"
 #include "tester/history/record.h"
 #include "tester/sandbox/sandbox.h"
+#include "tester/trial/shared_publisher.h"
 #include "tester/trial/trial_context.h"
 
 namespace redeliver::tester {
@@ -30,6 +31,8 @@ public:
         std::shared_ptr<const ViewPlan> view = {};
         /// Hears at once what the sandbox refuses, in the runner's thread.
         std::function<void(const std::string& text)> on_refusal = [](const std::string&) {};
+        KnownBreaches known = {};
+        bool is_exhaustive = false;
     };
 
     explicit ProcessRunner(Options options);
@@ -78,6 +81,9 @@ private:
     Record confirm(const TrialPlan& plan);
     Record run_until_unspoilt(const TrialPlan& plan);
     Record run_once(const TrialPlan& plan);
+    Record run_until_fired(const TrialPlan& plan, std::uint32_t messages);
+    bool has_stale_connections();
+    bool flush_stale_connections();
     void start_and_check_clock();
     Record run_trial(const TrialPlan& plan, std::uint32_t messages, bool matches_batches);
     Record run_first(const TrialPlan& plan, std::uint32_t messages);
@@ -101,6 +107,7 @@ private:
     EffectCounter effects_;
     WorkerPool pool_;
     MessageNumbers numbers_;
+    SharedPublisher shared_publisher_;
     Calibration calibration_;
     Shortcuts shortcuts_;
     std::shared_ptr<RecoveryHistory> recoveries_ = std::make_shared<RecoveryHistory>();
@@ -123,6 +130,8 @@ private:
     std::uint32_t crew_ = 0;
     /// Whether the next trial can use the processes that are running.
     bool can_keep_ = false;
+    /// They have had stale connections, and a pool may hold more of those.
+    bool are_worn_ = false;
     /// The requests of the last start-up.
     std::vector<Step> start_;
     /// Where the last trial has left something, in each server.

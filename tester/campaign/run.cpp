@@ -61,10 +61,11 @@ public:
                                 .folder = options_.folder,
                                 .attend = [this](auto what) { attend(what); },
                                 .view = view_for(options_.setup),
-                                .on_refusal = [this](const auto& text) { add_refusal(text); }},
+                                .on_refusal = [this](const auto& text) { add_refusal(text); },
+                                .known = options_.known,
+                                .is_exhaustive = options_.is_exhaustive},
                             jobs_for(options_));
             if (!options_.jobs) runner_->adapt_to_load();
-            runner_->accept(options_.known);
             options_.replayed ? replay(*options_.replayed) : try_everything();
         } catch (const NotTestable& error) {
             fail(error);
@@ -113,7 +114,7 @@ private:
             why +=
                 "; channel_binding=require cannot work through redeliver's proxy, so use prefer "
                 "for the test";
-        result_.failure.emplace(why, error.log());
+        result_.failure.emplace(why, error.log(), error.other_logs());
     }
 
     void replay(const Case& recorded) {
@@ -171,6 +172,7 @@ private:
             .expected = runner_->alone().expected(),
             .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
             .needs_all_messages = !options_.setup.inputs.empty(),
+            .is_exhaustive = options_.is_exhaustive,
             .optional_faults = faults_.optional,
             .shard = {options_.shard.value_or(Shard()), faults_.faults, options_.setup.messages,
                       options_.is_exhaustive},

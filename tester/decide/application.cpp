@@ -1,5 +1,5 @@
 // An application. No message can be followed through its services, and work may wait in any of its
-// stores. So every trial lets the whole horizon pass after the last change, and the data decides.
+// stores. So the whole horizon passes after the last change, and the data decides.
 
 #include <algorithm>
 
@@ -23,6 +23,14 @@ bool Decider::chooses_for_application() {
         return skips_quiet_time(length, "the services to settle") || awaits_later_timers() ||
                act(end);
     }
+    if (plan.only_tries_request) {
+        const bool runs = std::ranges::any_of(trial_.workers, [](const WorkerView& worker) {
+            return worker.is_request && worker.is_served();
+        });
+        return (runs && trial_.progress.skipped < timing::application_start &&
+                skips_quiet_time(timing::application_start, "the request to end")) ||
+               act(end);
+    }
     if (trial_.has_postponed)
         return skips_quiet_time(timing::application_recovery, "the services to reconnect") ||
                act(Proceed::publish_postponed);
@@ -36,7 +44,7 @@ bool Decider::chooses_for_application() {
                                 "the pause to end") ||
                act(Proceed::resume);
     }
-    if (skips_quiet_time(horizon(), "the services to finish")) return true;
+    if (skips_quiet_time(horizon(), "the services to finish", true)) return true;
     if (trial_.has_late_duplicate) return act(Proceed::publish_duplicate);
     return awaits_later_timers() || act(end);
 }
@@ -66,7 +74,7 @@ bool Decider::awaits_later_timers() {
 }
 
 /// Returns false once this much time has passed without a change of data.
-bool Decider::skips_quiet_time(Milliseconds length, const std::string& what) {
+bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, bool may_hurry) {
     if (!trial_.has_clock) {
         memory_.waited = trial_.plan.is_start_up && trial_.plan.idle_for.count() == 0
                              ? timing::start_silence
@@ -81,13 +89,16 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what) {
         memory_.stretch = {
             .awaited = Awaited::effect, .situation = what, .began = trial_.progress.skipped};
     const Milliseconds elapsed = trial_.progress.skipped - memory_.stretch->began;
-    if (elapsed >= length) {
+    may_hurry = may_hurry && elapsed >= timing::before_haste;
+    if (may_hurry && !trial_.haste) return look({Look::Fact::haste});
+    const Haste haste = may_hurry ? *trial_.haste : Haste::none;
+    if (elapsed >= length || haste == Haste::end) {
         memory_.waited = elapsed;
         return false;
     }
     // Some job libraries recover their work at every thousandth poll, and not after a certain time.
     constexpr int thorough_jumps = 3600;
-    constexpr int growth = 5;
+    const int growth = haste == Haste::long_jumps ? 1 : 5;
     const bool is_thorough = trial_.plan.confirms && !memory_.later &&
                              length >= model::TimeLimits().horizon && elapsed > length / 2;
     const Milliseconds least =

@@ -65,7 +65,7 @@ private:
     // application.cpp: services that are judged by their data.
     bool chooses_for_application();
     bool awaits_later_timers();
-    bool skips_quiet_time(Milliseconds length, const std::string& what);
+    bool skips_quiet_time(Milliseconds length, const std::string& what, bool may_hurry = false);
 
     // work.cpp: work and effects that no request shows.
     bool may_be_working(bool counts_all);

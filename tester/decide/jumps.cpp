@@ -68,7 +68,9 @@ Milliseconds Decider::tolerated_jump() const {
     if (trial_.sleep->is_catching_up) return timing::catch_up_jump;
     // Only the idle watch, which comes after the start, shows what longer jumps do.
     const JumpCheck& check = memory_.shortcuts.jump_check;
-    if (!check.is_done() && trial_.plan.is_start_up && trial_.plan.idle_for.count() == 0)
+    const Snapshot::Plan& plan = trial_.plan;
+    if (!check.is_done() && (plan.is_start_up || plan.only_tries_request) &&
+        plan.idle_for.count() == 0)
         return timing::harmless_jump;
     return check.limit().value_or(timing::far_future);
 }

@@ -108,6 +108,9 @@ struct ActiveFaults {
 /// What came of waiting thoroughly for a message to be recovered from a place.
 enum class Recovery : std::uint8_t { unknown, pending, futile, fruitful };
 
+/// What becomes of the rest of the horizon, once an application has reached the baseline's state.
+enum class Haste : std::uint8_t { none, long_jumps, end };
+
 /// A timer that a service has set for longer than `timing::long_timer`.
 struct LongTimer {
     std::string service = {};
@@ -248,6 +251,7 @@ struct Snapshot {
         std::optional<Milliseconds> within = {};
         bool is_application = false;
         bool awaits_later_timers = false;
+        bool only_tries_request = false;
     };
     /// The first request of a worker that a real server has not answered yet.
     struct Running {
@@ -321,6 +325,8 @@ struct Snapshot {
     std::optional<Backlog> backlog = {};
     std::optional<Sleep> sleep = {};
     bool has_checked_clock = false;
+    /// Nothing until `Fact::haste`, if the trial can hurry at all.
+    std::optional<Haste> haste = Haste::none;
 };
 
 }  // namespace redeliver::tester

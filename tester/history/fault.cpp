@@ -162,6 +162,10 @@ std::vector<std::string_view> fault_names() {
     return names;
 }
 
+bool kills(Fault fault) {
+    return fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
+}
+
 bool fires_outside_requests(Fault fault) {
     return fault == Fault::short_outage || fault == Fault::long_outage ||
            fault == Fault::published_twice || fault == Fault::empty_restart ||

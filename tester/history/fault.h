@@ -49,6 +49,8 @@ const WorkerFault& first_row(Fault fault);
 std::vector<Fault> faults_named(std::string_view name);
 /// What `faults_named` knows.
 std::vector<std::string_view> fault_names();
+/// `killed before`, `killed after` and `renamed`.
+bool kills(Fault fault);
 /// Whether it can be planned for a moment that is no request.
 bool fires_outside_requests(Fault fault);
 

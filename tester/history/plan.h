@@ -67,8 +67,10 @@ struct TrialPlan {
     std::uint32_t workers = 0;
     /// Publishes only one message, and no poison.
     bool is_single = false;
-    /// It follows a trial with faults, to see whether an application still works.
+    /// It follows a trial with faults, to see whether the workers still work.
     bool is_probe = false;
+    /// It ends with the --request command, to see early whether that succeeds.
+    bool only_tries_request = false;
     /// Publishes nothing, and watches the workers for this long.
     std::chrono::milliseconds idle_for{0};
     /// In an application, time goes on after the horizon or `idle_for`, until each long timer that

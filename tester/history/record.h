@@ -117,6 +117,11 @@ struct StepTraits {
     std::vector<const WorkerFault*> server_faults = {};
     std::string server = {};  ///< `Redis`
     std::vector<std::string> former_names = {};
+    /// Something is left of it even if its worker is killed right afterwards.
+    bool leaves_trace = false;
+    /// Within a trial, two kills at the same number leave the same behind. 0 is like no other.
+    std::uint32_t state_before = 0;
+    std::uint32_t state_after = 0;
 
     /// What a fault does at this step. Null if it does not fit.
     const WorkerFault* row_of(Fault fault) const;

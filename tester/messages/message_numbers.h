@@ -28,6 +28,8 @@ public:
     std::uint64_t reserve(std::uint32_t count);
     /// No message has had this number or a higher one, in this run or an earlier one.
     std::uint64_t next() { return reserve(0); }
+    /// The number after the last one that this object has handed out.
+    std::uint64_t end_of_reserved() const { return next_; }
 
 private:
     std::uint64_t first_free(std::uint64_t first, std::uint32_t count);

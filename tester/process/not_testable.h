@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "tester/process/worker_log.h"
 
@@ -12,14 +13,20 @@ namespace redeliver::tester {
 /// Why a test cannot go on, and what to do about it, in one line.
 class NotTestable : public std::runtime_error {
 public:
-    explicit NotTestable(const std::string& why, std::shared_ptr<const WorkerLog> log = {})
-        : std::runtime_error(why), log_(std::move(log)) {}
+    using Logs = std::vector<std::shared_ptr<const WorkerLog>>;
+
+    explicit NotTestable(const std::string& why, std::shared_ptr<const WorkerLog> log = {},
+                         Logs others = {})
+        : std::runtime_error(why), log_(std::move(log)), others_(std::move(others)) {}
 
     /// The output of the process that is to blame, or null.
     const std::shared_ptr<const WorkerLog>& log() const { return log_; }
+    /// Those that may explain it too.
+    const Logs& other_logs() const { return others_; }
 
 private:
     std::shared_ptr<const WorkerLog> log_;
+    Logs others_;
 };
 
 }  // namespace redeliver::tester

@@ -1,6 +1,7 @@
 #include "tester/sandbox/open_files.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <fstream>
@@ -42,6 +43,30 @@ bool OpenFiles::seek_to_end(const std::string& path) const {
         return (handle.flags() & O_APPEND) != 0 ||
                ::lseek(copy_descriptor(handle.process, handle.number).get(), 0, SEEK_END) >= 0;
     });
+}
+
+bool can_write_a_file(const std::vector<pid_t>& processes) {
+    // Every JVM publishes its counters in such a file.
+    const auto lasts = [](std::string_view path) {
+        return path.starts_with('/') && !path.ends_with(" (deleted)") &&
+               (!path.starts_with("/dev/") || path.starts_with("/dev/shm/")) &&
+               !path.starts_with("/tmp/hsperfdata_");
+    };
+    for (const pid_t process : processes) {
+        // The permissions of the link are those with which the file was opened.
+        for (const auto& [number, path] : open_files_of(process))
+            if (struct ::stat link{};
+                lasts(path) &&
+                ::lstat(fmt::format("/proc/{}/fd/{}", process, number).c_str(), &link) == 0 &&
+                (link.st_mode & S_IWUSR) != 0)
+                return true;
+        std::ifstream maps(fmt::format("/proc/{}/maps", process));
+        for (std::string line; std::getline(maps, line);)
+            if (const std::size_t path = line.find('/');
+                path != line.npos && line.find(" rw-s ") < path && lasts(line.substr(path)))
+                return true;
+    }
+    return false;
 }
 
 }  // namespace redeliver::tester

@@ -33,4 +33,7 @@ private:
     std::set<std::string> mapped_;
 };
 
+/// Whether one of the processes has a file open or mapped for writing that will outlast them.
+bool can_write_a_file(const std::vector<pid_t>& processes);
+
 }  // namespace redeliver::tester

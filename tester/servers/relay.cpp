@@ -89,6 +89,7 @@ public:
             next.replacement.empty() ? client.input.substr(0, next.size) : next.replacement;
         if (options_.before_send) options_.before_send(bytes);
         client.server.value().send(bytes);
+        bytes_ += bytes.size();
         client.input.erase(0, next.size);
         client.is_running = next.has_reply;
         client.result.reset();
@@ -146,6 +147,8 @@ public:
                             options_.is_service ? "the services" : options_.name)};
     }
 
+    std::uint64_t bytes() const { return bytes_; }
+
 private:
     using Texts = std::map<std::string, std::string>;
     struct Client {
@@ -173,9 +176,10 @@ private:
                (!options_.is_service && real_now() > client.expected_until);
     }
 
-    void receive(Client& client) const {
+    void receive(Client& client) {
         std::string bytes = client.server ? client.server->receive() : "";
         if (bytes.empty()) return;
+        bytes_ += bytes.size();
         if (!client.namer && is_mysql_greeting(bytes))
             client.namer = mysql_namer(options_.accepts_any_password ? MysqlPassword::removed
                                                                      : MysqlPassword::passed_on);
@@ -195,6 +199,7 @@ private:
     std::vector<std::pair<ServerSocket, Moment>> orphans_;
     std::vector<model::Place> no_places_;
     bool has_unnamed_steps_ = false;
+    std::uint64_t bytes_ = 0;
 };
 
 }  // namespace
@@ -213,6 +218,10 @@ std::unique_ptr<model::Server> relay_to_port(std::uint16_t port) {
     };
     connect(port);
     return relay({.name = fmt::format("port {}", port), .connect = connect, .usual_ports = {port}});
+}
+
+std::uint64_t relayed_bytes(const model::Server& relay) {
+    return dynamic_cast<const Relay&>(relay).bytes();
 }
 
 bool starts_http_call(const model::Request& request) {

@@ -42,6 +42,9 @@ std::unique_ptr<model::Server> relay(RelayOptions options);
 /// A relay for the server at this port of 127.0.0.1. Throws NotTestable if nothing listens there.
 std::unique_ptr<model::Server> relay_to_port(std::uint16_t port);
 
+/// How many bytes a relay has passed on, in both directions.
+std::uint64_t relayed_bytes(const model::Server& relay);
+
 /// Whether a relay's request begins with a request line of HTTP/1.
 bool starts_http_call(const model::Request& request);
 /// Nothing unless a relay's reply is one of HTTP/1.

@@ -88,10 +88,8 @@ void Injector::inject_after(ConnectionId id, Worker& worker) {
 void Injector::log(const WorkerFault& row, ConnectionId id, const Worker& worker) {
     const Step& step = *requests_.of(id).step;
     const Fault fault{row.name};
-    const bool kills =
-        fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
     const bool cuts = fault == Fault::request_lost || fault == Fault::answer_lost;
-    const Event::Kind kind = kills                    ? Event::Kind::crashed
+    const Event::Kind kind = kills(fault)             ? Event::Kind::crashed
                              : cuts                   ? Event::Kind::cut
                              : fault == Fault::paused ? Event::Kind::paused
                                                       : Event::Kind::other_fault;
@@ -292,7 +290,8 @@ void Injector::end_all() {
         if (std::exchange(worker.resumed_at, std::nullopt)) worker.child->signal(SIGCONT);
         // A connection that an outage has closed fails only when the worker uses it again.
         for (const auto& [server, before] : worker.cut_off)
-            trial_.has_marked_workers |= connections_to(worker, trial_.servers.at(server)) < before;
+            worker.may_have_stale_connection |=
+                connections_to(worker, trial_.servers.at(server)) < before;
     }
 }
 

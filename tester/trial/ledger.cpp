@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tester/trial/shared_publisher.h"
+
 namespace redeliver::tester {
 
 std::vector<Location> lasting(const Locations& locations, std::uint32_t message) {
@@ -18,7 +20,9 @@ std::vector<Location> lasting(const Locations& locations, std::uint32_t message)
 Messages Ledger::name_messages() {
     if (trial_.is_start_up()) return {};
     const std::uint64_t first =
-        trial_.plan.number > 0 ? trial_.plan.number : trial_.numbers.reserve(trial_.message_count);
+        trial_.plan.number > 0
+            ? trial_.plan.number
+            : trial_.shared_publisher.reserve(trial_, trial_.plan, trial_.message_count);
     trial_.message.begin_anew(first);
     if (trial_.poison) trial_.poison->begin_anew(first);
     const bool wants_single =

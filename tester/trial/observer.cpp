@@ -28,7 +28,8 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
                  .entry = trial_.entry_style(),
                  .within = trial_.setup.within,
                  .is_application = trial_.setup.is_application(),
-                 .awaits_later_timers = trial_.plan.awaits_later_timers},
+                 .awaits_later_timers = trial_.plan.awaits_later_timers,
+                 .only_tries_request = trial_.plan.only_tries_request},
         .progress = progress,
         .faults = trial_.faults,
         .memory = trial_.memory,
@@ -52,6 +53,7 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
     snapshot.has_orphaned_requests =
         std::ranges::any_of(trial_.servers.all(), &model::Server::has_orphaned_requests);
     if (trial_.is_start_up()) snapshot.why_cannot_publish = from_.supervisor.why_cannot_publish();
+    if (trial_.haste) snapshot.haste.reset();
     return snapshot;
 }
 
@@ -130,6 +132,7 @@ bool Observer::add(const Look& look, Snapshot& snapshot) {
         snapshot.has_clock = trial_.pool.has_clock();
         snapshot.has_checked_clock = true;
         break;
+    case Look::Fact::haste: snapshot.haste = trial_.haste(trial_.record); break;
     case Look::Fact::effects: {
         const Moment began = trial_.now();
         if (!count_effects(look)) return false;

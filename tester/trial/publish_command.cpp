@@ -1,12 +1,12 @@
 #include "tester/trial/publish_command.h"
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "tester/process/not_testable.h"
-#include "tester/servers/database_address.h"
 
 namespace redeliver::tester {
 namespace {
@@ -24,66 +24,123 @@ std::size_t queued_items(const std::vector<model::Place>& places) {
     return items;
 }
 
+bool hold_the_same(const model::Place& one, const model::Place& other) {
+    const auto content = [](const model::Item& item) { return std::tie(item.text, item.value); };
+    return one.name == other.name &&
+           std::ranges::equal(one.items, other.items, {}, content, content);
+}
+
 }  // namespace
 
 PublishCommand::PublishCommand(TrialState& trial, Timeline& timeline, Ledger& ledger,
                                Messages messages)
     : trial_(trial), timeline_(timeline), ledger_(ledger), messages_(std::move(messages)) {
-    const Setup& setup = trial_.setup;
-    std::string keys;
-    for (const std::uint32_t message : messages_) {
-        keys += fmt::format("{}'{}'", keys.empty() ? "" : " ",
-                            replaced(trial_.record.keys[message - 1], "'", "'\\''"));
-        ledger_.at(message).is_published = true;
-    }
-    std::string text = replaced(*setup.publish, "{keys}", keys);
-    Child::Command command = {.words = {},
-                              .fence = program_.fence.get(),
-                              .without_variables = trial_.topology.hidden_variables};
-    for (model::Server* const server : trial_.servers.all()) {
-        if (server != &trial_.servers.entry() && !server->is_cached_by_clients()) continue;
-        const std::uint16_t port = trial_.gate.listen(client_, *server, program_.fence.get());
-        command.environment.merge(server->environment(port));
-        for (const auto& [placeholder, value] : server->placeholders(port))
-            text = replaced(std::move(text), placeholder, value);
-    }
-    if (setup.postgres && setup.is_producer)
-        command.environment.merge(DatabaseAddress(*setup.postgres).environment());
-    if (program_.clock) command.environment.merge(program_.clock->environment());
-    command.words = {"/bin/sh", "-c", text};
-    trial_.pool.network().admit(client_, command);
-    program_.child = std::make_unique<Child>(command);
+    for (const std::uint32_t message : messages_) ledger_.at(message).is_published = true;
+    is_whole_ = messages_.size() == message_count_of(trial_.setup) && !trial_.setup.is_producer &&
+                messages_ == ledger_.with_role(Ledger::Role::expected);
+    if (is_whole_) process_ = trial_.shared_publisher.take(trial_);
+    is_shared_ = process_ != nullptr;
+    if (!is_shared_) start_own_process();
     // Its writes cannot be seen, and a producer should find all of its work at once.
-    if (setup.is_producer) first_write_ = trial_.now();
+    if (trial_.setup.is_producer) first_write_ = trial_.now();
+}
+
+void PublishCommand::start_own_process() {
+    std::vector<std::string> keys;
+    for (const std::uint32_t message : messages_) keys.push_back(trial_.record.keys[message - 1]);
+    process_ = std::make_unique<PublishProcess>(trial_, keys);
 }
 
 bool PublishCommand::serve() {
-    trial_.waiting_for = log_->worker();
-    const auto end = program_.child->end();
+    trial_.waiting_for = process_->log->worker();
+    const auto end = program().child->end();
     if (end) trial_.gate.poll({}, {});
-    log_->append(program_.child->read_output());
+    process_->log->append(program().child->read_output());
     execute_requests();
-    check(end);
+    const bool is_late = trial_.now() - started_ > trial_.setup.patience;
+    if (is_shared_ && (has_deviated_ || (!has_written_all() && (end || is_late))))
+        return stop_sharing();
+    if (!is_shared_) check(end);
+    const bool is_done = end || has_written_all();
     const bool is_overdue = first_write_ && trial_.now() - *first_write_ > timing::publisher_hold;
-    if (!has_released_workers_ && (end || is_overdue)) {
+    if (!has_released_workers_ && (is_done || is_overdue)) {
         learn_ids();
         has_released_workers_ = true;
         for (const std::uint32_t message : messages_)
             timeline_.log(Event::Kind::published, "producer", message, "published");
     }
-    return !end;
+    SharedPublisher& shared = trial_.shared_publisher;
+    if (is_done && is_shared_)
+        shared.give_back(std::move(process_));
+    else if (is_done && is_whole_ && !trial_.plan.fault)
+        shared.learn(writes_, !has_deviated_ && !has_epilogue_ && !is_overdue &&
+                                  process_->has_only_used_broker());
+    return !is_done;
+}
+
+bool PublishCommand::has_written_all() const {
+    return is_shared_ && writes_.size() == trial_.shared_publisher.pattern().size();
+}
+
+/// The command behaves differently with many keys. Returns whether the trial can go on.
+bool PublishCommand::stop_sharing() {
+    trial_.shared_publisher.give_up();
+    if (first_write_) {
+        trial_.repeat("the --publish command cannot serve several trials");
+        return false;
+    }
+    is_shared_ = false;
+    started_ = trial_.now();
+    start_own_process();
+    return true;
+}
+
+void PublishCommand::execute_and_compare(ConnectionId id, const model::Request& request) {
+    model::Server& entry = trial_.servers.entry();
+    Messages named = ledger_.tracker().named_by(request);
+    const std::vector<model::Place> before =
+        named.empty() && !is_shared_ ? entry.places() : std::vector<model::Place>();
+    const std::size_t queued = named.empty() ? queued_items(entry.places()) : 0;
+    trial_.gate.execute(id);
+    const Gate::Connection& connection = *trial_.gate.find(id);
+    has_epilogue_ |= !connection.reply.changed_data;
+    if (!connection.reply.changed_data) return;
+    if (named.empty()) {
+        // A library may store its settings whenever it connects, which changes an empty broker.
+        has_deviated_ |= is_shared_ ? queued != queued_items(entry.places())
+                                    : !std::ranges::equal(before, entry.places(), hold_the_same);
+        return;
+    }
+    has_epilogue_ = false;
+    const std::chrono::duration<double> now = trial_.shared_time.time_of_day().time_since_epoch();
+    writes_.emplace_back(connection.request, std::move(named), now.count());
+    if (is_shared_)
+        has_deviated_ |=
+            !trial_.shared_publisher.pattern().matches(writes_.size() - 1, writes_.back());
 }
 
 void PublishCommand::execute_requests() {
     Gate& gate = trial_.gate;
-    for (const ConnectionId id : gate.connections_of(client_))
-        while (gate.find(id)) {
+    for (const ConnectionId id : gate.connections_of(client()))
+        while (gate.find(id) && !has_written_all()) {
             const model::Request* const request = gate.request(id);
             if (!request || request->role == model::Request::Role::waiting) break;
             if (!holds_workers()) before_ = trial_.servers.entry().places();
-            gate.execute(id);
+            if (is_whole_ && request->role != model::Request::Role::setup)
+                execute_and_compare(id, *request);
+            else
+                gate.execute(id);
             const bool has_written = gate.find(id)->reply.changed_data;
+            const std::string name = gate.find(id)->request.name;
+            // It stops before it reads the reply, so its next message gets the next trial's time.
+            if (has_written_all()) program().child->signal(SIGSTOP);
             gate.answer(id);
+            // A command that does not wait for replies has made its later messages too early.
+            if (const model::Request* const next =
+                    has_written_all() && gate.find(id) ? gate.request(id) : nullptr;
+                next != nullptr &&
+                (next->name == name || next->role == model::Request::Role::setup))
+                trial_.shared_publisher.give_up();
             if (has_written && !first_write_) first_write_ = trial_.now();
             if (has_written && has_released_workers_) learn_ids();
         }
@@ -93,9 +150,9 @@ void PublishCommand::check(const std::optional<Child::End>& end) const {
     const Setup& setup = trial_.setup;
     model::Server& entry = trial_.servers.entry();
     if (end && (end->code != 0 || end->signal != 0))
-        throw NotTestable("the --publish command failed with " + text(*end), log_);
+        throw NotTestable("the --publish command failed with " + text(*end), process_->log);
     const bool has_missed_broker =
-        end && !setup.is_producer && !trial_.gate.has_connected(client_, entry);
+        end && !setup.is_producer && !trial_.gate.has_connected(client(), entry);
     const auto listens = [](const Worker& worker) {
         return worker.child && !socket_use_of(worker.child->processes()).listening_ports.empty();
     };
@@ -107,14 +164,14 @@ void PublishCommand::check(const std::optional<Child::End>& end) const {
                 "the --publish command did not connect to {}: it must use the address in {}; to "
                 "test a program that only produces, add --producer",
                 entry.name(), entry.inbox()->address_variable()),
-            log_);
+            process_->log);
     const auto timeout =
         std::max(setup.start_timeout.value_or(timing::start_timeout), setup.patience);
     if (!end && trial_.now() - started_ > timeout)
         throw NotTestable(fmt::format("the --publish command did not finish within {} s: it must "
                                       "close its connections and exit",
                                       timeout.count()),
-                          log_);
+                          process_->log);
 }
 
 void PublishCommand::learn_ids() {

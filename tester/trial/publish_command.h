@@ -5,27 +5,31 @@
 #include <vector>
 
 #include "tester/trial/ledger.h"
+#include "tester/trial/shared_publisher.h"
 
 namespace redeliver::tester {
 
-/// One run of the --publish command. Its requests are executed at once, and are no steps.
+/// Publishes some messages with the --publish command. Its requests are executed at once, and are
+/// no steps.
 class PublishCommand {
 public:
     PublishCommand(TrialState& trial, Timeline& timeline, Ledger& ledger, Messages messages);
-    ~PublishCommand() { trial_.gate.remove_client(client_); }
-    PublishCommand(const PublishCommand&) = delete;
-    PublishCommand& operator=(const PublishCommand&) = delete;
 
-    std::vector<int> descriptors() const { return program_.child->descriptors(); }
-    Program& program() { return program_; }
-    ClientId client() const { return client_; }
-    /// Returns false once the command has finished. Throws NotTestable if it fails.
+    std::vector<int> descriptors() const { return process_->program.child->descriptors(); }
+    Program& program() { return process_->program; }
+    ClientId client() const { return process_->client; }
+    /// Returns false once the messages are published. Throws NotTestable if it fails.
     bool serve();
     /// Workers wait from its first write until the ids of the messages are learnt.
     bool holds_workers() const { return !has_released_workers_ && first_write_; }
 
 private:
+    void start_own_process();
     void execute_requests();
+    /// Executes the request, and compares it with what the command usually does.
+    void execute_and_compare(ConnectionId id, const model::Request& request);
+    bool has_written_all() const;
+    bool stop_sharing();
     void check(const std::optional<Child::End>& end) const;
     void learn_ids();
 
@@ -33,10 +37,16 @@ private:
     Timeline& timeline_;
     Ledger& ledger_;
     Messages messages_;
-    std::shared_ptr<WorkerLog> log_ = std::make_shared<WorkerLog>("the --publish command");
-    /// It has the workers' time, because libraries stamp a job with the publisher's.
-    Program program_ = {.fence = trial_.pool.make_fence(), .clock = trial_.pool.make_clock()};
-    ClientId client_ = trial_.gate.add_client(log_);
+    std::unique_ptr<PublishProcess> process_;
+    /// It has all messages of the trial, and each of them once.
+    bool is_whole_ = false;
+    /// The process also has the keys of later trials.
+    bool is_shared_ = false;
+    std::vector<PublishedWrite> writes_;
+    /// It has done something that the shared process would not do in every trial.
+    bool has_deviated_ = false;
+    /// It has asked or announced something since the last of `writes_`.
+    bool has_epilogue_ = false;
     Moment started_ = trial_.now();
     /// What the entry held before the writes whose ids are not learnt yet.
     std::vector<model::Place> before_;

@@ -57,7 +57,9 @@ bool Requests::may_be_work(const Worker& worker, const model::Request& request) 
         "BEGIN", "DEALLOCATE", "DISCARD", "LISTEN", "RELEASE",
         "RESET", "SAVEPOINT",  "SET",     "SHOW",   "USE"};
     const bool has_key = !request.target.empty();
-    return worker.is_ready && !worker.is_request && request.role == RequestRole::ordinary &&
+    // A consumer that has restarted may get its message before anybody has seen it rest.
+    return (worker.is_ready || worker.has_read) && !worker.is_request &&
+           request.role == RequestRole::ordinary &&
            (has_key || !preparations.contains(request.name));
 }
 

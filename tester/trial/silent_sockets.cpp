@@ -59,8 +59,11 @@ bool SilentSockets::attend(Socket& socket) {
 }
 
 void SilentSockets::reset_all() {
-    trial_.has_marked_workers |= !sockets_.empty();
-    for (const Socket& socket : sockets_) reset_on_close(socket.descriptor);
+    for (const Socket& socket : sockets_) {
+        reset_on_close(socket.descriptor);
+        Worker& worker = trial_.pool.workers().at(socket.worker);
+        worker.may_have_stale_connection |= worker.client == socket.client;
+    }
     sockets_.clear();
 }
 

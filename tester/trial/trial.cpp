@@ -8,6 +8,7 @@
 
 #include "sim/ensure.h"
 #include "tester/decide/conclude.h"
+#include "tester/servers/harmless_requests.h"
 #include "tester/trial/write_recorder.h"
 #include "tester/trial/write_trap.h"
 
@@ -87,6 +88,10 @@ void Trial::finish() {
     sim::ensure(!record.was_struck || state_.ahead.empty(), "no fault is left once all have fired");
     timeline_.flush_output();
     injector_.end_all();
+    // Each service of an application that has a part in a probe has done it.
+    for (Worker& worker : state_.pool.workers())
+        if (state_.plan.is_probe && (worker.last_turn > 0 || record.application))
+            worker.may_have_stale_connection = false;
     state_.pool.find_other_servers(state_.is_baseline());
     state_.shortcuts = state_.memory.shortcuts;
     state_.has_marked_workers |= state_.may_workers_be_busy();
@@ -246,7 +251,10 @@ bool Trial::take_turn() {
     if (state_.plan.is_slow && state_.shared_time.stands() &&
         state_.record.steps.size() < slow_steps)
         state_.shared_time.pass(timing::slow_step);
-    if (const WorkerFault* const fault = steps_.begin(id, worker, *request, Steps::Timing::early))
+    const WorkerFault* const fault = steps_.begin(id, worker, *request, Steps::Timing::early);
+    if (const auto& step = requests_.of(id).step)
+        state_.record.traits.at(*step).state_before = kill_states_.before(id, worker);
+    if (fault)
         injector_.inject(*fault, id, worker);
     else
         gate.execute(id);
@@ -263,6 +271,7 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
     if (std::exchange(exchange.is_finished, true) ||
         connection.request.role == model::Request::Role::setup) {
         if (!worker.is_ready) worker.heard = state_.now();
+        kill_states_.after(id, worker, false, connection.reply.changed_data);
         return gate.answer(id);
     }
 
@@ -271,8 +280,10 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
     const Locations before = moves ? ledger_.locations() : Locations();
     const Messages moved = moves ? ledger_.relocate() : Messages();
     const WorkerFault* late_fault = nullptr;
-    if (!exchange.step && ledger_.has_messages() && requests_.is_late_step(id, worker, moved))
+    if (!exchange.step && ledger_.has_messages() && requests_.is_late_step(id, worker, moved)) {
         late_fault = steps_.begin(id, worker, connection.request, Steps::Timing::late);
+        state_.record.traits.at(*exchange.step).state_before = kill_states_.before(id, worker);
+    }
     if (!exchange.step || state_.is_start_up()) requests_.count_skipped(id, worker);
 
     if (late_fault && late_fault->before &&
@@ -282,8 +293,18 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
         ledger_.relocate();
         return injector_.inject(*late_fault, id, worker);
     }
-    if (state_.writes) state_.writes->note(state_, connection, worker, exchange.step);
-    if (exchange.step && !state_.is_start_up()) steps_.finish(id, worker, before, moved);
+    const bool is_log_empty =
+        state_.writes != nullptr && state_.writes->note(state_, connection, worker, exchange.step);
+    const bool leaves_trace = !leaves_no_trace(connection.server->name(), connection.request,
+                                               connection.reply, is_log_empty);
+    const std::uint32_t kill_state =
+        kill_states_.after(id, worker, exchange.step.has_value(), leaves_trace);
+    if (exchange.step && !state_.is_start_up()) {
+        StepTraits& traits = state_.record.traits.at(*exchange.step);
+        traits.leaves_trace = leaves_trace;
+        traits.state_after = kill_state;
+        steps_.finish(id, worker, before, moved);
+    }
     if (late_fault) injector_.inject(*late_fault, id, worker);
     if (!gate.find(id)) return;
     if (exchange.fault_after) return injector_.inject_after(id, worker);

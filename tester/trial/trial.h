@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "tester/trial/kill_states.h"
 #include "tester/trial/observer.h"
 #include "tester/trial/steps.h"
 
@@ -63,6 +64,7 @@ private:
     Steps steps_{state_, timeline_, ledger_, requests_, commits_};
     Heartbeats heartbeats_{state_, timeline_, ledger_};
     TimeFlow flow_{state_, publisher_};
+    KillStates kill_states_{state_, state_.plan};
     Injector injector_;
     Timekeeper timekeeper_;
     Observer observer_;

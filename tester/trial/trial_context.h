@@ -11,6 +11,7 @@
 
 #include "tester/decide/calibration.h"
 #include "tester/effects/effect_counter.h"
+#include "tester/history/record.h"
 #include "tester/messages/message_numbers.h"
 #include "tester/messages/message_template.h"
 #include "tester/messages/request_history.h"
@@ -42,6 +43,8 @@ struct Observations {
     /// A producer has sent a message more than once.
     bool has_resent = false;
     bool was_restarted = false;
+    /// Processes that had been through an outage showed a violation that new ones did not.
+    bool has_failed_when_worn = false;
     /// Workers ask a database the same again and again. They may wait for its clock, which is the
     /// machine's.
     bool polls_database = false;
@@ -60,6 +63,7 @@ struct WrongGuess : std::exception {
 /// The --publish command has not used the broker, and a worker has a port that it may have called.
 struct PublishesThroughService : std::exception {};
 
+class SharedPublisher;
 class WriteRecorder;
 
 /// Everything that outlives a trial.
@@ -80,8 +84,13 @@ struct TrialContext {
     Observations& seen;
     /// Called all the time, with what the trial is waiting for. It may throw.
     const std::function<void(std::string_view waiting_for)>& attend;
+    SharedPublisher& shared_publisher;
+    /// No work is shared between trials.
+    bool is_exhaustive = false;
     /// Null unless the writes of this trial are compared.
     WriteRecorder* writes = nullptr;
+    /// Asked during the horizon of an application, with the trial so far. It may be empty.
+    std::function<Haste(const Record&)> haste = {};
 };
 
 }  // namespace redeliver::tester

@@ -64,6 +64,8 @@ struct WorkerProcess : Program {
     std::optional<Moment> resumed_at = {};
     /// How many connections it had to each server before that had an outage.
     std::map<std::size_t, std::size_t> cut_off = {};
+    /// A fault has closed a connection, which fails only when the worker uses it again.
+    bool may_have_stale_connection = false;
 };
 
 struct Worker : WorkerState, WorkerProcess {

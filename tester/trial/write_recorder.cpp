@@ -15,13 +15,14 @@ void WriteRecorder::begin() {
     trial_ = {.began = last_step_, .machine_began = std::chrono::system_clock::now()};
     writing_steps_.clear();
     deliveries_.clear();
+    owners_.clear();
 }
 
-void WriteRecorder::note(const TrialState& trial, const Gate::Connection& connection,
+bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connection,
                          const Worker& worker, const std::optional<Step>& step) {
     using Meaning = model::Request::Meaning;
     model::Server& server = *connection.server;
-    if (server.leads_to_service()) return;
+    if (server.leads_to_service()) return false;
     const TimeOfDay now = time_.time_of_day();
     const bool is_step = step && step->message > 0;
     if (is_step) {
@@ -43,15 +44,16 @@ void WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
 
     const bool commits = is_step && (has_log ? !writes.empty() : connection.reply.changed_data);
     if (commits) writing_steps_.push_back({trial.record.steps.size(), worker.service});
-    if (writes.empty()) return;
+    if (writes.empty()) return has_log;
     const Write::Cause cause = is_step || worker.is_request              ? Write::Cause::step
                                : now - last_step_ <= timing::right_after ? Write::Cause::near_step
                                                                          : Write::Cause::timer;
     // Only the reference needs the writers, and finding a process takes milliseconds.
-    const std::string writer =
-        trial.plan.fault || trial.is_start_up() || cause == Write::Cause::timer
-            ? ""
-            : writer_of(connection, worker);
+    const std::string writer = trial.plan.fault || trial.is_start_up() ||
+                                       (trial.plan.is_probe && trial.calibration.has_baseline) ||
+                                       cause == Write::Cause::timer
+                                   ? ""
+                                   : writer_of(connection, worker);
     for (Write& write : writes) {
         if (commits && write.kind == Write::Kind::mail)
             writing_steps_.back().mail = trial_.writes.size();
@@ -61,11 +63,12 @@ void WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         write.writer = writer;
         trial_.writes.push_back(std::move(write));
     }
+    return false;
 }
 
 std::string WriteRecorder::writer_of(const Gate::Connection& connection, const Worker& worker) {
     // Children inherit the sockets of their parent, which comes first.
-    pid_t owner = 0;
+    pid_t& owner = owners_[{worker.client, connection.client_port}];
     for (const pid_t process : worker.is_request ? std::vector<pid_t>() : worker.child->processes())
         if (owner == 0 && owns_connection(process, connection.client_port, connection.server_port))
             owner = process;
@@ -90,10 +93,15 @@ TrialWrites WriteRecorder::finish(const TrialPlan& plan, const Record& record) {
         std::ranges::move(store->take_writes(), std::back_inserter(trial_.writes));
     std::ranges::move(in_servers_.rest(), std::back_inserter(trial_.writes));
     for (const PlannedFault& fault : faults_of(plan)) mark_unrecorded_mail(fault, record);
-    if (!record.keys.empty()) trial_.key = record.keys.front();
-    trial_.ended = time_.time_of_day();
-    trial_.machine_ended = std::chrono::system_clock::now();
-    return std::move(trial_);
+    return so_far(record);
+}
+
+TrialWrites WriteRecorder::so_far(const Record& record) const {
+    TrialWrites writes = trial_;
+    if (!record.keys.empty()) writes.key = record.keys.front();
+    writes.ended = time_.time_of_day();
+    writes.machine_ended = std::chrono::system_clock::now();
+    return writes;
 }
 
 }  // namespace redeliver::tester

@@ -20,9 +20,12 @@ public:
 
     /// The stores must have no writes that are not yet taken.
     void begin();
-    /// The server has executed the connection's request.
-    void note(const TrialState& trial, const Gate::Connection& connection, const Worker& worker,
+    /// The server has executed the connection's request. Returns true if a log of its writes
+    /// proves that it has committed nothing.
+    bool note(const TrialState& trial, const Gate::Connection& connection, const Worker& worker,
               const std::optional<Step>& step);
+    /// What `note` has collected.
+    TrialWrites so_far(const Record& record) const;
     TrialWrites finish(const TrialPlan& plan, const Record& record);
 
     /// Redis keys that expire and were only set.
@@ -49,6 +52,8 @@ private:
     std::vector<WritingStep> writing_steps_;
     /// How often each worker has got or settled a message.
     std::map<ClientId, std::uint32_t> deliveries_;
+    /// The process behind each connection, by the client's port.
+    std::map<std::pair<ClientId, std::uint16_t>, pid_t> owners_;
 };
 
 }  // namespace redeliver::tester

@@ -5,6 +5,9 @@
     REDELIVER_RUN_LOG=$PWD/new ./dev judge workers     # with the new one
     tests/workers/compare_runs.py old new
 
+To check the work that trials share, make the first run with the same build and
+REDELIVER_OPTIONS=--exhaustive.
+
 Runs are paired by their command lines, in the order in which they ended. It exits with 1 if any differ.
 """
 
@@ -23,6 +26,7 @@ def read_runs(folder):
         command = re.sub(
             r"(?<![\w:/}.-])/[^\s']*/|(?<=127\.0\.0\.1:)\d+|(?<=--allow-port )\d+", "", run["command"]
         )
+        command = command.replace(" --exhaustive", "")
         runs[path.parent.relative_to(folder), command].append(run)
     return runs
 

@@ -1,7 +1,7 @@
 """The right verdict of `redeliver test` for workers that are easy to misjudge. verdicts.sh runs this.
 
 It needs REDELIVER, and PG with the tables paid, paid_once and paid_uuid. The class Libraries also needs
-ARQ_BIN, because arq wants an older redis-py.
+ARQ_BIN, because arq wants an older redis-py. REDELIVER_OPTIONS adds options to every run.
 """
 
 import json
@@ -51,7 +51,7 @@ class InAFolder(unittest.TestCase):
 
     def start(self, *arguments, **environment):
         process = subprocess.Popen(
-            [os.environ["REDELIVER"], "test", *arguments],
+            [os.environ["REDELIVER"], "test", *os.environ.get("REDELIVER_OPTIONS", "").split(), *arguments],
             cwd=self.folder,
             env=os.environ | environment,
             stdout=subprocess.PIPE,

@@ -1,0 +1,103 @@
+// When an EndingEvaluator may spend less on the horizon.
+
+#include <algorithm>
+
+#include "tester/campaign/ending_evaluator.h"
+#include "tester/endings/comparison.h"
+
+namespace redeliver::tester {
+namespace {
+
+std::multiset<std::string> executed_steps(const Record& record) {
+    using Kind = Event::Kind;
+    std::multiset<std::string> names;
+    for (const Event& event : record.events)
+        if (event.kind == Kind::asked || event.kind == Kind::delivered ||
+            event.kind == Kind::acknowledged)
+            names.insert(event.service + " " + event.what);
+    return names;
+}
+
+/// With the tables that are ignored, because a job may wait in one.
+std::set<std::string> shapes_written(const TrialWrites& trial) {
+    std::vector<bool> counts;
+    counts.reserve(trial.writes.size());
+    for (const Write& write : trial.writes) counts.push_back(write.cause == Write::Cause::step);
+    std::set<std::string> shapes;
+    for (const Change& change : net_changes(trial, counts, {})) shapes.insert(shape_of(change));
+    return shapes;
+}
+
+}  // namespace
+
+void EndingEvaluator::learn_goal(const Record& baseline) {
+    const std::multiset<std::string> steps = executed_steps(baseline);
+    // A fresh process may load something once.
+    if (facts_.goal_steps.empty() || std::ranges::includes(facts_.goal_steps, steps))
+        facts_.goal_steps = steps;
+    facts_.goal_shapes.merge(shapes_written(writes_));
+}
+
+/// A timer in memory fires whatever the length of the jumps. Only a loop that counts its rounds
+/// needs many of them. So the first trial at each step and of each kind of fault gets the short
+/// jumps, for all the others.
+Haste EndingEvaluator::haste_for(const TrialPlan& plan) {
+    const bool sees_all_writes = reference() && setup_.compared_files.empty() &&
+                                 std::ranges::all_of(servers_.stores(), &Store::has_write_log);
+    if (context_.is_exhaustive || !sees_all_writes || plan.confirms || plan.awaits_later_timers ||
+        !pool_.has_clock() || !pool_.other_servers().empty())
+        return Haste::none;
+    if (plan.is_probe) return facts_.needs_rest ? Haste::long_jumps : Haste::end;
+    if (!plan.fault || !plan.then.empty()) return Haste::none;
+    const std::scoped_lock lock(shared_->mutex);
+    return !shared_->has_late_steps && std::ranges::includes(shared_->watched, situations_of(plan))
+               ? Haste::long_jumps
+               : Haste::none;
+}
+
+std::set<std::string> EndingEvaluator::situations_of(const TrialPlan& plan) {
+    const PlannedFault& fault = plan.fault.value();
+    // A new process does not know where the old one has died.
+    const bool restarts = kills(fault.fault) || fault.fault == Fault::terminated;
+    return {std::string(fault.fault.name), restarts ? fault.at.service : fault.at.name()};
+}
+
+bool EndingEvaluator::is_at_goal(const TrialPlan& plan, const Record& record) const {
+    const auto is_running_request = [](const Worker& each) {
+        return each.is_request && each.child;
+    };
+    const ReferencePointer known = reference();
+    if (!known || (plan.fault && !record.was_struck) ||
+        std::ranges::any_of(pool_.workers(), is_running_request) || !data_.leftovers().empty())
+        return false;
+    const TrialWrites writes = recorder_.so_far(record);
+    const std::set<std::string> shapes = shapes_written(writes);
+    const bool has_failed = !record.application.value().request_failure.empty();
+    if (has_failed && (plan.is_probe || shapes.empty())) return !plan.is_probe;
+    return std::ranges::includes(executed_steps(record), facts_.goal_steps) &&
+           std::ranges::includes(facts_.goal_shapes, shapes) &&
+           compare(*known, writes, has_failed).differences.empty();
+}
+
+Record EndingEvaluator::run_with_haste(const TrialPlan& plan, const Loop& loop) {
+    const Haste allowed = haste_for(plan);
+    std::optional<std::size_t> steps_at_goal;
+    std::size_t events = 0;
+    bool is_there = false;
+    const auto haste = [&](const Record& so_far) {
+        // Jumps in a row are one event.
+        if (std::exchange(events, so_far.events.size()) != so_far.events.size())
+            is_there = is_at_goal(plan, so_far);
+        if (is_there && !steps_at_goal) steps_at_goal = so_far.steps.size();
+        return is_there && steps_at_goal == so_far.steps.size() ? allowed : Haste::none;
+    };
+    Record record = loop(plan, &recorder_, haste);
+    if (plan.fault && steps_at_goal) {
+        const std::scoped_lock lock(shared_->mutex);
+        shared_->has_late_steps |= record.steps.size() > *steps_at_goal;
+        shared_->watched.merge(situations_of(plan));
+    }
+    return record;
+}
+
+}  // namespace redeliver::tester
