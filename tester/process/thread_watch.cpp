@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -41,6 +42,15 @@ std::string newest_id() {
     static const Descriptor file(::open("/proc/sys/kernel/ns_last_pid", O_RDONLY | O_CLOEXEC));
     Line line;
     return std::string(start_of(file, line));
+}
+
+/// `fields` is what follows the name in the file `stat`.
+std::size_t thread_count_in(std::string_view fields) {
+    constexpr int fields_before = 17;
+    for (int i = 0; i < fields_before; ++i) fields.remove_prefix(fields.find(' ') + 1);
+    std::size_t count = 0;
+    std::from_chars(fields.data(), fields.data() + fields.size(), count);
+    return count;
 }
 
 bool is_running(char state) { return state == 'R' || state == 'D'; }
@@ -140,10 +150,22 @@ bool ThreadWatch::find_threads() {
     while (!changed.empty()) {
         const pid_t id = changed.back();
         changed.pop_back();
-        std::map<pid_t, Thread> before = std::exchange(processes_.at(id).threads, {});
-        for (const pid_t thread : thread_ids_of(id)) {
-            has_new |= !before.contains(thread);
-            processes_.at(id).threads[thread] = std::move(before[thread]);
+        std::map<pid_t, Thread>& threads = processes_.at(id).threads;
+        const auto counts_all = [&](const auto& each) {
+            return each.second.thread_count == threads.size();
+        };
+        if (threads.empty() || !std::ranges::all_of(threads, counts_all)) {
+            std::map<pid_t, Thread> before = std::exchange(threads, {});
+            for (const pid_t thread : thread_ids_of(id)) {
+                has_new |= !before.contains(thread);
+                threads[thread] = std::move(before[thread]);
+            }
+        }
+        for (auto& [thread, files] : threads) {
+            Line line;
+            const std::string_view children = read(files.children, id, thread, "children", line);
+            if (children == files.known_children && children.size() < line.size()) continue;
+            files.known_children = children;
             for (const pid_t child : children_of(id, thread)) add(child, id);
         }
     }
@@ -161,10 +183,12 @@ char ThreadWatch::state_of(pid_t process, pid_t thread) {
     if (found == processes_.end()) return 0;
     Process& owner = found->second;
     Line line;
-    const std::string_view text =
-        read(owner.threads.at(thread).state, process, thread, "stat", line);
+    Thread& files = owner.threads.at(thread);
+    files.thread_count = 0;
+    const std::string_view text = read(files.state, process, thread, "stat", line);
     const std::size_t name_end = text.rfind(')');
     if (name_end == std::string_view::npos || name_end + 2 >= text.size()) return 0;
+    files.thread_count = thread_count_in(text.substr(name_end + 2));
     if (thread == process && owner.name != text.substr(0, name_end)) {
         owner.name = text.substr(0, name_end);
         owner.follows.reset();

@@ -44,6 +44,11 @@ private:
     struct Thread {
         Descriptor state = Descriptor();
         Descriptor system_call = Descriptor();
+        Descriptor children = Descriptor();
+        /// The start of that file when its children were last added.
+        std::string known_children = {};
+        /// The threads of its process, as its state last showed them. 0 if it is gone.
+        std::size_t thread_count = 0;
         /// Nothing outside these processes can end its wait.
         bool is_passive = false;
     };
@@ -66,7 +71,7 @@ private:
     bool is_still_asleep();
     bool has_preempted_thread();
     Look read_states();
-    /// Returns whether it has found a new one.
+    /// Call it after `read_states`. Returns whether it has found a new one.
     bool find_threads();
     char state_of(pid_t process, pid_t thread);
 

@@ -103,6 +103,26 @@ TEST_F(StandingClock, SeesAThreadOfANewChildRun) {
     EXPECT_TRUE(child->threads().look().is_stopped);
 }
 
+TEST_F(StandingClock, SeesAThreadRunThatHasReplacedAnother) {
+    start(
+        "from threading import *\ndef spin():\n  while True: pass\n"
+        "old = Thread(target=time.sleep, args=[1]); old.start(); old.join()\n"
+        "Thread(target=spin).start(); Event().wait()");
+    time.pass(2s);
+    const auto before = child->threads().cpu_time();
+    while (child->threads().cpu_time() < before + 50ms)
+        ASSERT_TRUE(child->threads().look().runs || clock.wake_due());
+}
+
+TEST_F(StandingClock, SeesAThreadRunThatAnotherHasWoken) {
+    start(
+        "from threading import *\ngo = Event()\n"
+        "Thread(target=lambda: go.wait() and print(sum(range(10**6)))).start()\n"
+        "time.sleep(5); go.set(); time.sleep(7)");
+    EXPECT_EQ(pass(1s), "");
+    EXPECT_EQ(pass(5s), "499999500000\n");
+}
+
 TEST_F(StandingClock, RingsAnAlarmUnlessItIsSetAnew) {
     start(
         "import signal\nsignal.signal(signal.SIGALRM, lambda *_: print('ring'))\n"
