@@ -407,7 +407,8 @@ void Gate::send(ConnectionId id, const model::Response& reply) {
         const ::ssize_t size = ::send(socket.descriptor.get(), socket.output.data(),
                                       socket.output.size(), MSG_NOSIGNAL);
         has_just_sent_ = true;
-        note_signal(socket);
+        // The reset that follows causes a signal too, and no poll would show it.
+        if (socket.has_left) note_signal(socket);
         // A client that has gone may still have sent requests, which a real server would execute.
         if (size < 0 && !would_block()) socket.output.clear();
         if (size > 0) socket.output.erase(0, static_cast<std::size_t>(size));

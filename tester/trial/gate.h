@@ -123,9 +123,11 @@ public:
     /// The kernel sends this signal to a process group as soon as the client writes. On loopback,
     /// that is before its system call returns.
     void signal_on_input(ConnectionId id, pid_t group, int signal);
-    /// Whether anything has happened on such a connection since `forget_signal`.
+    /// Whether anything has happened on such a connection since the client got SIGCONT.
     bool was_signalled(ClientId client) const { return clients_.at(client).was_signalled; }
-    void forget_signal(ClientId client) { clients_.at(client).was_signalled = false; }
+    void note_continued(ClientId client) {
+        has_just_sent_ |= std::exchange(clients_.at(client).was_signalled, false);
+    }
     /// Resets the connection. A reply that has not been sent is lost.
     void cut(ConnectionId id);
     /// Stops serving the connection, and returns its socket, which is still open.

@@ -46,7 +46,7 @@ void trap_writes_of(TrialState& trial, Worker& worker) {
     if (std::ranges::any_of(trial.turns, is_own_write) || worker.state == Worker::State::paused ||
         worker.resumed_at || std::ranges::any_of(trial.servers.brokers(), has_unread_write))
         return;
-    gate.forget_signal(worker.client);
+    gate.note_continued(worker.client);
     for (const auto& [id, group] : worker.process_groups) ::kill(-group, SIGCONT);
     std::erase_if(worker.process_groups, [&](const auto& each) { return !gate.find(each.first); });
 }
