@@ -69,6 +69,18 @@ TEST_P(RedisProtocolTest, ExecutesPipelinedRequestsOneByOneAndOnlyWhenTold) {
     EXPECT_EQ(broker->request(alice), nullptr);
 }
 
+TEST_P(RedisProtocolTest, ShowsAKeyUntilItExpiresAndBlamesNoCommandForThat) {
+    ask({"SET", "lock", "1", "EX", "60"});
+    EXPECT_EQ(broker->places().at(0).expires_in, 60s);
+    pass(20s);
+    EXPECT_EQ(broker->places().at(0).expires_in, 40s);
+    pass(41s);
+    EXPECT_TRUE(broker->places().empty());
+    send({"DEL", "other"});
+    broker->execute(alice);
+    EXPECT_FALSE(broker->reply(alice).value().changed_data);
+}
+
 TEST_P(RedisProtocolTest, KeepsABlockingReadWaitingUntilThereIsAMessage) {
     const model::Request waiting = send(read_new);
     EXPECT_EQ(waiting.role, Role::waiting);
