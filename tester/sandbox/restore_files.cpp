@@ -20,6 +20,12 @@ bool is_channel(const struct ::stat& status) {
     return S_ISSOCK(status.st_mode) || S_ISFIFO(status.st_mode);
 }
 
+/// What `mkdtemp` makes. A process may keep one for its whole life, as Python's multiprocessing
+/// does.
+bool is_temporary_folder(const std::string& path, const struct ::stat& status) {
+    return status.st_mode == (S_IFDIR | S_IRWXU) && parent_of(path) == "/tmp";
+}
+
 /// One path in the sandbox, and what is there now.
 struct FileSlot {
     FileSlot(const PrivateFiles& files, const std::string& at)
@@ -161,7 +167,7 @@ private:
                 FileSlot inner(files_, path + entry.substr(entry.rfind('/')));
                 is_empty &= remove(inner);
             }
-            if (!is_empty) return false;
+            if (!is_empty || (is_live() && is_temporary_folder(path, slot.status))) return false;
         } else if (open_files().is_log(path)) {
             write(slot, "", 0);
             return false;
@@ -226,7 +232,8 @@ bool have_left_files(const PrivateFiles& files, const FileState& state,
     const OpenFiles open(processes);
     return std::ranges::any_of(files.list(), [&](const auto& each) {
         const auto& [path, file] = each;
-        return !is_channel(file.status) && !open.is_mapped(path) && !open.is_log(path) &&
+        return !is_channel(file.status) && !is_temporary_folder(path, file.status) &&
+               !open.is_mapped(path) && !open.is_log(path) &&
                !looks_unchanged(file.status, file_in(state, path).status);
     });
 }

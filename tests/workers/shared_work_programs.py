@@ -100,7 +100,7 @@ def publisher():
 
 
 def api():
-    from http.server import BaseHTTPRequestHandler, HTTPServer  # noqa: PLC0415
+    from http.server import BaseHTTPRequestHandler, HTTPServer
 
     def later(key):
         for _ in range(25 if design == "counted_retry" else 1):
