@@ -17,6 +17,7 @@ add_folder_library(tester
         campaign/plans.cpp
         campaign/process_runner.cpp
         campaign/run.cpp
+        campaign/runner_observations.cpp
         campaign/set_up_command.cpp
         campaign/shard_merge.cpp
         campaign/shards.cpp

@@ -296,9 +296,12 @@ std::string run_verdict(const CampaignResult& result, const CampaignWords& words
         return "no fault was injected: the kinds that --only names have no injection point" +
                limits_of(words);
     if (words.passes)
-        return fmt::format("passed: no {}violation in {} with faults{}",
-                           count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
-                           counted(all.size() - count_covered(all), "trial"), limits_of(words));
+        return fmt::format(
+            "passed: no {}violation in {} with faults{}{}",
+            count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
+            counted(all.size() - count_covered(all), "trial"),
+            count_covered(all) > 0 ? fmt::format(", which cover {} more", count_covered(all)) : "",
+            limits_of(words));
     std::vector<std::string> reasons;
     if (!words.stopped.empty()) reasons.push_back(words.stopped);
     if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))

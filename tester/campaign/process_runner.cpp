@@ -98,29 +98,6 @@ TrialContext ProcessRunner::context() {
             options_.is_exhaustive};
 }
 
-void ProcessRunner::report_refusals() {
-    constexpr std::size_t most_refusals = 10;
-    const auto is_served = [&](std::uint16_t port) {
-        return gate_.has_listened_on(port) ||
-               std::ranges::count(network_.ports(), port, &PrivateNetwork::Route::port) > 0;
-    };
-    std::vector<Sandbox::Refusal> refusals = sandbox_->take_refusals(is_served);
-    for (const std::string& host : network_.take_unserved())
-        refusals.push_back({host, PrivateNetwork::refusal_of(host)});
-    for (const auto& [server, text] : refusals) {
-        if (!server.empty()) refused_.insert(server);
-        if (text.empty()) continue;
-        if (!server.empty()) seen_.other_servers.insert(server);
-        if (other_refusals_.size() < most_refusals && other_refusals_.insert(text).second)
-            options_.on_refusal(text);
-    }
-}
-
-std::set<std::string> ProcessRunner::take_refused() {
-    if (sandbox_) sandbox_->forget_refusals();
-    return std::exchange(refused_, {});
-}
-
 void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     calibration_ = other.calibration_;
     shortcuts_ = other.shortcuts_;
@@ -135,45 +112,6 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
 
 void ProcessRunner::end_baseline() {
     if (!before_faults_) before_faults_ = {calibration_, shortcuts_, seen_.requests};
-}
-
-void ProcessRunner::learn_from(const ProcessRunner& other) {
-    const Observations& theirs = other.seen_;
-    seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
-    seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
-    seen_.other_servers.insert(theirs.other_servers.begin(), theirs.other_servers.end());
-    seen_.inputs.insert(theirs.inputs.begin(), theirs.inputs.end());
-    seen_.reached.insert(theirs.reached.begin(), theirs.reached.end());
-    seen_.taken_for_dead_letters.insert(theirs.taken_for_dead_letters.begin(),
-                                        theirs.taken_for_dead_letters.end());
-    seen_.disputed_effects.insert(theirs.disputed_effects.begin(), theirs.disputed_effects.end());
-    for (const auto& [topic, delay] : theirs.retry_delays) {
-        auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
-        shortest = std::min(shortest, delay);
-    }
-    seen_.has_failed_when_worn |= theirs.has_failed_when_worn;
-    seen_.has_resent |= theirs.has_resent;
-    seen_.was_restarted |= theirs.was_restarted;
-    seen_.polls_database |= theirs.polls_database;
-    seen_.background_statements.insert(theirs.background_statements.begin(),
-                                       theirs.background_statements.end());
-    calibration_.has_claims |= other.calibration_.has_claims;
-    calibration_.longest_threshold =
-        std::max(calibration_.longest_threshold, other.calibration_.longest_threshold);
-    const Shortcuts& shortcuts = other.shortcuts_;
-    shortcuts_.futile_waits.insert(shortcuts.futile_waits.begin(), shortcuts.futile_waits.end());
-    shortcuts_.ignores_sigterm |= shortcuts.ignores_sigterm;
-    if (shortcuts.jump_limits > shortcuts_.jump_limits) {
-        shortcuts_.jump_limits = shortcuts.jump_limits;
-        shortcuts_.longest_jump = shortcuts.longest_jump;
-    }
-    for (const auto& [name, reason] : theirs.requests.skipped())
-        seen_.requests.add_skipped(name, reason);
-    for (std::string& refusal : other.refusals()) other_refusals_.insert(std::move(refusal));
-    if (pool_.has_clock() && !other.pool_.has_clock()) {
-        pool_.use_real_time(other.pool_.why_real_time());
-        can_keep_ = false;
-    }
 }
 
 Record ProcessRunner::run(const TrialPlan& plan) {
@@ -229,20 +167,31 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     prepare(needs_empty_caches ? Processes::fresh : plan.processes);
     const bool were_worn = are_worn_;
     Record record = run_until_fired(plan, messages);
-    const auto has_violation = [&] {
-        return std::ranges::any_of(judge(record, expected()), [&](const Breach& breach) {
-            return !options_.known.has(breach, plan);
-        });
+    if (were_worn) check_with_new_processes(plan, messages, record);
+    if (!must_repeat_) evaluator_->follow_up(plan, record);
+    // A worker may handle its first error differently from later ones.
+    if (options_.is_exhaustive && plan.fault) can_keep_ = false;
+    return record;
+}
+
+/// What is left of an earlier fault must not be blamed on this one. A race needs several attempts.
+void ProcessRunner::check_with_new_processes(const TrialPlan& plan, std::uint32_t messages,
+                                             Record& record) {
+    constexpr int attempts = 4;
+    const auto has_trouble = [&] {
+        return record.ending == Record::Ending::undecided ||
+               std::ranges::any_of(judge(record, expected()), [&](const Breach& breach) {
+                   return !options_.known.has(breach, plan);
+               });
     };
-    // What is left of an earlier fault must not be blamed on this one.
-    if (const bool had_violation = were_worn && has_violation();
-        had_violation || (were_worn && record.ending == Record::Ending::undecided)) {
+    if (must_repeat_ || !has_trouble()) return;
+    const bool was_undecided = record.ending == Record::Ending::undecided;
+    for (int i = 0; i < attempts; ++i) {
         prepare(Processes::fresh);
         record = run_until_fired(plan, messages);
-        seen_.has_failed_when_worn |= had_violation && !has_violation();
+        if (was_undecided || has_trouble()) return;
     }
-    if (!must_repeat_) evaluator_->follow_up(plan, record);
-    return record;
+    seen_.has_failed_when_worn = true;
 }
 
 Record ProcessRunner::run_until_fired(const TrialPlan& plan, std::uint32_t messages) {
@@ -350,7 +299,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
             return result;
         });
     are_worn_ |= has_stale_connections();
-    if (are_worn_ && (options_.is_exhaustive || !pool_.has_clock())) can_keep_ = false;
+    if (are_worn_ && (seen_.has_failed_when_worn || !pool_.has_clock())) can_keep_ = false;
     if (sandbox_) report_refusals();
     describe_servers(record);
     if (!message_.is_ordered()) record.order.clear();
@@ -492,88 +441,6 @@ Effects ProcessRunner::expected() const {
 bool ProcessRunner::is_hasty() const {
     return !options_.setup.publish && !servers_.style_of(servers_.entry()).has_groups &&
            calibration_.shortest_threshold && calibration_.hold >= *calibration_.shortest_threshold;
-}
-
-Usage ProcessRunner::usage(const Baseline& baseline) const {
-    std::map<std::string, bool> untested = seen_.inputs;
-    std::erase_if(untested, [&](const auto& input) { return seen_.reached.contains(input.first); });
-    Usage usage = {.skipped = seen_.requests.skipped(),
-                   .servers = seen_.servers,
-                   .other_servers = seen_.other_servers,
-                   .untested_inputs = std::move(untested),
-                   .taken_for_dead_letters = seen_.taken_for_dead_letters,
-                   .disputed_effects = seen_.disputed_effects,
-                   .was_restarted = seen_.was_restarted,
-                   .unchecked_effects = effects_.unchecked(),
-                   .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
-                   .has_worker_clock = pool_.has_clock(),
-                   .background_statements = seen_.background_statements};
-    usage.own_gaps = evaluator_->gaps(baseline, usage);
-    return usage;
-}
-
-std::vector<std::string> ProcessRunner::notes() const {
-    std::vector<std::string> notes = refusals();
-    for (const model::Server* const server : servers_.all())
-        for (std::string& note : server->notes()) notes.push_back(std::move(note));
-    for (const Store* const store : servers_.stores())
-        for (std::string& note : store->notes()) notes.push_back(std::move(note));
-    if (calibration_.needs_single_messages)
-        notes.emplace_back(
-            "the keys of the messages are hidden from redeliver, so every trial has a single "
-            "message");
-    if (!pool_.has_clock())
-        notes.push_back(fmt::format(
-            "workers run in real time, because {}: trials wait out every timer and outage, and a "
-            "timer of more than {} s (--patience) is not tested",
-            pool_.why_real_time(), options_.setup.patience.count()));
-    else if (std::string note = shortcuts_.jump_check.note(); !note.empty())
-        notes.push_back(std::move(note));
-    for (const std::string& server : seen_.fatal_outages)
-        notes.push_back(fmt::format(
-            "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",
-            server));
-    for (const auto& [topic, delay] : seen_.retry_delays)
-        notes.push_back(
-            fmt::format("a message in '{}' is retried after about {}", topic, time_text(delay)));
-    if (seen_.has_failed_when_worn)
-        notes.emplace_back(
-            "a violation showed only in processes that had lost connections in an earlier trial, "
-            "and "
-            "not in new ones: look for it with --faults 2");
-    if (seen_.has_resent)
-        notes.emplace_back(
-            "after some faults a message reached the broker twice, so consumers must deduplicate");
-    for (const std::string& port : options_.setup.relays)
-        notes.push_back(
-            fmt::format("the server at port {} has no private copy, and gets real writes", port));
-    for (const std::string& path : options_.setup.allowed_paths)
-        notes.push_back(
-            fmt::format("{} gets real writes, and is not restored between trials", path));
-    if (options_.setup.is_application() && options_.setup.is_isolated == false)
-        notes.emplace_back(
-            "the services share this machine's files and network, so they can reach real servers, "
-            "files are not restored, and calls between them are no steps");
-    if (shortcuts_.ignores_sigterm)
-        notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
-    return notes;
-}
-
-std::vector<std::string> ProcessRunner::refusals() const {
-    std::set<std::string> refusals = other_refusals_;
-    for (const model::Server* const server : servers_.all())
-        for (std::string& refusal : server->refusals()) refusals.insert(std::move(refusal));
-    for (const Store* const store : servers_.stores()) refusals.merge(store->refusals());
-    if (const auto& names = network_.service_lookups(); !names.empty())
-        refusals.insert(
-            fmt::format("the SRV record {} was not found, because only addresses are served: name "
-                        "a host and a port, as with mongodb:// in place of mongodb+srv://",
-                        *names.begin()));
-    constexpr std::size_t most_hosts = 5;
-    std::size_t count = 0;
-    for (const std::string& host : network_.unserved())
-        if (++count <= most_hosts) refusals.insert(PrivateNetwork::refusal_of(host));
-    return {refusals.begin(), refusals.end()};
 }
 
 }  // namespace redeliver::tester

@@ -82,6 +82,7 @@ private:
     Record run_until_unspoilt(const TrialPlan& plan);
     Record run_once(const TrialPlan& plan);
     Record run_until_fired(const TrialPlan& plan, std::uint32_t messages);
+    void check_with_new_processes(const TrialPlan& plan, std::uint32_t messages, Record& record);
     bool has_stale_connections();
     bool flush_stale_connections();
     void start_and_check_clock();

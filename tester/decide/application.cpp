@@ -101,8 +101,13 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, boo
     const int growth = haste == Haste::long_jumps ? 1 : 5;
     const bool is_thorough = trial_.plan.confirms && !memory_.later &&
                              length >= model::TimeLimits().horizon && elapsed > length / 2;
-    const Milliseconds least =
-        std::max(is_thorough ? length / 2 / thorough_jumps : elapsed / growth, timing::least_jump);
+    Milliseconds least = is_thorough ? length / 2 / thorough_jumps : elapsed / growth;
+    // A service that has seen an error may retry after so many rounds of its loop.
+    const int rounds = trial_.plan.confirms ? 500 : 100;
+    if (may_hurry && haste == Haste::none &&
+        std::ranges::any_of(trial_.workers, &WorkerView::is_disturbed))
+        least = std::min(least, length / rounds);
+    least = std::max(least, timing::least_jump);
     return jump(least, std::min(length - elapsed, std::max(least, elapsed + timing::margin)), what);
 }
 

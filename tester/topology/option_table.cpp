@@ -252,8 +252,8 @@ const std::vector<OptionInfo>& option_table() {
          {},
          "--random"},
         {"--exhaustive", "", "exhaustive",
-         "run every kill, also those that must end alike, give every trial the whole horizon in "
-         "small steps, and run --publish anew for each trial",
+         "share no work between trials: run every kill, start new workers and a new --publish "
+         "process for each trial, and never hurry through the horizon",
          "true", field(&Options::is_exhaustive, Type::flag), Scope::campaign},
         {"--jobs", "N", "jobs",
          "trials to run side by side (default: one for each core, up to 8 if trials must wait, or "

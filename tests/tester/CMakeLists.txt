@@ -13,6 +13,7 @@ add_layer_tests(tester
         endings_property_test.cpp
         env_file_test.cpp
         fault_choice_test.cpp
+        shared_work_test.cpp
         http_status_test.cpp
         http_stub_test.cpp
         jump_check_test.cpp

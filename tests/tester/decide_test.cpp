@@ -26,8 +26,8 @@ std::string word(Enum value, const std::array<const char*, Size>& words) {
 
 std::string words_of(Wait /*wait*/) { return "wait"; }
 std::string words_of(const Look& look) {
-    return "look at " +
-           word(look.fact, std::array{"backlog", "effects", "threads", "sleep", "lock", "clock"});
+    return "look at " + word(look.fact, std::array{"backlog", "effects", "threads", "sleep", "lock",
+                                                   "clock", "haste"});
 }
 std::string words_of(const Jump& jump) {
     return fmt::format("{} {} ms{}{}",
@@ -100,6 +100,18 @@ const std::vector<Row> rows = {
      "wait: the workers to read messages"},
     {"needs no stream with a library",
      [](Scene& s) { s.library().start_up().trial.why_cannot_publish = "no"; }, "started"},
+
+    // An application that has finished.
+    {"asks whether it has", [](Scene& s) { s.resting_application().trial.haste.reset(); },
+     "look at haste"},
+    {"doubles the jumps", [](Scene& s) { s.resting_application().trial.haste = Haste::long_jumps; },
+     "jump 1000000 ms, overshooting: the services to finish"},
+    {"otherwise gives a hundred rounds to a service that has seen an error",
+     [](Scene& s) { s.resting_application().worker().is_disturbed = true; },
+     "jump 72000 ms, overshooting: the services to finish"},
+    {"ends a probe", [](Scene& s) { s.resting_application().trial.haste = Haste::end; }, "end"},
+    {"ends the first try of the request with its command",
+     [](Scene& s) { s.application().trial.plan.only_tries_request = true; }, "end"},
 
     // Jumps that disturb nothing.
     {"passes the polls of an application", [](Scene& s) { s.resting_application(); },

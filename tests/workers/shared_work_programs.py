@@ -103,7 +103,7 @@ def api():
     from http.server import BaseHTTPRequestHandler, HTTPServer
 
     def later(key):
-        for _ in range(25 if design == "counted_retry" else 1):
+        for _ in range(90 if design == "counted_retry" else 1):
             time.sleep(1 if design == "counted_retry" else 5000)
         # With restored data, this retry would do nothing.
         if redis("EXISTS", f"order:{key}"):
