@@ -32,9 +32,15 @@ CASES = {
     "celery": ("workers/celery", REQUIREMENTS, "./test.sh right {}"),
     "dramatiq": ("workers/dramatiq", REQUIREMENTS, "./test.sh right {}"),
     "bullmq": ("workers/bullmq", "npm ci --silent", "./test.sh right {}"),
-    "shop": ("shop", REQUIREMENTS, "env -C repaired redeliver test worker.json {}"),
+    "shop": ("shop", REQUIREMENTS, "env -C repaired redeliver test worker.json --accept ../mail.txt {}"),
     "spring": ("orders", "cd spring && mvn --quiet package", "spring/test.sh repaired {}"),
 }
+# Commit 6a69ffc9 reports the second mail that the shop cannot avoid.
+SECOND_MAIL = """version 4
+TWICE  answer lost    send mail in mailer
+TWICE  killed after   send mail in mailer
+TWICE  killed before  INSERT receipts in mailer
+"""
 
 
 @dataclass
@@ -53,6 +59,8 @@ def install(name: str) -> Path:
         shutil.copytree(ROOT / "examples" / example, folder, dirs_exist_ok=True)
         subprocess.run(command, shell=True, cwd=folder, check=True)
         (folder / "installed").touch()
+    if name == "shop":
+        (folder / "mail.txt").write_text(SECOND_MAIL)
     return folder
 
 
