@@ -381,7 +381,9 @@ bool ProcessRunner::flush_stale_connections() {
         seen_.requests = std::move(before.requests);
         if (!judge(record, expected()).empty()) return false;
     }
-    return !has_stale_connections();
+    // A standby gets no message. If it stumbles later, that trial is repeated with new processes.
+    for (Worker& worker : pool_.workers()) worker.may_have_stale_connection = false;
+    return true;
 }
 
 void ProcessRunner::prepare(Processes which, Milliseconds ahead) {
