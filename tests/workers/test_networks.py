@@ -53,9 +53,9 @@ class WithNetwork(WithApplication):
         self.assertEqual(self.outcomes(*options, broker[2], effect[2]), plain)
 
     def shows_duplicate(self, texts, *arguments):
-        self.gives(
-            1, ["TWICE", *texts], *ONE, "--workers", "1", "--first", *only("killed-before"), *arguments
-        )
+        # The duplicate shows in the first trial, and the output names only the steps that were tried.
+        first = () if texts else ("--first",)
+        self.gives(1, ["TWICE", *texts], *ONE, "--workers", "1", *first, *only("killed-before"), *arguments)
 
 
 class Essentials(WithNetwork):

@@ -50,8 +50,9 @@ class InAFolder(unittest.TestCase):
         (self.folder / "done").mkdir()
 
     def start(self, *arguments, **environment):
+        options = [] if "--case" in arguments else os.environ.get("REDELIVER_OPTIONS", "").split()
         process = subprocess.Popen(
-            [os.environ["REDELIVER"], "test", *os.environ.get("REDELIVER_OPTIONS", "").split(), *arguments],
+            [os.environ["REDELIVER"], "test", *options, *arguments],
             cwd=self.folder,
             env=os.environ | environment,
             stdout=subprocess.PIPE,
