@@ -39,7 +39,7 @@ void count_stream(long path, long mode) {
 #define WATCH(name, before)                                                               \
     static AnyFunction original_##name = nullptr;                                         \
     __attribute__((constructor)) static void find_##name() {                              \
-        original_##name = std::bit_cast<AnyFunction>(::dlsym(RTLD_NEXT, #name));          \
+        original_##name = reinterpret_cast<AnyFunction>(::dlsym(RTLD_NEXT, #name));       \
         if (!original_##name) ::dlerror();                                                \
     }                                                                                     \
     long watched_##name(long, long, long, long, long, long) asm(#name);                   \
