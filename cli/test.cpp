@@ -43,7 +43,7 @@ public:
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
         setup_ = so_far.setup;
         if (options_.is_json) return;
-        if (!so_far.setup.is_redis() && !so_far.setup.request) print("broker", so_far.broker);
+        if (!so_far.setup.is_redis() && !so_far.setup.has_request()) print("broker", so_far.broker);
         print(reports::baseline_line(first, so_far.summary, streams_.look));
     }
 
@@ -61,7 +61,7 @@ public:
         if (options_.is_json || std::exchange(has_first_, true)) return;
         const std::uint32_t message = finding.breach.message;
         const std::string key =
-            message == 0 || setup_.request ? "" : shown_key(setup_, message) + " ";
+            message == 0 || setup_.has_request() ? "" : shown_key(setup_, message) + " ";
         print("first",
               fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
                           key, std::ceil(seconds), reports::sentence(finding)));

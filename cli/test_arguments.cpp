@@ -40,7 +40,8 @@ TestArguments::TestArguments(Syntax command) {
         if (row.flag.empty()) continue;
         if (option_groups.contains(row.flag)) group = option_groups.at(row.flag);
         Slot& slot = slots_[row.flag];
-        const bool repeats = row.field.type == Type::texts || row.field.type == Type::faults;
+        const bool repeats = row.field.type == Type::texts || row.field.type == Type::one_or_more ||
+                             row.field.type == Type::faults;
         const std::string flag(row.flag);
         const std::string value(row.placeholder);
         const std::string help = fmt::format("{}{}", row.help, repeats ? " (repeatable)" : "");

@@ -94,7 +94,8 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
                                        const tester::Result& result) const {
     const std::uint32_t message = finding.breach.message;
     const fs::path folder = claim_folder(reports::file_name(
-        finding, message > 0 && !result.setup.request ? shown_key(result.setup, message) : ""));
+        finding,
+        message > 0 && !result.setup.has_request() ? shown_key(result.setup, message) : ""));
     reports::ToldFinding told =
         keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
@@ -195,7 +196,7 @@ reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
     reports::ToldFinding told = reports::in_words(finding);
     told.case_file = std::move(case_file);
     told.page = std::move(page);
-    if (finding.breach.message > 0 && !result.setup.request)
+    if (finding.breach.message > 0 && !result.setup.has_request())
         told.key = shown_key(result.setup, finding.breach.message);
     for (const std::uint32_t message : finding.others)
         told.other_keys.push_back(shown_key(result.setup, message));

@@ -41,7 +41,8 @@ public:
     virtual void terminate() = 0;
     /// SIGSTOP, until the other workers have had the chance to take over.
     virtual void pause() = 0;
-    /// Starts one more process of the worker's service. The service must use consumer groups.
+    /// Starts one more process of the worker's service. It does nothing unless the service uses
+    /// consumer groups or belongs to an application.
     virtual void add_replica() = 0;
 
     /// Resets the connection.
@@ -63,6 +64,16 @@ public:
     virtual void ignore() = 0;
     /// The next trial gets new processes, because these may notice the fault only later.
     virtual void replace_workers_afterwards() = 0;
+    /// Holds the request while a second --request runs.
+    virtual void overlap() = 0;
+    /// Kills the worker, and whichever worker sends the same step next.
+    virtual void kill_twice() = 0;
+    /// SIGKILL for the one process that has sent the request.
+    virtual void kill_sender() = 0;
+    /// Holds the request until a lease would have run out. The worker's other threads go on.
+    virtual void slow_down() = 0;
+    /// Fails this step each time that it comes.
+    virtual void fail_always() = 0;
 
     // While the workers are idle.
 
@@ -84,6 +95,8 @@ struct WorkerFault {
         consumer_work,
         /// A request to a server that carries no messages, such as a service or a database.
         call,
+        /// `campaign/job_plans.h` chooses the steps, by their part in a request or a job.
+        by_role,
         /// It is planned only for moments that are no request.
         none
     };
@@ -112,12 +125,12 @@ struct WorkerFault {
     /// A correct, ordinarily configured worker survives it, so it needs no --with.
     bool is_default = true;
     /// Files keep the kinds that there were when they were written. Commit 41af4f6 had generation
-    /// 1, and afdbe1a generation 2. No older file could name the broker of a fault of Kafka,
-    /// RabbitMQ or SQS, so those of afdbe1a count as 1.
+    /// 1, afdbe1a generation 2, and 6a69ffc9 generation 3. No older file could name the broker of a
+    /// fault of Kafka, RabbitMQ or SQS, so those of afdbe1a count as 1.
     int generation = 1;
 };
 
-inline constexpr int newest_fault_generation = 3;
+inline constexpr int newest_fault_generation = 4;
 
 /// For any broker. Its clients survive that only if they have heartbeats or timeouts by default.
 constexpr WorkerFault silent_connection(bool is_default) {

@@ -10,8 +10,10 @@ add_folder_library(tester
         campaign/ending_follow_ups.cpp
         campaign/ending_gaps.cpp
         campaign/ending_horizon.cpp
+        campaign/ending_orders.cpp
         campaign/evaluator.cpp
         campaign/findings.cpp
+        campaign/job_plans.cpp
         campaign/message_evaluator.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
@@ -49,14 +51,18 @@ add_folder_library(tester
         endings/cell_pattern.cpp
         endings/changes.cpp
         endings/comparison.cpp
+        endings/failed_jobs.cpp
         endings/matching.cpp
         endings/random_cells.cpp
         endings/reference.cpp
         endings/row_pattern.cpp
+        endings/serial_orders.cpp
         endings/text_pattern.cpp
         endings/values.cpp
+        history/calls.cpp
         history/ending.cpp
         history/fault.cpp
+        history/overlap.cpp
         history/plan.cpp
         history/record.cpp
         history/rows.cpp
@@ -152,6 +158,7 @@ add_folder_library(tester
         topology/shard.cpp
         topology/topology.cpp
         topology/worker_file.cpp
+        trial/caller.cpp
         trial/commit_watch.cpp
         trial/fault_controls.cpp
         trial/gate.cpp

@@ -258,6 +258,25 @@ inline constexpr std::array<Milliseconds, 3> round_times = {1h, 5min, 1min};
 inline constexpr Milliseconds long_timer = 5min;
 /// Covers monthly jobs. A timer that is due even later stands for "never".
 inline constexpr Milliseconds latest_timer = 35 * 24h;
+/// The quiet time before the next request, so that most work of the last one is done. After a
+/// fault it is short, so that the next request can overtake work that waits for a retry.
+inline constexpr Milliseconds between_requests = 30s;
+inline constexpr Milliseconds between_requests_after_fault = 2s;
+/// The quiet time before each retry of a request. The last one is the horizon.
+inline constexpr std::array<Milliseconds, 4> retry_delays = {1s, 10s, 2min, far_future};
+/// A caller that retries waits this long for a reply.
+inline constexpr Milliseconds request_timeout = 2min;
+/// In an overlap, the other request gets this much more time than the held one took to its step. A
+/// job may have to wait for the next poll. The limit stays below the usual leases and timeouts.
+inline constexpr Milliseconds overlap_in_request = 2s;
+inline constexpr Milliseconds overlap_in_job = 12s;
+inline constexpr Milliseconds longest_overlap = 20s;
+/// When another worker has come to a step that is held, it gets this long to finish.
+inline constexpr Milliseconds after_catching_up = 1500ms;
+/// `slow work` lasts for half the horizon and this much more, which outlasts a lease of one hour.
+inline constexpr Milliseconds slow_work_margin = 5min;
+/// A service that reacts later than this runs on a schedule, and may be meant to run only once.
+inline constexpr Milliseconds prompt_reaction = 10s;
 /// Migrations can take minutes.
 inline constexpr std::chrono::seconds set_up_timeout = 15min;
 

@@ -1,5 +1,6 @@
 create table customers (id serial primary key, email text not null, balance integer not null);
 create table orders (id serial primary key, customer_id integer not null references customers, cents integer not null);
+create table requests (key text primary key);
 create table outbox (id serial primary key, order_id integer not null, sent_at timestamptz);
 create table payments (id serial primary key, order_id integer not null references orders, cents integer not null);
 create table receipts (order_id integer primary key references orders);

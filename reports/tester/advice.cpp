@@ -104,6 +104,48 @@ std::string_view advice_on_stuck_message(const Window& window) {
            "that you skip.";
 }
 
+/// For retries, races and jobs that keep failing. Otherwise empty.
+std::string_view advice_on_role(const tester::Finding& finding) {
+    using tester::Promise;
+    const Promise promise = finding.breach.promise;
+    const tester::TrialPlan& plan = finding.plan;
+    const tester::Theme theme = theme_of(plan, promise);
+    if (theme == tester::Theme::races && plan.fault.value().rival == tester::Rival::next_request)
+        return "Store a version or the time of the event, and update the row only if the event is "
+               "newer. Or lock the row, and check its state before you change it.";
+    if (theme == tester::Theme::races)
+        return "Do not check or read in one statement and write in another. Use a unique "
+               "constraint, one conditional UPDATE, or a lock in the database that lasts until the "
+               "commit. A lock in memory covers only one process.";
+    if (theme == tester::Theme::retries && promise == Promise::none_lost)
+        return "Record the request's key in the same transaction as its work. A key that is "
+               "recorded first makes the retry look like a duplicate.";
+    if (theme == tester::Theme::retries)
+        return "Record the request's key under a unique constraint, in the same transaction as its "
+               "work, and skip a request whose key is there.";
+    if (promise == Promise::none_stuck && plan.has(Fault::requests_overlap) &&
+        finding.record.last_seen_in.empty())
+        return "The two requests probably wait for each other. Take locks in the same order, and "
+               "give each a timeout.";
+    if (promise == Promise::none_stuck && plan.has(Fault::always_fails) &&
+        finding.record.is_cut_short)
+        return "Limit the number of attempts. After the last one, mark the job as failed or move "
+               "it to a dead-letter queue.";
+    if (promise == Promise::none_stuck &&
+        (plan.has(Fault::always_fails) ||
+         finding.record.fault_positions.size() > plan.then.size() + 1))
+        return "When a job is given up, settle it, and fail whatever waits for it, such as a "
+               "parent job. If a library does that, try its latest version.";
+    if (promise == Promise::none_lost && plan.has(Fault::child_killed))
+        return "Have the pool give a job back when the process that runs it dies. In Celery, that "
+               "is task_reject_on_worker_lost.";
+    if (promise == Promise::none_twice &&
+        (plan.has(Fault::slow_work) || plan.has(Fault::second_replica)))
+        return "Two workers do the same job. Make the effect idempotent with a unique constraint. "
+               "Let replicas share one queue, and renew a job's lease while it runs.";
+    return {};
+}
+
 std::string_view advice_on_deafness(const Window& window) {
     if (window.has({Fault::empty_restart}))
         return "Create the queue or the consumer group again when the broker reports that it is "
@@ -158,6 +200,7 @@ std::string_view advice_for(const tester::Finding& finding) {
     if (hangs && window.has({Fault{"silent connection"}}))
         return "Turn on heartbeats, a read timeout or TCP keepalive in the client, and reconnect "
                "when they fail. If they are on, try the library's latest version.";
+    if (const std::string_view advice = advice_on_role(finding); !advice.empty()) return advice;
     if (record.application && promise == Promise::none_lost)
         return "Write what must follow into the same transaction as the change, as in an outbox. "
                "Acknowledge a message only when its work is committed, and retry after an error. "

@@ -107,13 +107,17 @@ std::string application_baseline(const tester::Record& first) {
 }
 
 std::vector<std::string> change_lines(const tester::Record& record) {
+    return record.application ? change_lines(record.application->changes)
+                              : std::vector<std::string>();
+}
+
+std::vector<std::string> change_lines(const std::vector<tester::ChangedRow>& changes) {
     constexpr std::size_t most_per_table = 4;
     std::map<std::string, std::vector<std::string>> tables;
-    if (record.application)
-        for (const tester::ChangedRow& row : record.application->changes)
-            tables[row.table].push_back(fmt::format(
-                "{} in {}: {}", operation_words.at(static_cast<std::size_t>(row.operation)).state,
-                row.table, row_text(row.cells, row.old, "was")));
+    for (const tester::ChangedRow& row : changes)
+        tables[row.table].push_back(fmt::format(
+            "{} in {}: {}", operation_words.at(static_cast<std::size_t>(row.operation)).state,
+            row.table, row_text(row.cells, row.old, "was")));
     std::vector<std::string> lines;
     for (const auto& [table, rows] : tables)
         std::ranges::move(first_lines(rows, most_per_table, "in " + table),
@@ -121,8 +125,9 @@ std::vector<std::string> change_lines(const tester::Record& record) {
     return lines;
 }
 
-std::string row_line(const tester::RowDifference& row) {
-    return fmt::format("{} in {}: {}", how_text(row), row.table, row_text(row.cells, row.baseline));
+std::string row_line(const tester::RowDifference& row, std::string_view mark) {
+    return fmt::format("{} in {}: {}", how_text(row), row.table,
+                       row_text(row.cells, row.baseline, mark));
 }
 
 std::string ending_text(const tester::EndingGroup& group) {
@@ -163,6 +168,9 @@ std::string data_consequence(const tester::Finding& finding) {
     if (differences.size() > most_tables)
         parts.push_back("and " + counted(differences.size() - most_tables, "more difference"));
     const std::string text = fmt::format("{}", fmt::join(parts, "; "));
+    if (finding.plan.has(tester::Fault::requests_overlap))
+        return tester::replaced(text, "where the baseline has", "where a serial order has");
+    if (finding.record.application.value().is_retried_in_vain) return "every retry fails; " + text;
     // Without a fault, the trial is the baseline.
     return finding.plan.fault ? text
                               : tester::replaced(text, "where the baseline has", "in place of");
@@ -178,7 +186,9 @@ std::vector<std::string> row_lines(const tester::Finding& finding) {
         return first_lines(lines, most_lines, "lines");
     }
     for (const TableDifference& difference : differences_of(finding))
-        for (const tester::RowDifference& row : difference.details) lines.push_back(row_line(row));
+        for (const tester::RowDifference& row : difference.details)
+            lines.push_back(row_line(
+                row, finding.plan.has(tester::Fault::requests_overlap) ? "serial:" : "baseline:"));
     return first_lines(lines, most_lines, "are on the page");
 }
 

@@ -15,8 +15,9 @@ std::string application_baseline(const tester::Record& first);
 /// `new in orders: cents=999 id=1`, for the first few rows of each table that the trial has
 /// changed.
 std::vector<std::string> change_lines(const tester::Record& record);
+std::vector<std::string> change_lines(const std::vector<tester::ChangedRow>& changes);
 /// `different in orders: status=new (baseline: paid)`
-std::string row_line(const tester::RowDifference& row);
+std::string row_line(const tester::RowDifference& row, std::string_view mark = "baseline:");
 /// `3 trials: extra in payments`
 std::string ending_text(const tester::EndingGroup& group);
 

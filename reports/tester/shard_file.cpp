@@ -20,7 +20,7 @@
 namespace redeliver::reports {
 namespace {
 
-constexpr std::uint32_t shard_file_version = 1;
+constexpr std::uint32_t shard_file_version = 2;
 
 /// One list of members for each type serves for writing and for reading.
 namespace shard_format {
@@ -46,6 +46,9 @@ void members(auto& io, tester::PlannedFault& fault) {
     io("message", fault.at.message);
     io("occurrence", fault.at.occurrence);
     io("inferred", fault.at.is_inferred);
+    io("request", fault.at.request);
+    io("cause", fault.cause);
+    io("rival", fault.rival);
 }
 
 void members(auto& io, tester::Breach& breach) {
@@ -137,6 +140,8 @@ void members(auto& io, ToldFinding& told) {
     io("sentence", told.sentence);
     io("advice", told.advice);
     io("rows", told.rows);
+    io("overlap_steps", told.race_steps);
+    io("overlap_endings", told.race_endings);
     io("questions", told.questions);
     io("suggested_ignores", told.ignores);
     io("output", told.output);
@@ -182,6 +187,7 @@ void members(auto& io, TextFile& file) {
 // The words for the values of each enumeration, in their order.
 
 auto words_for(tester::Tried::Outcome /*type*/) { return trial_outcome_names; }
+auto words_for(tester::Rival /*type*/) { return tester::rival_names; }
 auto words_for(tester::Gap::Kind /*type*/) { return gap_kind_names; }
 auto words_for(tester::Operation /*type*/) { return std::array{"insert", "update", "remove"}; }
 auto words_for(tester::RowDifference::How /*type*/) {

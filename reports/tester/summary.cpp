@@ -8,6 +8,7 @@
 #include "reports/tester/advice.h"
 #include "reports/tester/application_words.h"
 #include "reports/tester/fault_table.h"
+#include "reports/tester/race_words.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
@@ -67,7 +68,7 @@ std::string how_many(const std::vector<Tried>& tried, std::size_t planned, doubl
     std::string text =
         fmt::format("{} of {} tried in {}", tried.size(), planned, seconds_text(seconds));
     if (const std::size_t covered = count_covered(tried); covered > 0)
-        text += fmt::format(" ({} run, {} covered by an equivalent kill)", tried.size() - covered,
+        text += fmt::format(" ({} run, {} covered by an equivalent trial)", tried.size() - covered,
                             covered);
     if (const auto missed = count_of(tried, Tried::Outcome::not_reached); missed > 0)
         text += fmt::format("; {} of them never fired", missed);
@@ -143,13 +144,17 @@ std::string moment_of(const tester::PlannedFault& planned, bool names_service) {
     tester::Step at = planned.at;
     if (!names_service) at.service.clear();
     if (at.command == tester::publish_step) return "right away";
+    if (planned.fault == tester::Fault::request_repeated) return "after it has succeeded";
+    if (planned.fault == tester::Fault::second_replica && !is_request(at))
+        return "before the request";
     if (!is_request(at))
         return at.message == 0 ? "while the workers are idle" : "after it has been processed";
-    const std::string step = at.message == 0 ? "the first " + at.name()
-                             : at.occurrence > 1
-                                 ? fmt::format("the {} {}", ordinal(at.occurrence), at.name())
-                                 : at.name();
-    return fires_outside_requests(planned.fault) ? "at " + step : step;
+    std::string step = at.message == 0 ? "the first " + at.name()
+                       : at.occurrence > 1
+                           ? fmt::format("the {} {}", ordinal(at.occurrence), at.name())
+                           : at.name();
+    if (at.request > 0) step += fmt::format(" for request {}", at.request + 1);
+    return fires_outside_requests(planned.injected()) ? "at " + step : step;
 }
 
 /// The server that an outage is about, or nothing for the broker.
@@ -167,11 +172,14 @@ std::string_view pattern_of(const tester::PlannedFault& planned, const tester::F
     if (planned.fault.name == "killed late" && finding.breach.promise == Promise::none_lost)
         return "the committed offset moves past it while {} is under way, and then its worker is "
                "killed";
+    // No second attempt came.
+    if (planned.fault == tester::Fault::killed_twice && finding.record.fault_positions.size() < 2)
+        return first_row(tester::Fault::killed_before).sentence;
     for (const Event& event : finding.record.events)
-        if (event.fault == planned.fault &&
+        if (event.fault == planned.injected() &&
             (finding.plan.then.empty() || event.what.ends_with(planned.at.command)))
             return event.sentence;
-    return first_row(planned.fault).sentence;
+    return first_row(planned.injected()).sentence;
 }
 
 /// `, up to queue.declare`: how far a worker that has failed got in its recovery.
@@ -208,6 +216,16 @@ std::string cause_of(const tester::Finding& finding) {
             happens = tester::replaced(
                 happens, " while others",
                 fmt::format(" for {} while others", tester::time_text(finding.record.paused_for)));
+        if (planned.fault == tester::Fault::second_replica && !is_request(planned.at))
+            happens = tester::replaced(happens, "replica", "replica of " + planned.at.service);
+        if (planned.fault == tester::Fault::request_repeated &&
+            finding.record.application.value().calls.size() > 2)
+            happens = fmt::format("request {} is sent again after all have succeeded",
+                                  planned.at.request + 1);
+        if (planned.fault == tester::Fault::requests_overlap)
+            happens =
+                tester::replaced(happens, "another one runs", rival_text(planned, finding.record));
+        if (planned.cause) happens += ", and the failed request is retried";
         if (planned.fault.name == "break during recovery") happens += last_break_of(finding.record);
         text += (text.empty() ? "" : "; then ") + happens;
     }
@@ -248,6 +266,13 @@ std::string consequence_of(const tester::Finding& finding) {
     if (promise == Promise::none_stuck && record.held_up.count() > 0 && message == record.poison)
         return fmt::format("this poison message holds up its partition for {}",
                            tester::time_text(record.held_up));
+    if (promise == Promise::none_stuck && record.is_cut_short &&
+        finding.plan.has(tester::Fault::always_fails))
+        return fmt::format("the job neither ends nor rests: it was attempted {} times",
+                           record.fault_positions.size());
+    if (promise == Promise::none_stuck && finding.plan.has(tester::Fault::requests_overlap) &&
+        record.last_seen_in.empty())
+        return "a request has not ended" + evidence_of(record);
     if (promise == Promise::none_stuck && record.outlasts_heartbeats)
         return "the work on it blocks the connection, so its worker misses its heartbeats and is "
                "disconnected at every attempt";
@@ -338,6 +363,8 @@ ToldFinding in_words(const tester::Finding& finding) {
                         .sentence = sentence(finding),
                         .advice = std::string(advice_for(finding)),
                         .rows = row_lines(finding),
+                        .race_steps = race_step_lines(finding.record),
+                        .race_endings = race_ending_lines(finding.record),
                         .questions = doubts_about(finding),
                         .ignores = suggested_ignores(finding),
                         .names_place = !place_of(finding.breach, finding.record).empty()};
@@ -438,7 +465,8 @@ std::string finding_text(const ToldFinding& told) {
 }
 
 std::string rows_and_questions(const ToldFinding& told) {
-    return whole_lines("rows", told.rows) + whole_lines("question", told.questions);
+    return whole_lines("rows", told.rows) + whole_lines("steps", told.race_steps) +
+           whole_lines("endings", told.race_endings) + whole_lines("question", told.questions);
 }
 
 std::string output_lines(const tester::WorkerLog& log) {
@@ -457,6 +485,9 @@ std::string file_name(const tester::Finding& finding, const std::string& key) {
     std::string whole(info_of(finding.breach.promise).breach);
     if (!key.empty()) whole += "-" + key;
     if (strikes_at_start(finding.plan)) whole += "-at-start";
+    const tester::Theme theme = theme_of(finding.plan, finding.breach.promise);
+    if (theme != tester::Theme::faults)
+        whole += theme == tester::Theme::races ? "-in-race" : "-on-retry";
     if (!finding.plan.then.empty()) whole += fmt::format("-by-{}", finding.plan.then.size() + 1);
     for (const char c : whole) {
         const bool is_capital = c >= 'A' && c <= 'Z';

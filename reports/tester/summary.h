@@ -50,6 +50,9 @@ struct ToldFinding {
     std::string sentence = {};
     std::string advice = {};
     std::vector<std::string> rows = {};
+    /// Only for a race between two requests.
+    std::vector<std::string> race_steps = {};
+    std::vector<std::string> race_endings = {};
     std::vector<std::string> questions = {};
     std::vector<std::string> ignores = {};
     /// If a worker has ended or gone deaf, the lines of its output that name the cause.

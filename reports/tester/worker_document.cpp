@@ -19,6 +19,10 @@ Json json_of(const PlannedFault& fault) {
                  {"occurrence", fault.at.occurrence}};
     if (!fault.at.service.empty()) json.add("service", fault.at.service);
     if (fault.at.is_inferred) json.add("inferred", true);
+    if (fault.at.request > 0) json.add("request", fault.at.request + 1);
+    if (fault.cause) json.add("cause", fault.cause->name);
+    if (fault.fault == tester::Fault::requests_overlap)
+        json.add("rival", tester::rival_names.at(static_cast<std::size_t>(fault.rival)));
     return json;
 }
 
@@ -57,6 +61,8 @@ Json json_of(const ToldFinding& told) {
                  {"untested_advice", told.advice}};
     if (finding.is_race()) json.add("race", true);
     if (!told.rows.empty()) json.add("rows", told.rows);
+    if (!told.race_steps.empty()) json.add("overlap_steps", told.race_steps);
+    if (!told.race_endings.empty()) json.add("overlap_endings", told.race_endings);
     if (!told.ignores.empty() || finding.breach.promise == tester::Promise::none_different)
         json.add("suggested_ignores", told.ignores);
     if (!told.questions.empty()) json.add("questions", told.questions);
@@ -105,7 +111,9 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                      return Json{{"trials", group.trials},
                                  {"accepted", group.is_accepted},
                                  {"request_failed", group.ending.has_failed},
-                                 {"rows", json_list(group.ending.rows, row_line)}};
+                                 {"rows", json_list(group.ending.rows, [](const auto& row) {
+                                      return row_line(row);
+                                  })}};
                  }));
     if (!words.stopped.empty()) json.add("stopped", words.stopped);
     if (result.starts.planned > 0)

@@ -7,10 +7,12 @@
 
 #include "reports/tester/advice.h"
 #include "reports/tester/application_words.h"
+#include "reports/tester/race_words.h"
 #include "reports/tester/summary.h"
 #include "reports/trace/table_changes.h"
 #include "scenarios/build_info.h"
 #include "scenarios/json/printable.h"
+#include "tester/topology/setup.h"
 
 namespace redeliver::reports {
 namespace {
@@ -86,7 +88,9 @@ std::string told(const Event& event, const std::string& key) {
     using Kind = Event::Kind;
     if (event.fault) return fault_sentence(event, key);
     switch (event.kind) {
-    case Kind::published: return fmt::format("{} is published.", key);
+    case Kind::published:
+        if (event.what != "published") return fmt::format("{} {}.", event.who, event.what);
+        return fmt::format("{} is published.", key);
     case Kind::delivered:
         if (event.deliveries == 0)
             return fmt::format("{} gets {} with {}.", event.who, key, event.what);
@@ -238,8 +242,10 @@ private:
             step.node = event.server;
         step.served = true;
         if (event.tables) add_tables(*event.tables, step);
-        if (event.kind == Event::Kind::compared)
-            add_tables(row_tables(record_.application.value()), step);
+        if (event.kind != Event::Kind::compared) return;
+        std::vector<model::Table> tables = row_tables(record_.application.value());
+        std::ranges::move(race_tables(record_), std::back_inserter(tables));
+        add_tables(std::move(tables), step);
     }
 
     void add_fault(const Event& event, TraceStep& step) {
@@ -337,6 +343,8 @@ std::vector<TraceNode> nodes_of(const Record& record) {
         if (!name.empty() && std::ranges::count(nodes, name, &TraceNode::name) == 0)
             nodes.push_back({name, role});
     };
+    if (std::ranges::count(record.events, tester::rival_name, &Event::who) > 0)
+        add(std::string(tester::rival_name), "gateway");
     for (const auto& log : record.logs) add(log->worker(), "worker");
     for (const Event& event : record.events) {
         add(event.who, "worker");
@@ -394,10 +402,11 @@ Trace worker_trace(const tester::Finding& finding, const WorkerTrial& trial) {
     trace.runs = runs_of(record, trial.shown_keys);
     trace.commands = {trial.replay};
     trace.rows_left_out = record.items_left_out;
-    for (const auto& [at, fault, former_names] : faults_of(finding.plan))
+    for (const tester::PlannedFault& each : faults_of(finding.plan))
         trace.faults.push_back(
             {.number = static_cast<std::uint32_t>(trace.faults.size()) + 1,
-             .text = fmt::format("{}: {} {}", fault.name, at.command, whose(at, trial.shown_keys)),
+             .text = fmt::format("{}: {} {}", each.injected().name, each.at.command,
+                                 whose(each.at, trial.shown_keys)),
              .fired = true,
              .need = {},
              .command = {}});

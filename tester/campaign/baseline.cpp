@@ -57,6 +57,8 @@ private:
         for (const auto& [step, traits] : record.traits) {
             const auto [known, is_new] = baseline_.points.traits.emplace(step, traits);
             if (known->second.is_incidental) known->second = traits;
+            // The first trial does not know yet which places show effects.
+            known->second.is_work |= traits.is_work;
         }
     }
 

@@ -11,6 +11,7 @@
 #include "sim/choices.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/plans.h"
+#include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {
@@ -40,6 +41,7 @@ private:
     /// `kept` is a trial without faults, in processes that have run before.
     void try_singles(const std::vector<PlannedFault>& faults, const Record& kept);
     void cover_same_kills(const Record& record);
+    void try_retries(const std::vector<PlannedFault>& retries, std::size_t planned);
     void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
                   std::size_t planned);
     void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried,
@@ -69,7 +71,7 @@ private:
     /// Kills that run only if the trial of a later kill does not cover them.
     std::vector<PlannedFault> deferred_;
     std::vector<Sequel> sequels_;
-    std::map<std::pair<Group, Promise>, Slot> slots_;
+    std::map<std::tuple<Group, Theme, Promise>, Slot> slots_;
     bool is_out_of_time_ = false;
 };
 
@@ -118,7 +120,8 @@ bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record
         result_.without_faults.insert(breach);
         const Slot slot = {.index = result_.findings.size()};
         if (plan_.known.has(breach, trial) ||
-            !slots_.emplace(std::pair(Group::no_fault, breach.promise), slot).second)
+            !slots_.emplace(std::tuple(Group::no_fault, Theme::faults, breach.promise), slot)
+                 .second)
             continue;
         result_.findings.push_back({.breach = breach, .plan = trial, .record = record});
         added.push_back(slot.index);
@@ -140,17 +143,53 @@ void Campaign::try_singles(const std::vector<PlannedFault>& faults, const Record
     // Trials with several faults build on the record of each single one.
     const bool merges = !plan_.is_exhaustive && !plan_.has_pairs && plan_.random == 0;
     std::vector<PlannedFault> first;
+    std::vector<PlannedFault> retries;
     for (const PlannedFault& fault : likeliest_first(faults, result_.baseline.points)) {
         const auto covers_it = [&](const auto& other) { return is_same_kill(fault, other, kept); };
-        (merges && std::ranges::any_of(faults, covers_it) ? deferred_ : first).push_back(fault);
+        (fault.cause                                        ? retries
+         : merges && std::ranges::any_of(faults, covers_it) ? deferred_
+                                                            : first)
+            .push_back(fault);
     }
     try_each(first, result_.tried, faults.size());
     const std::vector<PlannedFault> uncovered = std::exchange(deferred_, {});
     if (!has_enough()) try_each(uncovered, result_.tried, faults.size());
+    try_retries(retries, faults.size());
     std::map<PlannedFault, std::size_t> positions;
     for (const PlannedFault& fault : faults) positions.emplace(fault, positions.size());
     std::ranges::sort(result_.tried, {},
                       [&](const Tried& each) { return positions.at(each.fault); });
+}
+
+/// The trial of its cause alone has shown whether there is a failed request to retry, and whether
+/// another kill leaves the same behind.
+void Campaign::try_retries(const std::vector<PlannedFault>& retries, std::size_t planned) {
+    std::vector<PlannedFault> needed;
+    std::vector<PlannedFault> equivalent;
+    std::vector<PlannedFault> needless;
+    for (const PlannedFault& retry : retries) {
+        const auto alone = std::ranges::find_if(result_.tried, [&](const Tried& each) {
+            return each.fault.at == retry.at && each.fault.fault == retry.cause &&
+                   each.outcome != Outcome::undecided && each.outcome != Outcome::not_reached;
+        });
+        const bool is_known = alone != result_.tried.end() && !plan_.is_exhaustive;
+        (is_known && !alone->has_failed_request ? needless
+         : is_known && alone->is_covered        ? equivalent
+                                                : needed)
+            .push_back(retry);
+    }
+    if (has_enough()) return;
+    try_each(needed, result_.tried, planned);
+    if (has_enough() || is_out_of_time_) return;
+    const bool have_all_held = std::ranges::none_of(result_.tried, [](const Tried& each) {
+        return each.fault.cause && kills(*each.fault.cause) && each.outcome != Outcome::as_promised;
+    });
+    if (have_all_held)
+        needless.insert(needless.end(), equivalent.begin(), equivalent.end());
+    else
+        try_each(equivalent, result_.tried, planned);
+    for (const PlannedFault& retry : needless)
+        result_.tried.push_back({.fault = retry, .is_covered = true});
 }
 
 /// The baseline only predicts which kills are the same. The proof is the trial that has just run,
@@ -187,13 +226,16 @@ void Campaign::confirm_all() {
     std::vector<Tried> combined = result_.pairs.tried;
     combined.insert(combined.end(), result_.random.tried.begin(), result_.random.tried.end());
     for (const auto& [key, slot] : slots_) {
-        const auto [group, promise] = key;
+        const Group group = std::get<Group>(key);
         Finding& finding = result_.findings[slot.index];
         if (group == Group::no_fault || (is_out_of_time_ && finding.is_confirmed())) continue;
-        findings_.simplify(group == Group::singles  ? result_.tried
-                           : group == Group::starts ? result_.starts.tried
-                                                    : combined,
-                           finding);
+        std::vector<Tried> tried = group == Group::singles  ? result_.tried
+                                   : group == Group::starts ? result_.starts.tried
+                                                            : combined;
+        std::erase_if(tried, [&key = key](const Tried& each) {
+            return theme_of(plan_of(each), std::get<Promise>(key)) != std::get<Theme>(key);
+        });
+        findings_.simplify(tried, finding);
     }
 }
 
@@ -283,7 +325,7 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
         }
     // Confirming now means that a campaign that is cut short still has a result.
     for (const Promise promise : broken) {
-        Slot& slot = slots_.at({group, promise});
+        Slot& slot = slots_.at({group, theme_of(trial, promise), promise});
         Finding& finding = result_.findings[slot.index];
         if (!finding.is_confirmed() && slot.confirmations_tried++ < Findings::most_culprits)
             findings_.repeat(finding, 1);
@@ -296,7 +338,8 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
 void Campaign::add_finding(Group group, const TrialPlan& trial, const Breach& breach,
                            const Record& record) {
     const auto [slot, is_new] =
-        slots_.emplace(std::pair(group, breach.promise), Slot{.index = result_.findings.size()});
+        slots_.emplace(std::tuple(group, theme_of(trial, breach.promise), breach.promise),
+                       Slot{.index = result_.findings.size()});
     if (is_new) result_.findings.emplace_back();
     Finding& finding = result_.findings[slot->second.index];
     ++finding.extent;
@@ -331,7 +374,16 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         tried.outcome = Outcome::not_reached;
     } else {
         tried.breaches = judge(record, plan_.expected);
-        if (record.application) tried.tolerated = record.application->tolerated;
+        if (record.application) {
+            tried.tolerated = record.application->tolerated;
+            tried.has_failed_request = !record.application->request_failure.empty();
+        }
+        for (const auto& [message, place] : record.given_up)
+            tried.tolerated.insert(
+                place.empty()
+                    ? "a job that keeps failing is dropped, and redeliver sees no record of that"
+                    : fmt::format("a job that keeps failing is given up, with a record in '{}'",
+                                  masked(place)));
         const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
         if (!tried.breaches.empty())
             tried.outcome =
@@ -362,6 +414,15 @@ void Campaign::narrow(Sequel& sequel) const {
 }
 
 }  // namespace
+
+Theme theme_of(const TrialPlan& trial, Promise promise) {
+    if (!is_about_data(promise) && promise != Promise::checks_hold) return Theme::faults;
+    if (trial.has(Fault::requests_overlap)) return Theme::races;
+    const bool sends_again =
+        trial.has(Fault::request_retried) || trial.has(Fault::request_repeated);
+    // What a failed request leaves behind is its fault's doing, with or without a retry.
+    return sends_again && promise != Promise::none_half_done ? Theme::retries : Theme::faults;
+}
 
 TableCell cell_of(const TrialPlan& trial) {
     using Table = TableCell::Table;

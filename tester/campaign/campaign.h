@@ -33,8 +33,9 @@ struct Tried {
     std::vector<PlannedFault> then = {};
     /// See `Comparison::tolerated`.
     std::set<std::string> tolerated = {};
-    /// It was not run, because another trial's kill must end in the same way.
+    /// It was not run, because another trial must end in the same way.
     bool is_covered = false;
+    bool has_failed_request = false;
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.
@@ -45,6 +46,11 @@ struct Further {
     std::size_t left_out = 0;
     std::vector<Tried> tried = {};
 };
+
+/// A bug that needs a retry or a race is seldom the one that a crash shows, so each theme has its
+/// own finding for a promise.
+enum class Theme : std::uint8_t { faults, retries, races };
+Theme theme_of(const TrialPlan& trial, Promise promise);
 
 /// A broken promise, with the simplest trial that breaks it.
 struct Finding {

@@ -64,12 +64,13 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
     };
     Names missing;
     for (const Fault fault : plan.faults)
-        if (plan_singles(result.baseline.points, {fault}, plan.expected).empty())
+        // The plan of an application has the faults of every broker, also of those that it does not
+        // use.
+        if ((!result.calm.application ||
+             (!first_row(fault).is_default && general_row(fault) != nullptr)) &&
+            plan_singles(result.baseline.points, {fault}, plan.expected).empty())
             missing.emplace(fault.name);
-    // The plan of an application has the faults of every broker, also of those that it does not
-    // use.
-    if (!missing.empty() && !result.calm.application)
-        add("kinds of fault with no injection point: " + listed(missing));
+    if (!missing.empty()) add("kinds of fault with no injection point: " + listed(missing));
     Names late;
     has_step(result.baseline.points, [&](const Step& step, const StepTraits& traits) {
         if (traits.is_late && !traits.can_undo) late.insert(step.name());

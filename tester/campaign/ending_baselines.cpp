@@ -79,6 +79,7 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
                         listed(refused), fmt::join(refused, " --ignore ")),
             telling_log(record));
     if (!record.steps.empty()) facts_.steps = record.steps;
+    facts_.scalable = record.application.value().scalable;
     return record;
 }
 
@@ -87,7 +88,7 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
 Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*messages*/) {
     shared_ = std::make_shared<Shared>();
     spare_baselines_.clear();
-    if (setup_.request && !std::exchange(has_tried_request_, true)) try_request();
+    if (setup_.has_request() && !std::exchange(has_tried_request_, true)) try_request();
     if (host_.must_repeat()) return {};
     is_watching_background_ = true;
     Reference::Evidence evidence = {.idle = watch_background(), .ignored = setup_.ignored};
@@ -128,7 +129,7 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
             fmt::format(
                 "without any fault, the {} changes no data that redeliver compares{}: name "
                 "the database with --postgres, --mysql, --mongodb or --sqlite{}",
-                setup_.request ? "request" : "message",
+                setup_.has_request() ? "request" : "message",
                 left_out.empty() ? "" : fmt::format(" (left out: {})", listed(left_out)),
                 facts_.other_files.empty()
                     ? ""
@@ -136,6 +137,7 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
             telling_log(record));
     }
     compare_writes(writes_, record);
+    describe_baseline(record);
     facts_.ending = record.application.value().ending();
     try_kept_processes();
     return record;

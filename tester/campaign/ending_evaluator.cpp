@@ -8,6 +8,7 @@
 #include "tester/campaign/set_up_command.h"
 #include "tester/campaign/user_checks.h"
 #include "tester/endings/comparison.h"
+#include "tester/endings/failed_jobs.h"
 #include "tester/process/not_testable.h"
 
 namespace redeliver::tester {
@@ -41,14 +42,14 @@ void EndingEvaluator::before_start() {
 /// The entry is a broker that the application uses, and without a request one that it reads.
 void EndingEvaluator::after_start(const Record& start) {
     const auto fits = [&](model::Server* broker) {
-        return setup_.request ? context_.seen.servers.contains(std::string(broker->name()))
-                              : broker->inbox()->can_publish();
+        return setup_.has_request() ? context_.seen.servers.contains(std::string(broker->name()))
+                                    : broker->inbox()->can_publish();
     };
     if (!fits(&servers_.entry())) {
         const auto broker = std::ranges::find_if(servers_.brokers(), fits);
         if (broker != servers_.brokers().end() && !setup_.broker)
             servers_.choose_entry(**broker);
-        else if (!setup_.request)
+        else if (!setup_.has_request())
             throw NotTestable(
                 "no service reads a topic, queue or stream to which redeliver can publish: give "
                 "the "
@@ -108,16 +109,24 @@ std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number)
     return record;
 }
 
+/// The trial's own key comes last, so that its files, such as a cookie jar, are the ones that stay.
+std::optional<Record> EndingEvaluator::run_prepare_commands(const TrialPlan& plan) {
+    if (needs_other_key(plan))
+        if (std::optional<Record> failed = run_prepare_command(plan.number + 1)) return failed;
+    return run_prepare_command(plan.number);
+}
+
 Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages, const Loop& loop) {
     if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr, {});
     TrialPlan plan = wanted;
+    if (!plan.replicated) plan.replicated = replica_for(plan);
     if (messages > 0 && setup_.prepare) {
-        plan.number = context_.numbers.reserve(1);
-        std::optional<Record> failed = run_prepare_command(plan.number);
+        plan.number = context_.numbers.reserve(needs_other_key(plan) ? 2 : 1);
+        std::optional<Record> failed = run_prepare_commands(plan);
         if (failed && plan.is_probe) return *failed;
         if (failed) {
             host_.prepare(Processes::fresh, {});
-            failed = run_prepare_command(plan.number);
+            failed = run_prepare_commands(plan);
         }
         if (failed) {
             failed->ending = Record::Ending::undecided;
@@ -149,7 +158,17 @@ void EndingEvaluator::compare_writes(const TrialWrites& writes, Record& record,
     const ReferencePointer known = reference(is_late);
     if (!known) return;
     ApplicationResult& result = record.application.value();
-    static_cast<Comparison&>(result) = compare(*known, writes, !result.request_failure.empty());
+    if (has_baseline_order(result))
+        static_cast<Comparison&>(result) = compare(*known, writes, !result.request_failure.empty());
+    else if (const std::vector<SerialOrder> orders = known_orders(result); !orders.empty())
+        compare_with_orders(orders, writes, compares_outcomes(result), result);
+    // A failed request may leave nothing behind, but one before it or beside it has succeeded.
+    if (result.changes.empty() && !result.differences.empty() &&
+        !succeeded_calls(result.calls).empty())
+        result.request_failure.clear();
+    if (result.has_replica_exited)
+        result.tolerated.insert(
+            "a second replica exits at its start, so its service has run only once");
     {
         const std::scoped_lock lock(shared_->mutex);
         shared_->random_cells.mask(result);
@@ -167,12 +186,85 @@ void EndingEvaluator::compare_writes(const TrialWrites& writes, Record& record,
     }
 }
 
+void EndingEvaluator::describe_baseline(Record& record) {
+    ApplicationResult& result = record.application.value();
+    const ReferencePointer known = reference();
+    for (const Change& change : known ? known->changes_of(writes_) : std::vector<Change>())
+        for (const std::size_t position : change.writes)
+            if (const Write& write = writes_.writes[position];
+                write.cause == Write::Cause::step && write.step > 0)
+                record.traits.at(record.steps.at(write.step - 1)).is_work = true;
+    for (std::uint32_t request = 0; request < setup_.requests.size(); ++request)
+        if (setup_.has_key(request) && setup_.compares_data())
+            result.keyed_requests.insert(request);
+
+    std::set<std::string> seen;
+    std::chrono::microseconds last_work{0};
+    for (const Event& event : record.events) {
+        if (event.message == 0) continue;
+        const bool reacts =
+            event.at - std::exchange(last_work, event.at) <= timing::prompt_reaction ||
+            event.kind == Event::Kind::delivered;
+        if (event.connection == 0 ||
+            (!seen.insert(event.service).second && event.kind != Event::Kind::delivered))
+            continue;
+        const auto service =
+            std::ranges::find(context_.topology.services, event.service, &Service::name);
+        // A user who asks for one replica by name means it.
+        const bool is_pinned = service->name.empty() ||
+                               std::ranges::any_of(setup_.replicas, [&](const std::string& each) {
+                                   return each.starts_with(service->name + "=");
+                               });
+        if (reacts && service->replicas == 1 && !is_pinned && setup_.has_sandbox())
+            result.scalable.insert(service->name);
+    }
+}
+
+/// A job that keeps failing cannot do its work. It must not repeat any, and nothing may wait for
+/// it.
+void EndingEvaluator::excuse_failed_job(const TrialPlan& plan, const TrialWrites& writes,
+                                        Record& record) const {
+    ApplicationResult& result = record.application.value();
+    const bool may_drop_job = plan.has(Fault::always_fails);
+    const bool has_kept_failing =
+        record.was_struck &&
+        (may_drop_job || (plan.has(Fault::killed_twice) && record.fault_positions.size() > 1));
+    if (!has_kept_failing || record.is_cut_short) return;
+    const ReferencePointer known = reference();
+    if (!known) {
+        // Only the effects are known, so a record of the failure cannot be seen.
+        if (may_drop_job && !record.effects.contains(1)) record.given_up[1] = "";
+        return;
+    }
+    if (result.differences.empty() ||
+        (!may_drop_job && !result.lacks_writes && result.other_values.empty()) ||
+        std::ranges::count(result.differences, TableDifference::Kind::repeated,
+                           &TableDifference::kind) > 0)
+        return;
+    const FailedJob job = failed_job_in(*known, writes, record.fault_positions.back());
+    if (job.marked_in.empty() && !may_drop_job) return;
+    if (!job.awaited_in.empty()) {
+        record.left = {1};
+        record.last_seen_in[1] = *job.awaited_in.begin();
+        record.ending = Record::Ending::unfinished;
+        return;
+    }
+    record.given_up[1] = listed(job.marked_in);
+    static_cast<Comparison&>(result) = {.changes = std::move(result.changes)};
+    std::erase_if(record.events,
+                  [](const Event& event) { return event.kind == Event::Kind::compared; });
+}
+
 void EndingEvaluator::conclude(const TrialPlan& plan, Record& record) {
     ApplicationResult& result = record.application.value();
     if (setup_.compares_data()) record.effects = {{1, 1}};
     compare_writes(writes_, record, plan.awaits_later_timers);
+    conclude_calls(plan, record);
+    if (!plan.fault && !plan.is_probe && plan.serial_order.empty()) describe_baseline(record);
+    excuse_failed_job(plan, writes_, record);
     if (plan.confirms) result.files = data_.written_files();
-    const bool is_missing = result.lacks_writes || !record.effects.contains(1);
+    const bool is_missing =
+        result.lacks_writes || (!record.effects.contains(1) && record.given_up.empty());
     for (const auto& [place, is_in_log] : data_.leftovers()) {
         if (is_in_log && !is_missing) continue;
         record.left = {1};

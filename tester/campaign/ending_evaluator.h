@@ -6,6 +6,7 @@
 #include "tester/campaign/evaluator.h"
 #include "tester/endings/random_cells.h"
 #include "tester/endings/reference.h"
+#include "tester/endings/serial_orders.h"
 #include "tester/trial/write_recorder.h"
 
 namespace redeliver::tester {
@@ -29,6 +30,9 @@ public:
     std::optional<Record> take_baseline(Processes which) override;
     // ending_follow_ups.cpp: probes, controls and longer waits.
     void follow_up(const TrialPlan& plan, Record& record) override;
+    // ending_orders.cpp: trials with several calls.
+    void before_trial(const TrialPlan& plan) override;
+
     // ending_gaps.cpp
     std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const override;
 
@@ -54,6 +58,8 @@ private:
         std::set<std::string> temporary_data;
         /// The services that sleep on a long timer.
         std::set<std::string> scheduled;
+        /// See `ApplicationResult::scalable`.
+        std::set<std::string> scalable;
     };
     /// What all jobs go on learning.
     struct Shared {
@@ -73,21 +79,51 @@ private:
         /// there.
         std::set<std::string> watched;
         bool has_late_steps = false;
+        /// All but the baseline's own order, and why a trial of the others was undecided.
+        std::map<Calls, SerialOrder> orders;
+        std::map<Calls, std::string> undecided_orders;
+        /// What they add to `Facts::goal_shapes`.
+        std::set<std::string> order_shapes;
+        /// Services in which a rival takes no step unless it gets a replica of its own.
+        std::set<std::pair<std::string, Rival>> one_at_a_time;
+        /// For each service in which a request was held, whether a rival has ever got there.
+        std::map<std::string, bool> overlapped;
     };
 
     void begin_data();
     bool restore_data();
     /// Returns its trial if it has failed.
     std::optional<Record> run_prepare_command(std::uint64_t number);
+    std::optional<Record> run_prepare_commands(const TrialPlan& plan);
     void conclude(const TrialPlan& plan, Record& record);
+    /// Marks the steps that write what is compared, and finds the services that may run twice.
+    void describe_baseline(Record& record);
+    void excuse_failed_job(const TrialPlan& plan, const TrialWrites& writes, Record& record) const;
     ReferencePointer reference(bool is_late = false) const;
     void compare_writes(const TrialWrites& writes, Record& record, bool is_late = false) const;
     Record run_again(const TrialPlan& plan, Milliseconds ahead = {});
+
+    // ending_orders.cpp
+    /// Whether the baseline's reference alone says which ending is right.
+    bool has_baseline_order(const ApplicationResult& result) const;
+    std::vector<SerialOrder> known_orders(const ApplicationResult& result) const;
+    bool compares_outcomes(const ApplicationResult& result) const;
+    /// Returns false if there was nothing to learn.
+    bool learn_order(const Calls& calls);
+    void conclude_calls(const TrialPlan& plan, Record& record);
+    /// Each returns whether it has replaced the record, and has followed up the new one.
+    bool retries_with_more_orders(const TrialPlan& plan, const TrialWrites& writes, Record& record);
+    bool retries_on_two_replicas(const TrialPlan& plan, Record& record);
+    /// The service that needs a second replica from the start of this trial.
+    std::optional<std::string> replica_for(const TrialPlan& plan) const;
+    bool may_run_twice(const std::string& service) const;
 
     // ending_horizon.cpp
     void learn_goal(const Record& baseline);
     Haste haste_for(const TrialPlan& plan);
     static std::set<std::string> situations_of(const TrialPlan& plan);
+    /// With the tables that are ignored, because a job may wait in one.
+    static std::set<std::string> shapes_written(const TrialWrites& trial);
     /// Whether the trial has the baseline's whole state, with nothing pending in any server.
     bool is_at_goal(const TrialPlan& plan, const Record& record) const;
     Record run_with_haste(const TrialPlan& plan, const Loop& loop);

@@ -11,27 +11,42 @@ namespace {
 
 Ending ending_in(const Record& record) { return record.application.value().ending(); }
 
+/// With the processes as they are.
+TrialPlan same_trial(const TrialPlan& plan, const Record& record) {
+    const bool overlaps = plan.has(Fault::requests_overlap);
+    return {.fault = plan.fault,
+            .then = plan.then,
+            .replicated = overlaps ? record.application.value().replicated : std::nullopt};
+}
+
 bool has_right_data(const Record& record) {
     const Ending ending = ending_in(record);
-    return ending.rows.empty() && (ending.has_failed || record.effects.contains(1));
+    return ending.rows.empty() && record.given_up.empty() &&
+           (ending.has_failed || record.effects.contains(1));
 }
 
 }  // namespace
 
 void EndingEvaluator::follow_up(const TrialPlan& plan, Record& record) {
-    if (record.ending == Record::Ending::undecided) return host_.discard_processes();
     const TrialWrites writes = writes_;
+    if (retries_with_more_orders(plan, writes, record)) return;
+    if (record.ending == Record::Ending::undecided) return host_.discard_processes();
+    if (retries_on_two_replicas(plan, record)) return;
     if (!record.was_struck) {
         if (!plan.fault && widen_reference(record, writes)) compare_writes(writes, record);
         if (!has_right_data(record)) host_.discard_processes();
         return;
     }
     // A service that the fault has not touched may have been damaged by an error from another.
-    if (!probe(record) && (!has_right_data(record) || !record.ended.empty()))
+    const bool has_served_again =
+        plan.has(Fault::request_retried) && record.application.value().request_failure.empty();
+    if ((has_served_again || !probe(record)) && (!has_right_data(record) || !record.ended.empty()))
         host_.discard_processes();
-    if (!record.deaf.empty() || !record.left.empty()) return;
+    if (!record.deaf.empty() || !record.left.empty() || !record.given_up.empty()) return;
     run_controls(plan, writes, record);
-    if (!record.later_timers.empty() && !setup_.horizon) await_later_timers(plan, record);
+    if (!record.later_timers.empty() && !setup_.horizon &&
+        record.application.value().compared_order.empty())
+        await_later_timers(plan, record);
 }
 
 /// The data of one request shows nothing about the next. So a service that has seen an error must
@@ -113,9 +128,12 @@ bool EndingEvaluator::widen_reference(const Record& control, const TrialWrites& 
                            &TableDifference::kind) > 0)
         return false;
     const std::scoped_lock lock(shared_->mutex);
-    Reference::Evidence evidence = shared_->reference->evidence();
+    const auto order = shared_->orders.find(result.compared_order);
+    ReferencePointer& known =
+        order == shared_->orders.end() ? shared_->reference : order->second.reference;
+    Reference::Evidence evidence = known->evidence();
     evidence.controls.push_back(writes);
-    shared_->reference = std::make_shared<const Reference>(std::move(evidence));
+    known = std::make_shared<const Reference>(std::move(evidence));
     return true;
 }
 
@@ -140,7 +158,9 @@ void EndingEvaluator::run_controls(const TrialPlan& plan, const TrialWrites& wri
             std::chrono::ceil<Milliseconds>(time - std::chrono::system_clock::now()) -
             timing::application_start;
         const Record control =
-            run_again({.processes = Processes::fresh}, std::max(ahead, Milliseconds()));
+            run_again({.processes = Processes::fresh,
+                       .serial_order = record.application.value().compared_order},
+                      std::max(ahead, Milliseconds()));
         if (!has_right_data(control)) host_.discard_processes();
         if (widen_reference(control, writes_)) {
             compare_writes(writes, record);
@@ -170,7 +190,7 @@ void EndingEvaluator::run_controls(const TrialPlan& plan, const TrialWrites& wri
 void EndingEvaluator::find_random_cells(const TrialPlan& plan, const TrialWrites& writes,
                                         Record& record) {
     if (!record.application.value().has_new_values) return;
-    const Record again = run_again({.fault = plan.fault, .then = plan.then});
+    const Record again = run_again(same_trial(plan, record));
     host_.discard_processes();
     {
         const std::scoped_lock lock(shared_->mutex);
@@ -194,7 +214,7 @@ void EndingEvaluator::rule_out_chance(const TrialPlan& plan, const TrialWrites& 
     }
     std::set<std::string> unsteady;
     for (int i = 0; i < repeats && unsteady.size() < suspects.size(); ++i) {
-        const Record again = run_again({.fault = plan.fault, .then = plan.then});
+        const Record again = run_again(same_trial(plan, record));
         host_.discard_processes();
         std::ranges::set_difference(suspects, again.application.value().other_values,
                                     std::inserter(unsteady, unsteady.end()));
@@ -204,7 +224,9 @@ void EndingEvaluator::rule_out_chance(const TrialPlan& plan, const TrialWrites& 
     for (int i = 0;
          i < most_controls && real_now() < limit && std::ranges::any_of(unsteady, still_differs);
          ++i)
-        if (const Record control = run_again({}); widen_reference(control, writes_))
+        if (const Record control =
+                run_again({.serial_order = record.application.value().compared_order});
+            widen_reference(control, writes_))
             compare_writes(writes, record);
     const std::scoped_lock lock(shared_->mutex);
     shared_->sampled.merge(unsteady);

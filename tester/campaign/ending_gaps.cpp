@@ -44,6 +44,30 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
     list(Kind::inputs, Weight::limits_result, idle, "services that take no step and get no call");
     list(Kind::faults, Weight::limits_result, facts_.scheduled,
          "faults in any scheduled work of services with long timers (raise --horizon)");
+    std::set<std::string> single;
+    for (const Step& step : facts_.steps) {
+        const auto service =
+            std::ranges::find(context_.topology.services, step.service, &Service::name);
+        if (service->replicas == 1 && !facts_.scalable.contains(step.service))
+            single.insert(step.service);
+    }
+    list(Kind::faults, Weight::listed, single,
+         setup_.has_sandbox() ? "a second replica of services that run on a schedule, or for which "
+                                "you have asked for one"
+                              : "a second replica, which needs the sandbox");
+    std::set<std::string> alone;
+    for (const auto& [service, is_met] : shared_->overlapped)
+        if (!is_met) alone.insert(service);
+    list(Kind::faults, Weight::listed, alone,
+         "races in services that the second request never reached while the first was held");
+    if (!shared_->overlapped.empty() && baseline.points.application.value().keyed_requests.empty())
+        add(Kind::faults, Weight::listed,
+            setup_.compares_data()
+                ? "retries, and overlaps with different keys (put {key} into --request)"
+                : "overlaps with different keys, because an option names the effects");
+    if (setup_.requests.size() == 1)
+        add(Kind::faults, Weight::listed,
+            "the order of events, because only one request is sent (repeat --request)");
     if (setup_.sqlite)
         add(Kind::database, Weight::limits_result, "faults at and between the commits of SQLite");
 

@@ -18,8 +18,9 @@ std::multiset<std::string> executed_steps(const Record& record) {
     return names;
 }
 
-/// With the tables that are ignored, because a job may wait in one.
-std::set<std::string> shapes_written(const TrialWrites& trial) {
+}  // namespace
+
+std::set<std::string> EndingEvaluator::shapes_written(const TrialWrites& trial) {
     std::vector<bool> counts;
     counts.reserve(trial.writes.size());
     for (const Write& write : trial.writes) counts.push_back(write.cause == Write::Cause::step);
@@ -27,8 +28,6 @@ std::set<std::string> shapes_written(const TrialWrites& trial) {
     for (const Change& change : net_changes(trial, counts, {})) shapes.insert(shape_of(change));
     return shapes;
 }
-
-}  // namespace
 
 void EndingEvaluator::learn_goal(const Record& baseline) {
     const std::multiset<std::string> steps = executed_steps(baseline);
@@ -58,7 +57,8 @@ Haste EndingEvaluator::haste_for(const TrialPlan& plan) {
 std::set<std::string> EndingEvaluator::situations_of(const TrialPlan& plan) {
     const PlannedFault& fault = plan.fault.value();
     // A new process does not know where the old one has died.
-    const bool restarts = kills(fault.fault) || fault.fault == Fault::terminated;
+    const bool restarts = kills(fault.injected()) || fault.fault == Fault::killed_twice ||
+                          fault.fault == Fault::terminated;
     return {std::string(fault.fault.name), restarts ? fault.at.service : fault.at.name()};
 }
 
@@ -74,9 +74,18 @@ bool EndingEvaluator::is_at_goal(const TrialPlan& plan, const Record& record) co
     const std::set<std::string> shapes = shapes_written(writes);
     const bool has_failed = !record.application.value().request_failure.empty();
     if (has_failed && (plan.is_probe || shapes.empty())) return !plan.is_probe;
-    return std::ranges::includes(executed_steps(record), facts_.goal_steps) &&
-           std::ranges::includes(facts_.goal_shapes, shapes) &&
-           compare(*known, writes, has_failed).differences.empty();
+    if (!std::ranges::includes(executed_steps(record), facts_.goal_steps)) return false;
+    if (has_baseline_order(record.application.value()))
+        return std::ranges::includes(facts_.goal_shapes, shapes) &&
+               compare(*known, writes, has_failed).differences.empty();
+    ApplicationResult result = record.application.value();
+    const std::vector<SerialOrder> orders = known_orders(result);
+    if (orders.empty()) return false;
+    compare_with_orders(orders, writes, false, result);
+    const std::scoped_lock lock(shared_->mutex);
+    return result.differences.empty() && std::ranges::all_of(shapes, [&](const std::string& shape) {
+               return facts_.goal_shapes.contains(shape) || shared_->order_shapes.contains(shape);
+           });
 }
 
 Record EndingEvaluator::run_with_haste(const TrialPlan& plan, const Loop& loop) {

@@ -50,6 +50,8 @@ public:
     virtual Record learn(const TrialPlan& plan, std::uint32_t messages) = 0;
     /// Another of those trials, so that it need not run again. Each is returned only once.
     virtual std::optional<Record> take_baseline(Processes /*which*/) { return {}; }
+    /// Runs the trials without faults that this one will be compared with, unless they have run.
+    virtual void before_trial(const TrialPlan& /*plan*/) {}
     /// Runs a trial, and adds what the checks need to its record.
     virtual Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) = 0;
     /// Runs the further trials that the verdict on this one needs.

@@ -8,21 +8,10 @@
 #include <tuple>
 #include <utility>
 
+#include "tester/campaign/job_plans.h"
+
 namespace redeliver::tester {
 namespace {
-
-/// The fault at this step, if it can be injected there.
-std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Record& record) {
-    const auto found = record.traits.find(step);
-    const StepTraits traits = found == record.traits.end() ? StepTraits() : found->second;
-    const WorkerFault* const row = traits.row_of(fault);
-    if (!row || traits.is_incidental || (row->needs_clock && !record.has_worker_clock)) return {};
-    using IfExecuted = WorkerFault::IfExecuted;
-    if (traits.is_late && row->if_executed != IfExecuted::fires &&
-        !(row->if_executed == IfExecuted::needs_undo && traits.can_undo))
-        return {};
-    return PlannedFault{step, fault, traits.former_names};
-}
 
 /// The moments that are no request at which this fault can be injected.
 std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& expected) {
@@ -68,6 +57,18 @@ Course course_of(std::uint32_t message, const Record& record) {
 
 }  // namespace
 
+std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Record& record) {
+    const auto found = record.traits.find(step);
+    const StepTraits traits = found == record.traits.end() ? StepTraits() : found->second;
+    const WorkerFault* const row = traits.row_of(fault);
+    if (!row || traits.is_incidental || (row->needs_clock && !record.has_worker_clock)) return {};
+    using IfExecuted = WorkerFault::IfExecuted;
+    if (traits.is_late && row->if_executed != IfExecuted::fires &&
+        !(row->if_executed == IfExecuted::needs_undo && traits.can_undo))
+        return {};
+    return PlannedFault{step, fault, traits.former_names};
+}
+
 std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fault>& faults,
                                        const Effects& expected) {
     std::vector<PlannedFault> all;
@@ -79,6 +80,13 @@ std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fau
         (is_new ? all : others).push_back(planned);
     };
     for (const Fault fault : faults) {
+        if (first_row(fault).site == WorkerFault::Site::by_role) {
+            if (!expected.empty())
+                for (const PlannedFault& planned :
+                     plan_by_role(fault, calm, faults, expected.begin()->first))
+                    add(planned);
+            continue;
+        }
         for (const Step& step : other_moments(fault, calm, expected)) add({step, fault});
         for (const Step& step : calm.steps)
             if (const auto planned = planned_at(step, fault, calm)) add(*planned);
@@ -138,6 +146,8 @@ Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm
                  const std::vector<Fault>& faults) {
     Sequel sequel{.plan = plan};
     const std::vector<PlannedFault> struck = faults_of(plan);
+    // Those are combinations already.
+    if (first_row(struck.front().fault).site == WorkerFault::Site::by_role) return sequel;
     auto first = record.steps.begin();
     if (is_request(struck.back().at)) {
         first = std::ranges::find(record.steps, struck.back().at);
@@ -151,7 +161,7 @@ Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm
             known->second = course_of(step->message, record) == course_of(step->message, calm);
         for (const Fault fault : faults) {
             const auto planned = planned_at(*step, fault, record);
-            if (!planned) continue;
+            if (!planned || first_row(fault).site == WorkerFault::Site::by_role) continue;
             if (known->second)
                 ++sequel.left_out;
             else

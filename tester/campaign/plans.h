@@ -9,6 +9,9 @@
 /// Which trials are worth running, by what others have come to.
 namespace redeliver::tester {
 
+/// The fault at this step, if it can be injected there.
+std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Record& record);
+
 /// What can be tried at the steps of a trial without faults, in the order in which it is tried:
 /// first every kind of fault at every command once. Most mistakes show by then. `expected` are the
 /// messages that count.

@@ -95,7 +95,8 @@ TrialContext ProcessRunner::context() {
             seen_,
             options_.attend,
             shared_publisher_,
-            options_.is_exhaustive};
+            options_.is_exhaustive,
+            options_.may_add_replicas};
 }
 
 void ProcessRunner::copy_baseline(const ProcessRunner& other) {
@@ -160,6 +161,7 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     if (std::exchange(crew_, plan.workers) != plan.workers) can_keep_ = false;
     if (!calibration_.has_baseline) return run_first(plan, messages);
     if (strikes_at_start(plan)) return run_with_faults_at_start(plan, messages);
+    evaluator_->before_trial(plan);
     const bool needs_empty_caches = std::ranges::any_of(servers_.all(), [&](const auto* server) {
         return plan.fault && server->is_cached_by_clients() &&
                plan.fault->at.command == idle_step_of(server->name());

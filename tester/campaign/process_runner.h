@@ -33,6 +33,7 @@ public:
         std::function<void(const std::string& text)> on_refusal = [](const std::string&) {};
         KnownBreaches known = {};
         bool is_exhaustive = false;
+        bool may_add_replicas = true;
     };
 
     explicit ProcessRunner(Options options);

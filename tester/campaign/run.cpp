@@ -63,7 +63,9 @@ public:
                                 .view = view_for(options_.setup),
                                 .on_refusal = [this](const auto& text) { add_refusal(text); },
                                 .known = options_.known,
-                                .is_exhaustive = options_.is_exhaustive},
+                                .is_exhaustive = options_.is_exhaustive,
+                                .may_add_replicas = std::ranges::count(options_.without,
+                                                                       Fault::second_replica) == 0},
                             jobs_for(options_));
             if (!options_.jobs) runner_->adapt_to_load();
             options_.replayed ? replay(*options_.replayed) : try_everything();
@@ -265,7 +267,7 @@ Result run_on_any_broker(const Options& options, const Topology& topology, Liste
     try {
         return Run(options, topology, listener).finish();
     } catch (const PublishesThroughService&) {
-        again.setup.request = std::exchange(again.setup.publish, std::nullopt);
+        again.setup.requests = {std::exchange(again.setup.publish, std::nullopt).value()};
         again.setup.is_isolated = options.setup.is_isolated.value_or(false);
         again.setup.messages = 1;
         Result result = Run(again, topology_of(again), listener).finish();
@@ -300,8 +302,9 @@ Case case_of(const Finding& finding, const Result& result) {
     if (has_single_message(plan)) setup.messages = 1;
     if (plan.workers > 0) {
         setup.workers = plan.workers;
-        std::erase_if(setup.replicas,
-                      [](const std::string& each) { return !each.ends_with("=0"); });
+        std::erase_if(setup.replicas, [](const std::string& each) {
+            return !each.ends_with("=0") && !each.ends_with("=1");
+        });
     }
     return {setup, plan.fault, plan.then, plan.clock, finding.breach};
 }

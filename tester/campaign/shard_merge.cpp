@@ -42,7 +42,8 @@ void sort_as_planned(const ShardResults& shards, CampaignResult& whole) {
                                  [&](const Tried& each) { return positions[each.fault]; });
 }
 
-/// Keeps one finding for each promise: a confirmed one if there is any, and the simplest of those.
+/// Keeps one finding for each promise and theme: a confirmed one if there is any, and the simplest
+/// of those.
 void merge_findings(const std::vector<Finding>& findings, std::size_t shard, MergedShards& merged) {
     const auto rank = [](const Finding& each) {
         const PlannedFault first = each.plan.fault.value_or(PlannedFault());
@@ -50,11 +51,13 @@ void merge_findings(const std::vector<Finding>& findings, std::size_t shard, Mer
                           strikes_at_start(each.plan), each.breach.service != first.at.service,
                           first.fault, each.breach.message);
     };
+    const auto slot_of = [](const Finding& each) {
+        return std::pair(each.breach.promise, theme_of(each.plan, each.breach.promise));
+    };
     std::vector<Finding>& all = merged.campaign.findings;
     for (std::size_t index = 0; index < findings.size(); ++index) {
         const Finding& finding = findings[index];
-        const auto same = std::ranges::find(
-            all, finding.breach.promise, [](const Finding& each) { return each.breach.promise; });
+        const auto same = std::ranges::find(all, slot_of(finding), slot_of);
         if (same == all.end()) {
             all.push_back(finding);
             merged.finding_origins.push_back({shard, index});
@@ -163,18 +166,23 @@ std::vector<std::string> merged_notes(const ShardResults& shards, const Campaign
     return notes;
 }
 
+PlannedFault without_former_names(PlannedFault fault) {
+    fault.former_names.clear();
+    return fault;
+}
+
 /// Compares all plans with all trials. It does not rely on how the faults were assigned.
 void account_for_plans(const ShardResults& shards, MergedShards& merged) {
     CampaignResult& whole = merged.campaign;
     std::set<PlannedFault> tried;
     for (const Tried& each : every_trial(whole))
-        if (each.then.empty()) tried.insert({each.fault.at, each.fault.fault});
+        if (each.then.empty()) tried.insert(without_former_names(each.fault));
     std::set<PlannedFault> untried;
     std::set<std::set<PlannedFault>> plans;
     for (const ShardResult& part : shards) {
         std::set<PlannedFault> plan;
         for (const PlannedFault& each : part.campaign.whole_plan)
-            plan.insert({each.at, each.fault});
+            plan.insert(without_former_names(each));
         std::ranges::set_difference(plan, tried, std::inserter(untried, untried.end()));
         if (part.campaign.is_planned) plans.insert(std::move(plan));
     }

@@ -27,7 +27,8 @@ ShardFilter::ShardFilter(Shard shard, std::vector<Fault> kinds, std::uint32_t me
     // much as one other kind of fault at its steps, which must not exceed a shard's fair share.
     const auto other_kinds = std::ranges::count_if(kinds_, [](Fault fault) {
         const WorkerFault* const row = general_row(fault);
-        return row != nullptr && row->site != WorkerFault::Site::none && !can_share_a_trial(fault);
+        return row != nullptr && row->site != WorkerFault::Site::none &&
+               row->site != WorkerFault::Site::by_role && !can_share_a_trial(fault);
     });
     keeps_kills_together_ = !is_exhaustive && shard.count <= other_kinds * messages;
 }
@@ -44,12 +45,14 @@ std::vector<PlannedFault> ShardFilter::select(std::vector<PlannedFault> faults,
 std::uint32_t ShardFilter::owner_of(const PlannedFault& planned) const {
     const Step& step = planned.at;
     std::uint64_t number = step.message;
-    if (keeps_kills_together_ && can_share_a_trial(planned.fault) && step.message > 0)
+    // A retry is needed only if its cause makes the request fail, so the two stay together.
+    const Fault kind = planned.injected();
+    if (keeps_kills_together_ && can_share_a_trial(kind) && step.message > 0)
         number += portable_hash(step.service);
     else
-        number +=
-            portable_hash(step.name()) + step.occurrence +
-            static_cast<std::uint64_t>(std::ranges::find(kinds_, planned.fault) - kinds_.begin());
+        number += portable_hash(step.name()) + step.occurrence +
+                  static_cast<std::uint64_t>(std::ranges::find(kinds_, kind) - kinds_.begin()) +
+                  static_cast<std::uint64_t>(planned.rival) + step.request;
     return static_cast<std::uint32_t>(number % shard_.count) + 1;
 }
 

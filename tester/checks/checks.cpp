@@ -52,7 +52,13 @@ Violations different(const History& history) {
 
 Violations lost(const History& history) {
     const Record& record = history.record;
-    if (has_failed_request(record) || (record.application && has_work_pending(record))) return {};
+    if (record.application && has_work_pending(record)) return {};
+    if (has_failed_request(record)) {
+        const ApplicationResult& result = record.application.value();
+        const bool is_undone =
+            !record.effects.contains(1) || (result.changes.empty() && !result.differences.empty());
+        return result.is_retried_in_vain && is_undone ? Violations{1} : Violations();
+    }
     if (differs(record, TableDifference::Kind::lost)) return {1};
     Violations messages;
     for (const auto& [message, times] : history.expected) {
@@ -61,7 +67,7 @@ Violations lost(const History& history) {
             fewest = std::min(fewest, count_of(effects, message));
         // A message that the broker still holds is not lost.
         if (fewest < times && !record.unpublished.contains(message) &&
-            std::ranges::count(record.left, message) == 0)
+            !record.given_up.contains(message) && std::ranges::count(record.left, message) == 0)
             messages.push_back(message);
     }
     if (record.is_poison_dropped) messages.push_back(record.poison);

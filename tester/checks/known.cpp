@@ -95,10 +95,10 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
-        if (number.size() != 1 || number < "1" || number > "6")
-            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 6",
+        if (number.size() != 1 || number < "1" || number > "7")
+            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 7",
                                                          scenarios::printable(number, 60)));
-        fault_generation_ = number == "1" ? 1 : number >= "4" ? 3 : 2;
+        fault_generation_ = number == "1" ? 1 : number == "7" ? 4 : number >= "4" ? 3 : 2;
         return;
     }
     if (endings_.read(line, place)) return;
@@ -147,7 +147,7 @@ bool KnownBreaches::Rule::matches(const Breach& breach, const TrialPlan& plan) c
             return is_next_step(former) ||
                    is_next_step(Step{.command = former, .service = each.at.service}.name());
         };
-        if (next != faults.end() && each.fault == next->first &&
+        if (next != faults.end() && each.includes(next->first) &&
             (is_next_step(each.at.name()) || std::ranges::any_of(each.former_names, was_next_step)))
             ++next;
     }
@@ -205,13 +205,19 @@ std::vector<Promise> KnownBreaches::given_up() const {
 
 std::string KnownBreaches::text(int fault_generation) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
-    // The oldest version that can hold the lines.
-    if (endings_.size() > 0 ||
-        (!all_.empty() && all_.rbegin()->first.promise == Promise::checks_hold))
+    const bool needs_version_6 =
+        endings_.size() > 0 ||
+        (!all_.empty() && all_.rbegin()->first.promise == Promise::checks_hold);
+    if (needs_version_6)
         text =
             "# Accepted violations. An ending compares the data with the baseline, and is "
             "valid under\n# any fault. Read each one, and delete those that are wrong. * stands "
-            "for any text.\nversion 6\n";
+            "for any text.\n";
+    // The oldest version that can hold the lines.
+    if (fault_generation > 3)
+        text += "version 7\n";
+    else if (needs_version_6)
+        text += "version 6\n";
     else if (std::ranges::any_of(all_, [](const auto& each) {
                  return each.first.promise >= Promise::none_half_done;
              }))

@@ -34,6 +34,13 @@ bool Decider::chooses_for_application() {
     if (trial_.has_postponed)
         return skips_quiet_time(timing::application_recovery, "the services to reconnect") ||
                act(Proceed::publish_postponed);
+    if (trial_.next_request) {
+        const Milliseconds length = std::min(*trial_.next_request, horizon());
+        const std::string what = "the next request";
+        return (trial_.has_clock ? skips_quiet_time(length, what)
+                                 : waits(std::min<Milliseconds>(length, plan.patience), what)) ||
+               act(Proceed::send_request);
+    }
     if (trial_.faults.pause) {
         // Without a replica, a long pause would only use up the retries of the other services.
         const WorkerView& paused = trial_.workers.at(trial_.faults.pause->worker);

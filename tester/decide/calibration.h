@@ -34,6 +34,8 @@ struct Calibration {
     /// which a finished message stays.
     std::set<std::string> sources = {};
     std::set<std::string> resting = {};
+    /// The same for every place that a message passes without a fault.
+    std::set<std::string> visited = {};
     /// The resting places in which it does not expire.
     std::set<std::string> lasting_records = {};
     /// No key can be seen in the queue or in the effects, so every trial has a single message.

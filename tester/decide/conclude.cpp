@@ -45,6 +45,7 @@ public:
         for (const std::uint32_t number : left) leave_unfinished(number);
         if (!trial_.has_clock && !record_.left.empty() && !blames_workers) doubt_in_real_time();
         find_stranded_records();
+        find_given_up_job();
         if (!record_.left.empty() && record_.ending == Record::Ending::settled)
             record_.ending = Record::Ending::unfinished;
         return std::move(conclusion_);
@@ -178,6 +179,27 @@ private:
                             "later, shorten that timer for the test or raise --patience",
                             masked(record_.last_seen_in.at(record_.left.front())),
                             trial_.plan.patience.count()));
+    }
+
+    /// A job that keeps failing may be set aside in a place that healthy jobs never pass. Nothing
+    /// of it may stay in one that they do pass, such as a parent that waits for it.
+    void find_given_up_job() {
+        const auto& fault = trial_.faults.recurring;
+        if (!fault || (fault->times < 2 && !trial_.plan.may_drop_job)) return;
+        const std::uint32_t number = fault->at.message;
+        std::optional<std::string> mark;
+        for (const Location& location : backlog_.messages.at(number).locations) {
+            const bool is_usual = known_.visited.contains(location.pattern);
+            if (is_usual && known_.is_unfinished(location)) {
+                record_.last_seen_in[number] = location.place;
+                return;
+            }
+            if (!is_usual && !location.is_own) mark = location.place;
+        }
+        if (!mark && !trial_.plan.may_drop_job) return;
+        std::erase(record_.left, number);
+        if (mark || !backlog_.messages.at(number).has_effect)
+            record_.given_up[number] = mark.value_or("");
     }
 
     /// A job that is in no queue any more is stuck, and not lost, if the library has its record.

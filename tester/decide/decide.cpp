@@ -131,11 +131,14 @@ bool Decider::awaits_held_request() {
     const Milliseconds until_commit = trial_.has_clock
                                           ? std::max(timing::auto_commit, 2 * known_.commit_delay)
                                           : known_.work_time() + 2 * known_.commit_delay;
-    const Milliseconds length = held.length.value_or(
+    const Milliseconds wanted = held.length.value_or(
         trial_.plan.is_application || is_uncommitted(held.message) ? until_commit
                                                                    : Milliseconds::zero());
-    const Milliseconds left =
-        length - (trial_.progress.clock_time(trial_.now, trial_.has_clock) - held.since);
+    const Milliseconds length =
+        held.awaited ? std::min(wanted, horizon() / 2 + timing::slow_work_margin) : wanted;
+    const Milliseconds elapsed =
+        trial_.progress.clock_time(trial_.now, trial_.has_clock) - held.since;
+    const Milliseconds left = length - elapsed;
     const WorkerView& worker = trial_.workers.at(held.worker);
     if (left <= Milliseconds::zero() || worker.state == WorkerState::State::ended ||
         worker.client != held.client)
@@ -143,6 +146,11 @@ bool Decider::awaits_held_request() {
     const std::string what = "the end of a request that is held";
     if (!trial_.has_clock || (!is_skipping() && quiet() < timing::hold_reaction))
         return act(Wait(), what);
+    // Heartbeats must stay in time, so the jumps grow slowly.
+    constexpr int growth = 200;
+    if (held.awaited)
+        return jump(std::clamp(elapsed / growth, timing::least_jump, timing::early_group_jump),
+                    left, what);
     const Milliseconds step =
         left > timing::early_group_time ? timing::late_group_jump : timing::hold_jump;
     return jump(step, step, what);

@@ -63,6 +63,7 @@ enum class Proceed : std::uint8_t {
     publish_postponed,
     publish_second_round,
     publish_duplicate,
+    send_request,
     resume,
     release_request,
     end_outage,

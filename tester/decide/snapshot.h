@@ -13,6 +13,7 @@
 #include "model/server.h"
 #include "tester/decide/calibration.h"
 #include "tester/decide/worker_state.h"
+#include "tester/history/plan.h"
 #include "tester/process/activity.h"
 
 /// Everything that `decide` looks at, as a value.
@@ -63,6 +64,9 @@ struct Progress {
     Milliseconds clock_time(Moment now, bool has_clock) const;
 };
 
+/// A job that `always fails` this often is taken to be retried without end.
+inline constexpr std::uint32_t most_failed_attempts = 100;
+
 /// Faults that last until `decide` ends them.
 struct ActiveFaults {
     struct Pause {
@@ -94,8 +98,21 @@ struct ActiveFaults {
         Milliseconds since{0};
         /// Without a length, it is held until its message may have been committed.
         std::optional<Milliseconds> length = {};
+        /// Set if it is held so that another worker or request can come to the same step.
+        std::optional<Step> awaited = {};
+    };
+    /// A fault that fires again when its step comes again.
+    struct Recurring {
+        Step at = {};
+        const WorkerFault* row = nullptr;
+        /// How often it has fired, and how often it may.
+        std::uint32_t times = 1;
+        std::uint32_t most = 1;
+
+        bool is_due(const Step& step) const { return times < most && step.repeats(at); }
     };
 
+    std::optional<Recurring> recurring = {};
     std::optional<Pause> pause = {};
     std::optional<Outage> outage = {};
     std::optional<HeldRequest> held = {};
@@ -252,6 +269,8 @@ struct Snapshot {
         bool is_application = false;
         bool awaits_later_timers = false;
         bool only_tries_request = false;
+        /// The job may end without a record that it has failed.
+        bool may_drop_job = false;
     };
     /// The first request of a worker that a real server has not answered yet.
     struct Running {
@@ -319,6 +338,8 @@ struct Snapshot {
     bool has_postponed = false;
     bool has_second_round = false;
     bool has_late_duplicate = false;
+    /// The quiet time after which the next --request command is due.
+    std::optional<Milliseconds> next_request = {};
 
     // These cost time, so they are filled in only when `decide` asks for them.
     Count count = {};

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <deque>
 
+#include "tester/endings/values.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -65,7 +67,8 @@ std::optional<Change> Background::sample_of(const TrialWrites& trial, std::size_
                                .began = write.clock.value_or(trial.began),
                                .ended = trial.ended,
                                .machine_began = trial.machine_began,
-                               .machine_ended = trial.machine_ended};
+                               .machine_ended = trial.machine_ended,
+                               .other_key = trial.other_key};
     std::optional<Change> change = change_of(alone, {0}, ignored_);
     if (change && change->operation == Operation::update)
         std::erase_if(change->cells, [](const auto& each) { return each.second.writes == 0; });
@@ -97,9 +100,7 @@ bool Background::includes(const TrialWrites& trial, std::size_t position, bool i
     if (!change) return true;
     const bool is_step = write.cause == Write::Cause::step;
     const bool is_update = change->operation == Operation::update;
-    const auto has_key = [](const auto& each) {
-        return each.second.value.find("{key}") != std::string::npos;
-    };
+    const auto has_key = [](const auto& each) { return has_key_mark(each.second.value); };
     if ((is_step && place.has_steps) || std::ranges::any_of(change->cells, has_key) ||
         (is_update && is_shared && write.cause == Write::Cause::unknown &&
          !place.rows.contains(key_cells(write))))

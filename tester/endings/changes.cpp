@@ -163,14 +163,17 @@ std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std:
                                                 : Operation::remove,
                      .place = first.place,
                      .writes = positions};
+    const auto without_keys = [&](std::string text) {
+        return without_key(without_key(std::move(text), trial.key), trial.other_key, "{key-b}");
+    };
     const auto add = [&](const std::string& column, Cell cell) {
         if (is_ignored(ignored, fmt::format("{}.{}", first.place, column))) return;
-        cell.value = without_key(std::move(cell.value), trial.key);
+        cell.value = without_keys(std::move(cell.value));
         cell.span = {seconds_since_1970(trial.began),
                      seconds_since_1970(last.clock.value_or(trial.ended))};
         cell.machine_span = {seconds_since_1970(trial.machine_began),
                              seconds_since_1970(trial.machine_ended)};
-        change.cells.emplace(without_key(column, trial.key), std::move(cell));
+        change.cells.emplace(without_keys(column), std::move(cell));
     };
     for (auto& [column, history] : histories) {
         if (first.before ? !history.is_changed() : !last.after.value().contains(column)) continue;
@@ -215,7 +218,7 @@ std::string shape_of(const Change& change) {
 
 std::string content_of(const Change& change) {
     const bool names_request = std::ranges::any_of(change.cells, [](const auto& each) {
-        return !each.second.parent.empty() || each.second.value.find("{key}") != std::string::npos;
+        return !each.second.parent.empty() || has_key_mark(each.second.value);
     });
     std::string content;
     for (const auto& [column, cell] : change.cells) {

@@ -134,9 +134,12 @@ private:
                 return table.wanted[pattern]->matches(*table.found[change]);
             });
         std::multiset<const RowPattern*> unrecorded;
-        for (const Change* const change : table.found)
-            if (trial_.writes[change->writes.front()].is_unrecorded)
-                unrecorded.insert(table.pattern_of(*change));
+        std::multiset<const RowPattern*> stalled;
+        for (const Change* const change : table.found) {
+            const Write& write = trial_.writes[change->writes.front()];
+            if (write.is_unrecorded) unrecorded.insert(table.pattern_of(*change));
+            if (write.is_of_stalled_job) stalled.insert(table.pattern_of(*change));
+        }
         table.missing = table.wanted;
         for (std::size_t i = 0; i < owners.size(); ++i) {
             const Change& change = *table.found[i];
@@ -150,6 +153,10 @@ private:
                 result_.tolerated.insert(
                     "a mail is sent again, because the fault comes between sending it and the "
                     "sender's next write");
+            else if (original && stalled.extract(original))
+                result_.tolerated.insert(
+                    "a mail is sent again, because another worker takes over the job while its "
+                    "sender is stalled");
             else if (!(original && change.kind == Write::Kind::message) &&
                      std::ranges::none_of(reference_.optional(), allows))
                 table.extra.push_back(&change);
@@ -290,8 +297,8 @@ private:
             for (const auto& [name, table] : tables_)
                 for (const Change* const change : table.found) {
                     // A row of the baseline that names the request is its work.
-                    const bool is_work = table.pattern_of(*change) != nullptr &&
-                                         content_of(*change).find("{key}") != std::string::npos;
+                    const bool is_work =
+                        table.pattern_of(*change) != nullptr && has_key_mark(content_of(*change));
                     offer(name, change->kind == Write::Kind::row &&
                                     change->operation == Operation::insert && !is_work);
                 }

@@ -126,14 +126,18 @@ std::vector<Change> Reference::changes_of(TrialWrites trial) const {
 /// the same mail twice. With the copy left out here, the baseline itself differs from the
 /// reference.
 std::vector<Change> Reference::without_repeats(const TrialWrites& trial) {
-    std::map<std::string, std::string> first_writers;
+    if (!evidence_.doubts_repeats) return changes_of(trial);
+    // Different requests may well add equal rows.
+    std::map<std::pair<std::size_t, std::string>, std::string> first_writers;
     std::vector<Change> kept;
     for (Change& change : changes_of(trial)) {
-        const std::string& writer = trial.writes[change.writes.front()].writer;
+        const Write& write = trial.writes[change.writes.front()];
+        const std::string& writer = write.writer;
         if (const std::string content =
                 change.operation == Operation::insert ? content_of(change) : "";
             !content.empty() && change.kind != Write::Kind::line) {
-            const auto [first, is_new] = first_writers.emplace(content, writer);
+            const auto [first, is_new] =
+                first_writers.emplace(std::pair(write.call, content), writer);
             const bool is_known = !writer.empty() && !first->second.empty();
             if (!is_new &&
                 (change.kind == Write::Kind::mail || (is_known && first->second != writer)))

@@ -19,6 +19,8 @@ public:
         /// Without any request: while the services are idle, and when they restart.
         std::vector<TrialWrites> idle = {};
         IgnoreList ignored = {};
+        /// False if the baselines send a request twice, so that equal rows are to be expected.
+        bool doubts_repeats = true;
     };
 
     /// A random value that is stored in a row, and sent in a mail, call or message.

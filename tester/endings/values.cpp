@@ -91,10 +91,12 @@ bool mentions_today(std::string_view text, double now) {
     return false;
 }
 
-std::string without_key(std::string text, const std::string& key) {
+bool has_key_mark(std::string_view text) { return text.find("{key") != std::string_view::npos; }
+
+std::string without_key(std::string text, const std::string& key, std::string_view mark) {
     // A key that is only a number cannot be told from an amount.
     if (std::ranges::all_of(key, is_decimal)) return text;
-    constexpr std::string_view mark = "{key}";
+
     const auto is_in_word = [&](std::size_t at) {
         return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
     };

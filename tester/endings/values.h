@@ -23,7 +23,9 @@ std::string without_times(std::string_view text);
 bool mentions_today(std::string_view text, double now);
 
 /// `{key}` wherever the text has the key of the request.
-std::string without_key(std::string text, const std::string& key);
+std::string without_key(std::string text, const std::string& key, std::string_view mark = "{key}");
+/// Whether the text has `{key}`, or the mark of an overlapping request's key.
+bool has_key_mark(std::string_view text);
 
 /// Words, and each character between them. A word can hold a whole URL, token or time of day.
 std::vector<std::string_view> tokens_of(std::string_view text);

@@ -18,6 +18,7 @@ std::string difference_text(const TableDifference& difference) {
     const std::string& table = difference.table;
     const std::int64_t rows = difference.rows;
     const std::int64_t wanted = difference.baseline_rows;
+    if (table == outcomes_name) return "both requests succeed, and one after the other they do not";
     if (rows == wanted)
         return table + (difference.kind == TableDifference::Kind::lost ? " lacks an update"
                                                                        : " has other values");

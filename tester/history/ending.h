@@ -1,10 +1,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "tester/history/calls.h"
 #include "tester/history/write.h"
 
 /// How the trial of an application has ended, compared with the trials without faults.
@@ -52,6 +54,9 @@ struct TableDifference {
     std::vector<RowDifference> details = {};
 };
 
+/// In place of a table, for the number of overlapping requests that have succeeded.
+inline constexpr std::string_view outcomes_name = "the requests";
+
 /// `payments has 2 new rows where the baseline has 1`
 std::string difference_text(const TableDifference& difference);
 
@@ -93,6 +98,13 @@ struct ApplicationResult : Comparison {
         std::vector<std::string> lines;
     };
 
+    /// What the calls of a trial change if they are sent one after the other.
+    struct SerialEnding {
+        Calls order = {};
+        std::size_t successes = 0;
+        std::vector<ChangedRow> changes = {};
+    };
+
     /// `exit code 22`. Empty if the request has succeeded, or if there is none.
     std::string request_failure = {};
     /// The status of the last HTTP reply to the request command. 0 if it has made no HTTP call, and
@@ -101,6 +113,23 @@ struct ApplicationResult : Comparison {
     std::vector<FailedCheck> failed_checks = {};
     /// What the trial has written, by absolute path. Only a trial that confirms a finding has them.
     std::map<std::string, std::string> files = {};
+
+    std::vector<SentCall> calls = {};
+    /// The serial order that the comparison is with. Empty for the baseline's.
+    Calls compared_order = {};
+    /// If an overlap differs from all of them: the endings that would have been right.
+    std::vector<SerialEnding> serial_endings = {};
+    /// The request was retried until the horizon had passed, and has failed each time.
+    bool is_retried_in_vain = false;
+    /// A held request was released because another one waited for its lock.
+    bool has_lock_wait = false;
+    /// The service that had a second replica, and whether that has exited by itself.
+    std::optional<std::string> replicated = {};
+    bool has_replica_exited = false;
+    /// For planning: the services with one replica that may get a second, and the --request
+    /// commands that can be sent with another key.
+    std::set<std::string> scalable = {};
+    std::set<std::uint32_t> keyed_requests = {};
 
     Ending ending() const { return ending_of(*this, !request_failure.empty()); }
 };

@@ -92,6 +92,54 @@ constexpr std::array general_table = {
                 .when_idle = [](FaultControls& controls) { controls.roll_out(); },
                 .site = Site::none,
                 .generation = 3},
+    WorkerFault{.name = Fault::request_retried.name,
+                .sentence = "a fault at {} makes the request fail, and it is sent again",
+                .site = Site::by_role,
+                .generation = 4},
+    WorkerFault{.name = Fault::request_repeated.name,
+                .sentence = "the request is sent again {}",
+                .site = Site::by_role,
+                .is_default = false,
+                .generation = 4},
+    WorkerFault{.name = Fault::requests_overlap.name,
+                .sentence = "a request is held before {} while another one runs",
+                .before = [](FaultControls& controls) { controls.overlap(); },
+                .site = Site::by_role,
+                .generation = 4},
+    WorkerFault{.name = Fault::second_replica.name,
+                .sentence = "a second replica starts, and the first is paused {}",
+                .before =
+                    [](FaultControls& controls) {
+                        controls.add_replica();
+                        controls.pause();
+                    },
+                .site = Site::by_role,
+                .generation = 4},
+    WorkerFault{.name = Fault::killed_twice.name,
+                .sentence = "its worker is killed before {}, and again at the next attempt",
+                .before = [](FaultControls& controls) { controls.kill_twice(); },
+                .site = Site::by_role,
+                .generation = 4},
+    WorkerFault{.name = Fault::child_killed.name,
+                .sentence = "the child process that does the work is killed before {}",
+                .before = [](FaultControls& controls) { controls.kill_sender(); },
+                .site = Site::by_role,
+                .is_default = false,
+                .generation = 4},
+    WorkerFault{.name = Fault::slow_work.name,
+                .sentence = "the job stalls before {}, while its worker's heartbeats go on",
+                .before = [](FaultControls& controls) { controls.slow_down(); },
+                .site = Site::by_role,
+                .needs_clock = true,
+                .is_default = false,
+                .generation = 4},
+    WorkerFault{.name = Fault::always_fails.name,
+                .sentence = "every attempt at the job fails at {}",
+                .before = [](FaultControls& controls) { controls.fail_always(); },
+                .site = Site::by_role,
+                .needs_clock = true,
+                .is_default = false,
+                .generation = 4},
 };
 
 /// The first row of each name. The servers' faults come before the outages.
@@ -162,6 +210,12 @@ std::vector<std::string_view> fault_names() {
     return names;
 }
 
+std::span<const Fault> causes_of_retries() {
+    static constexpr std::array causes = {Fault::killed_before, Fault::killed_after,
+                                          Fault::request_lost, Fault::answer_lost, Fault{"failed"}};
+    return causes;
+}
+
 bool kills(Fault fault) {
     return fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
 }
@@ -169,6 +223,7 @@ bool kills(Fault fault) {
 bool fires_outside_requests(Fault fault) {
     return fault == Fault::short_outage || fault == Fault::long_outage ||
            fault == Fault::published_twice || fault == Fault::empty_restart ||
+           fault == Fault::request_repeated || fault == Fault::second_replica ||
            first_row(fault).when_idle != nullptr;
 }
 

@@ -18,7 +18,9 @@ struct Fault {
     std::string_view name;
 
     static const Fault killed_before, killed_after, request_lost, answer_lost, paused, terminated,
-        renamed, short_outage, long_outage, published_twice, empty_restart;
+        renamed, short_outage, long_outage, published_twice, empty_restart, request_retried,
+        request_repeated, requests_overlap, second_replica, killed_twice, child_killed, slow_work,
+        always_fails;
 
     friend bool operator==(Fault, Fault) = default;
     /// In the order of `every_fault`, and then by name.
@@ -36,6 +38,14 @@ inline constexpr Fault Fault::short_outage{"short outage"};
 inline constexpr Fault Fault::long_outage{"long outage"};
 inline constexpr Fault Fault::published_twice{"published twice"};
 inline constexpr Fault Fault::empty_restart{"empty restart"};
+inline constexpr Fault Fault::request_retried{"request retried"};
+inline constexpr Fault Fault::request_repeated{"request repeated"};
+inline constexpr Fault Fault::requests_overlap{"requests overlap"};
+inline constexpr Fault Fault::second_replica{"second replica"};
+inline constexpr Fault Fault::killed_twice{"killed twice"};
+inline constexpr Fault Fault::child_killed{"child killed"};
+inline constexpr Fault Fault::slow_work{"slow work"};
+inline constexpr Fault Fault::always_fails{"always fails"};
 
 /// Those that need no help from a server.
 std::span<const WorkerFault> general_faults();
@@ -49,6 +59,8 @@ const WorkerFault& first_row(Fault fault);
 std::vector<Fault> faults_named(std::string_view name);
 /// What `faults_named` knows.
 std::vector<std::string_view> fault_names();
+/// The faults that `request retried` uses to make a request fail.
+std::span<const Fault> causes_of_retries();
 /// `killed before`, `killed after` and `renamed`.
 bool kills(Fault fault);
 /// Whether it can be planned for a moment that is no request.

@@ -6,6 +6,12 @@ namespace redeliver::tester {
 
 std::string Step::name() const { return service.empty() ? command : command + " in " + service; }
 
+bool PlannedFault::includes(Fault kind) const {
+    return kind == fault || kind == cause ||
+           (fault == Fault::killed_twice && kind == Fault::killed_before) ||
+           (fault == Fault::second_replica && kind == Fault::paused && is_request(at));
+}
+
 std::string idle_step_of(std::string_view server) {
     return std::string(idle_step).append(" (").append(server).append(")");
 }
@@ -30,6 +36,27 @@ bool resets_offset(const TrialPlan& plan) {
     return std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
         return each.fault.name == "no committed offset" || each.fault.name == "offset out of range";
     });
+}
+
+Calls calls_of(const TrialPlan& plan, std::size_t requests) {
+    if (!plan.serial_order.empty()) return plan.serial_order;
+    if (!plan.fault || plan.fault->fault != Fault::requests_overlap)
+        return calls_in_order(requests);
+    const std::uint32_t held = plan.fault->at.request;
+    // The other key needs what its earlier requests create.
+    Calls calls = plan.fault->rival == Rival::other_key ? mirrored(calls_in_order(held)) : Calls();
+    for (const Call call : calls_in_order(held + 1)) calls.push_back(call);
+    return calls;
+}
+
+Call rival_of(const PlannedFault& overlap) {
+    return {.request = overlap.at.request + (overlap.rival == Rival::next_request ? 1 : 0),
+            .has_other_key = overlap.rival == Rival::other_key};
+}
+
+bool needs_other_key(const TrialPlan& plan) {
+    return (plan.fault && plan.fault->rival == Rival::other_key) ||
+           std::ranges::any_of(plan.serial_order, &Call::has_other_key);
 }
 
 std::vector<PlannedFault> faults_of(const TrialPlan& plan) {

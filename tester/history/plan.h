@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <compare>
 #include <cstdint>
@@ -8,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tester/history/calls.h"
 #include "tester/history/fault.h"
 
 /// `redeliver test`: trials of worker processes that somebody else wrote, in any language.
@@ -23,9 +25,15 @@ struct Step {
     bool is_inferred = false;
     /// The service whose worker sends it. The only service of a topology needs no name.
     std::string service = {};
+    /// The --request command that was sent last, from 0. Occurrences are counted for each.
+    std::uint32_t request = 0;
 
     /// `XACK`, or `XACK in billing`.
     std::string name() const;
+    /// Whether both are the same request of the same message, whichever occurrence.
+    bool repeats(const Step& other) const {
+        return command == other.command && service == other.service && message == other.message;
+    }
     friend auto operator<=>(const Step&, const Step&) = default;
 };
 
@@ -38,11 +46,26 @@ inline constexpr std::string_view publish_step = "publish";
 std::string idle_step_of(std::string_view server);
 bool is_request(const Step& step);
 
+/// What runs while a request is held.
+enum class Rival : std::uint8_t { same_key, other_key, next_request };
+/// As cases and reports name them.
+inline constexpr std::array<std::string_view, 3> rival_names = {"same key", "other key",
+                                                                "next request"};
+
 struct PlannedFault {
     Step at;
     Fault fault = Fault::killed_before;
     /// Names that released versions gave the step. An --accept file may still use them.
     std::vector<std::string> former_names = {};
+    /// For `request retried`: the fault that makes the request fail.
+    std::optional<Fault> cause = {};
+    /// For `requests overlap`.
+    Rival rival = Rival::same_key;
+
+    /// The kind whose row is carried out at the step.
+    Fault injected() const { return cause.value_or(fault); }
+    /// Whether it is of this kind, or begins with a fault of this kind.
+    bool includes(Fault kind) const;
     friend auto operator<=>(const PlannedFault&, const PlannedFault&) = default;
 };
 
@@ -80,6 +103,12 @@ struct TrialPlan {
     bool is_slow = false;
     /// The number for `{n}` in its one message, if --prepare has used that already. Otherwise 0.
     std::uint64_t number = 0;
+    /// These are sent one after the other, in place of the --request commands in their order.
+    Calls serial_order = {};
+    /// The service that gets the two requests of an overlap in different replicas.
+    std::optional<std::string> replicated = {};
+
+    bool has(Fault kind) const { return fault && fault->fault == kind; }
     friend bool operator==(const TrialPlan&, const TrialPlan&) = default;
 };
 
@@ -90,6 +119,12 @@ bool has_single_message(const TrialPlan& plan);
 bool strikes_at_start(const TrialPlan& plan);
 /// Whether a fault leaves it to `auto.offset.reset` where a consumer starts.
 bool resets_offset(const TrialPlan& plan);
+/// The calls that a trial sends one after the other. An overlap ends with the call that is held.
+Calls calls_of(const TrialPlan& plan, std::size_t requests);
+/// The call that runs while another is held.
+Call rival_of(const PlannedFault& overlap);
+bool needs_other_key(const TrialPlan& plan);
+
 /// All that strike, in the order in which they are told.
 std::vector<PlannedFault> faults_of(const TrialPlan& plan);
 /// The same trial with these instead.

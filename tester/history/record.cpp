@@ -9,6 +9,7 @@ namespace redeliver::tester {
 const WorkerFault* StepTraits::row_of(Fault fault) const {
     if (const WorkerFault* const row = general_row(fault))
         return row->site == WorkerFault::Site::any_step ||
+                       row->site == WorkerFault::Site::by_role ||
                        (row->site == WorkerFault::Site::call && !is_for_broker)
                    ? row
                    : nullptr;

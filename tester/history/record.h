@@ -69,6 +69,8 @@ struct Event {
     std::shared_ptr<const std::vector<model::Table>> tables = {};
     /// How far the broker's clock has gone since the start of the trial.
     std::chrono::microseconds broker_time{0};
+    /// The connection of its request, or 0.
+    std::uint64_t connection = 0;
 };
 
 /// A line that a worker printed during a trial.
@@ -122,6 +124,16 @@ struct StepTraits {
     /// Within a trial, two kills at the same number leave the same behind. 0 is like no other.
     std::uint32_t state_before = 0;
     std::uint32_t state_after = 0;
+    /// A --request command was running.
+    bool is_during_request = false;
+    /// It is no part of a service's reply to that command.
+    bool is_job = true;
+    /// It belongs to the work itself, and not to the queue's bookkeeping.
+    bool is_work = false;
+    bool settles = false;
+    /// Its process was started by another one of the worker that is no shell. Only trials without
+    /// faults find that out.
+    bool is_from_child = false;
 
     /// What a fault does at this step. Null if it does not fit.
     const WorkerFault* row_of(Fault fault) const;
@@ -139,6 +151,8 @@ struct Record {
     /// Whether every planned fault fired.
     bool was_struck = false;
     std::vector<Step> steps = {};
+    /// For each time that a fault fired at a step: how many steps had begun.
+    std::vector<std::size_t> fault_positions = {};
     std::map<Step, StepTraits> traits = {};
     /// The requests of the workers' start-up, which may have been in an earlier trial.
     std::vector<Step> start = {};
@@ -150,6 +164,9 @@ struct Record {
     std::map<std::uint32_t, std::string> last_seen_in = {};
     /// The service that reads from there.
     std::map<std::uint32_t, std::string> owed_to = {};
+    /// A job that has failed again and again, and that nothing waits for, needs no effect. This has
+    /// the place where it rests, which is empty if it has left no record.
+    std::map<std::uint32_t, std::string> given_up = {};
     /// How long nothing had happened when redeliver stopped waiting, on the workers' clock and on
     /// the broker's. The first is the machine's time unless `has_worker_clock`.
     std::chrono::milliseconds waited{0};

@@ -50,6 +50,11 @@ struct Write {
     std::string writer = {};
     /// A fault came between this mail and its sender's next write.
     bool is_unrecorded = false;
+    /// The job that sent this mail was stalled, so that another worker could take it over.
+    bool is_of_stalled_job = false;
+    /// How many steps had begun when it was made, and how many calls. 0 if that is not known.
+    std::size_t step = 0;
+    std::size_t call = 0;
 };
 
 struct TrialWrites {
@@ -61,6 +66,8 @@ struct TrialWrites {
     TimeOfDay ended = {};
     TimeOfDay machine_began = {};
     TimeOfDay machine_ended = {};
+    /// The key of an overlapping request, if that has another one.
+    std::string other_key = {};
 };
 
 }  // namespace redeliver::tester

@@ -164,6 +164,13 @@ std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
     return threads;
 }
 
+bool is_shell(pid_t process) {
+    std::error_code error;
+    const std::string program =
+        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process), error).filename();
+    return program == "sh" || program == "dash" || program == "bash" || program == "busybox";
+}
+
 bool has_ended(pid_t process) {
     const char state = state_of(fmt::format("/proc/{}", process));
     return state == '\0' || state == 'Z' || state == 'X';

@@ -34,6 +34,7 @@ struct ThreadState {
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 
 bool has_ended(pid_t process);
+bool is_shell(pid_t process);
 
 std::vector<pid_t> children_of(pid_t process, pid_t thread);
 /// Whether a thread with this line in its file `syscall` waits for a timeout, for another machine

@@ -215,6 +215,14 @@ void check_application(Options& options) {
         throw std::invalid_argument(
             "--relay: this option cannot be combined with --no-isolation, because the relay takes "
             "the server's own port in the workers' network");
+    for (const auto* const faults : {&options.only, &options.with})
+        for (const Fault fault : *faults)
+            if (const std::string_view option = option_needed_by(fault, setup); !option.empty())
+                throw std::invalid_argument(
+                    fmt::format("{}: this fault needs {}", fault.name, option));
+    if (setup.requests.size() > most_requests)
+        throw std::invalid_argument(fmt::format("--request: found {} requests, expected at most {}",
+                                                setup.requests.size(), most_requests));
     if (!setup.is_application()) {
         for (const auto& [option, is_given] :
              {std::pair("--ignore", !setup.ignored.empty()),
@@ -251,7 +259,8 @@ std::vector<Service> services_of(const Options& options) {
     std::vector<Service> services;
     for (const std::string& line : setup.services) try {
             Service service = service_of(line);
-            if (service.name == request_name || (setup.prepare && service.name == prepare_name) ||
+            if (service.name == request_name || service.name == rival_name ||
+                (setup.prepare && service.name == prepare_name) ||
                 std::ranges::count(services, service.name, &Service::name) > 0)
                 throw std::invalid_argument(fmt::format(
                     "found the name '{}', which is taken, expected another", service.name));
@@ -275,9 +284,9 @@ std::vector<Service> services_of(const Options& options) {
     if (services.empty())
         throw std::invalid_argument(
             "--replicas: found 0 for every service, expected one that runs");
-    if (setup.request)
+    if (setup.has_request())
         services.push_back({.name = std::string(request_name),
-                            .command = {"/bin/sh", "-c", *setup.request},
+                            .command = {"/bin/sh", "-c", setup.requests.front()},
                             .is_request = true});
     if (setup.prepare)
         services.push_back({.name = std::string(prepare_name),
@@ -292,7 +301,8 @@ std::vector<ServerSpec> further_servers(const Options& options) {
     std::map<std::string, std::string> variables;
     add_unset_variables(options.variables, variables);
     std::vector<std::string> settings = setup.services;
-    settings.insert(settings.end(), {setup.set_up.value_or(""), setup.request.value_or("")});
+    settings.push_back(setup.set_up.value_or(""));
+    settings.insert(settings.end(), setup.requests.begin(), setup.requests.end());
     for (const auto& [name, value] : variables) settings.push_back(value);
     for (const char* const* each = environ; *each != nullptr; ++each) settings.emplace_back(*each);
     const auto add_store = [&](const char* name, const std::optional<std::string>& where,

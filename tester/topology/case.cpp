@@ -11,6 +11,7 @@
 #include "scenarios/json/parse.h"
 #include "scenarios/json/value.h"
 #include "tester/topology/option_table.h"
+#include "tester/topology/topology.h"
 
 namespace redeliver::tester {
 namespace {
@@ -34,6 +35,16 @@ PlannedFault read_fault(Reader in) {
     in.number("occurrence", read.at.occurrence, {1, any});
     in.boolean("inferred", read.at.is_inferred);
     read.fault = every_fault()[in.choose("kind", 0, kinds)];
+    std::uint32_t request = 1;
+    in.number("request", request, {1, most_requests});
+    read.at.request = request - 1;
+    if (read.fault == Fault::request_retried) {
+        std::vector<std::string_view> causes;
+        for (const Fault cause : causes_of_retries()) causes.push_back(cause.name);
+        read.cause = causes_of_retries()[in.choose("cause", 0, causes)];
+    }
+    if (read.fault == Fault::requests_overlap)
+        read.rival = static_cast<Rival>(in.choose("rival", 0, rival_names));
     in.require({"command", "message", "occurrence", "kind"});
     in.finish();
 
@@ -44,8 +55,8 @@ PlannedFault read_fault(Reader in) {
     if (read.fault == Fault::published_twice && is_request(read.at))
         refuse_command("publish or idle");
     const WorkerFault& row = first_row(read.fault);
-    if (row.site == WorkerFault::Site::none && read.fault != Fault::published_twice &&
-        read.at.command != idle_step)
+    if ((row.site == WorkerFault::Site::none || read.fault == Fault::request_repeated) &&
+        read.fault != Fault::published_twice && read.at.command != idle_step)
         refuse_command("idle");
     if (!is_request(read.at) &&
         (!fires_outside_requests(read.fault) ||
@@ -63,6 +74,11 @@ Value fault_value(const PlannedFault& planned) {
     put(fault, "occurrence", number_value(planned.at.occurrence));
     if (planned.at.is_inferred)
         put(fault, "inferred", Value{.kind = Value::Kind::boolean, .text = "true"});
+    if (planned.at.request > 0) put(fault, "request", number_value(planned.at.request + 1));
+    if (planned.cause) put(fault, "cause", text_value(std::string(planned.cause->name)));
+    if (planned.fault == Fault::requests_overlap)
+        put(fault, "rival",
+            text_value(std::string(rival_names.at(static_cast<std::size_t>(planned.rival)))));
     return fault;
 }
 
@@ -76,13 +92,15 @@ bool came_with_kafka(Fault fault) {
 /// Version 6 adds producers, values from files, brokers with queues, and the fence. Version 7 adds
 /// the third generation of faults, several inputs, a chosen key and LATE. Version 8 adds
 /// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
-/// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK.
+/// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
+/// several requests, and the fourth generation of faults.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (generation > 3 || setup.requests.size() > 1) return 11;
     if (setup.prepare || !setup.checks.empty() || !setup.compared_files.empty()) return 10;
     if (setup.env_file || !setup.allowed_paths.empty()) return 9;
     if (setup.wants_private_network()) return 8;
@@ -156,6 +174,16 @@ Case read_case(std::string_view text, const std::string& file) {
             recorded.then.push_back(
                 read_fault({file, then->children[i], fmt::format("/then/{}", i)}));
     }
+    // A trial sends the requests that its fault names.
+    const auto requests = static_cast<std::uint32_t>(recorded.setup.requests.size());
+    if (const auto& fault = recorded.fault;
+        fault && rival_of(*fault).request >= std::max(requests, 1U))
+        in.reject("fault", fmt::format("found a fault that needs request {}, but the case has {}",
+                                       rival_of(*fault).request + 1, requests));
+    if (const auto& fault = recorded.fault;
+        fault && !option_needed_by(fault->fault, recorded.setup).empty())
+        in.reject("fault", fmt::format("found '{}', which needs {}", fault->fault.name,
+                                       option_needed_by(fault->fault, recorded.setup)));
     in.object("breach", [&](scenarios::json::Fields& breach) {
         std::vector<std::string_view> breaches;
         for (const PromiseInfo& info : every_promise()) breaches.push_back(info.breach);

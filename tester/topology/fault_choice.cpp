@@ -33,7 +33,12 @@ std::vector<Fault> default_faults(const Setup& setup, const Topology& topology) 
         if ((row.site != WorkerFault::Site::none || row.when_idle) &&
             Fault{row.name} != Fault::renamed)
             add(row);
-    std::erase_if(faults, [&](Fault fault) { return !fits_application(fault, setup); });
+    std::erase_if(
+        faults,
+        [&](Fault fault) {  // Without a key, an application cannot tell a retry from a new request.
+            return !fits_application(fault, setup) || !option_needed_by(fault, setup).empty() ||
+                   (fault == Fault::request_retried && !setup.has_keyed_request());
+        });
     return faults;
 }
 
@@ -64,6 +69,7 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
         };
         const bool is_refused = fault == Fault::renamed || fault == Fault::published_twice ||
                                 !fits_application(fault, options.setup) ||
+                                !option_needed_by(fault, options.setup).empty() ||
                                 (options.setup.publish && fault.name == "slow");
         if (!is_in(faults) && !is_in(defaults) && !is_in(options.without) && !is_refused)
             choice.optional.push_back(fault);

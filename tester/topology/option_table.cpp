@@ -31,6 +31,22 @@ OptionField shard_field() {
     }};
 }
 
+/// Files have a list only if there are several, as released versions read no other.
+OptionField request_field() {
+    return {.type = OptionField::Type::one_or_more,
+            .set =
+                [](Options& options, const OptionField::Value* value) {
+                    options.setup.requests.clear();
+                    if (value) option_fields::decode(*value, options.setup.requests);
+                },
+            .get =
+                [](const Options& options) {
+                    const std::vector<std::string>& requests = options.setup.requests;
+                    return requests.size() == 1 ? option_fields::encode(requests.front())
+                                                : option_fields::encode(requests);
+                }};
+}
+
 OptionField database_url(std::optional<std::string> Setup::*member) {
     OptionField url = field(member, OptionField::Type::text);
     url.get = [member](const Options& options) {
@@ -145,8 +161,8 @@ const std::vector<OptionInfo>& option_table() {
          R"(["billing=2"])", field(&Setup::replicas, Type::texts)},
         {"--request", "COMMAND", "request",
          "a shell command that gives the application its work, and fails if that is refused; {key} "
-         "becomes a word that is new in each trial",
-         R"("curl -sf -d @order.json localhost:5000/orders")", field(&Setup::request, Type::text)},
+         "becomes a word that is new in each trial; several run in their order",
+         R"("curl -sf -d @order.json localhost:5000/orders")", request_field()},
         {"--prepare", "COMMAND", "prepare",
          "a shell command that runs before each request, such as a login; it gets no faults, and "
          "its writes are not compared",

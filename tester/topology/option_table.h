@@ -33,6 +33,8 @@ struct OptionField {
         /// A text with the fields of a message.
         message,
         texts,
+        /// A text, or a list of several.
+        one_or_more,
         faults,
         /// The name of a file. A worker file may hold its lines instead.
         accepted

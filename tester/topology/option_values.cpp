@@ -56,7 +56,8 @@ std::optional<Value> typed_value(const OptionInfo& option, const std::vector<std
     case OptionField::Type::text:
     case OptionField::Type::message:
     case OptionField::Type::accepted: return encode(texts.back());
-    case OptionField::Type::texts: return encode(texts);
+    case OptionField::Type::texts:
+    case OptionField::Type::one_or_more: return encode(texts);
     case OptionField::Type::faults: break;
     }
     // Kinds of fault add to those of a file.
@@ -96,6 +97,10 @@ std::optional<Value> file_value(scenarios::json::Reader& in, const OptionInfo& o
             std::ignore = MessageTemplate(text);
         [[fallthrough]];
     case OptionField::Type::text: return encode(in.text(option.key));
+    case OptionField::Type::one_or_more:
+        if (member.kind != Value::Kind::list)
+            return encode(std::vector{in.text(option.key).value()});
+        [[fallthrough]];
     case OptionField::Type::texts: return encode(in.text_list(option.key));
     case OptionField::Type::faults: {
         std::vector<Fault> faults;

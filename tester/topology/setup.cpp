@@ -6,6 +6,12 @@
 
 namespace redeliver::tester {
 
+bool Setup::has_keyed_request() const {
+    for (std::size_t request = 0; request < requests.size(); ++request)
+        if (has_key(request)) return true;
+    return false;
+}
+
 std::string input_name(const std::string& input) { return input.substr(0, input.find(' ')); }
 
 MessageTemplate input_template(const std::string& input) {
@@ -30,7 +36,7 @@ std::size_t input_of(const Setup& setup, std::uint32_t message) {
 }
 
 std::string shown_key(const Setup& setup, std::uint32_t message) {
-    if (setup.request && setup.request->find("{key") == std::string::npos) return "the request";
+    if (setup.has_request() && !setup.has_keyed_request()) return "the request";
     if (setup.poison && message == 1) return MessageTemplate(*setup.poison).key(message);
     const std::size_t input = input_of(setup, message);
     return (input == 0 ? MessageTemplate(setup.message, setup.key)

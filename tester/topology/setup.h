@@ -18,6 +18,7 @@ inline constexpr std::uint32_t most_horizon = 30 * 24 * 3600;
 
 /// What logs and timelines call the --request command.
 inline constexpr std::string_view request_name = "request";
+inline constexpr std::string_view rival_name = "other-request";
 inline constexpr std::string_view prepare_name = "prepare";
 
 /// What a command is tested with.
@@ -94,8 +95,9 @@ struct Setup {
     std::optional<std::string> procfile = {};
     /// `api: python3 api.py`
     std::vector<std::string> services = {};
-    /// Shell commands: one gives the application its work, and one creates the data that it needs.
-    std::optional<std::string> request = {};
+    /// Shell commands that give the application its work, in their order.
+    std::vector<std::string> requests = {};
+    /// A shell command that creates the data that it needs.
     std::optional<std::string> set_up = {};
     /// Databases of which the services get a private copy, as they then do of `postgres`.
     std::optional<std::string> mysql = {};
@@ -116,9 +118,14 @@ struct Setup {
     /// Files, folders and sockets that stay real in the sandbox.
     std::vector<std::string> allowed_paths = {};
 
+    bool has_request() const { return !requests.empty(); }
+    bool has_key(std::size_t request) const {
+        return requests.at(request).find("{key") != std::string::npos;
+    }
+    bool has_keyed_request() const;
     bool is_application() const {
-        return procfile || !services.empty() || request || set_up || mysql || mongodb || sqlite ||
-               postgres == "empty";
+        return procfile || !services.empty() || has_request() || set_up || mysql || mongodb ||
+               sqlite || postgres == "empty";
     }
     bool has_sandbox() const { return is_application() && is_isolated == true; }
     /// Command lines from before these options keep the machine's names, CAs and sockets.

@@ -26,7 +26,7 @@ struct Service {
     /// An application's services show theirs.
     std::string broker = {};
     std::map<std::string, std::string> environment = {};
-    /// It is the --request command. Each trial runs it once, in place of publishing a message.
+    /// It runs the --request commands, in place of publishing a message.
     bool is_request = false;
 };
 
@@ -81,5 +81,7 @@ struct Topology {
 
 /// False for the kinds of fault that need several messages.
 bool fits_application(Fault fault, const Setup& setup);
+/// What this kind of fault needs and the setup lacks, such as `--request`. Otherwise empty.
+std::string_view option_needed_by(Fault fault, const Setup& setup);
 
 }  // namespace redeliver::tester

@@ -1,6 +1,7 @@
 #include "tester/topology/worker_file.h"
 
 #include <algorithm>
+#include <array>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -21,10 +22,12 @@ using scenarios::json::Value;
 /// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`. Version 6 adds
 /// `inputs`, `key` and `within_s`, and the third generation of faults. Version 7 adds applications,
 /// `smtp` and `relays`, version 8 `env_file` and `allow_paths`, and version 9 `prepare`, `checks`,
-/// `compare_files`, `exhaustive` and accepted endings.
-constexpr std::uint32_t worker_file_version = 9;
-constexpr std::uint32_t first_version_with_all_faults = 6;
-constexpr std::uint32_t first_version_with_outages = 3;
+/// `compare_files`, `exhaustive` and accepted endings. Version 10 adds a list for `request`, and
+/// the fourth generation of faults.
+constexpr std::uint32_t worker_file_version = 10;
+/// The first version with each generation of faults.
+constexpr std::array<std::uint32_t, model::newest_fault_generation> generation_versions = {1, 3, 6,
+                                                                                           10};
 
 /// However long it is, so that it is easy to edit.
 std::string on_one_line(const Value& value) {
@@ -83,6 +86,7 @@ Value schema_of(const OptionField& field) {
             add(schema, "enum", Texts(field.words.begin(), field.words.end()));
         break;
     case Type::texts:
+    case Type::one_or_more:
     case Type::accepted:
         add_types(field.type == Type::texts ? Texts{"array"} : Texts{"string", "array"});
         add(items, "type", std::string("string"));
@@ -110,8 +114,9 @@ Options read_worker_file(std::string_view text, const std::string& file) {
     Options options;
     std::uint32_t version = 1;
     in.number("worker_file", version, {1, worker_file_version});
-    if (version < first_version_with_all_faults) {
-        options.fault_generation = version < first_version_with_outages ? 1 : 2;
+    if (version < generation_versions.back()) {
+        options.fault_generation = static_cast<int>(
+            std::ranges::upper_bound(generation_versions, version) - generation_versions.begin());
         options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
     }
     if (!document.find("services") && !document.find("procfile")) in.require({"command"});

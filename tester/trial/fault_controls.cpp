@@ -2,6 +2,8 @@
 
 #include "sim/ensure.h"
 
+#include <csignal>
+
 namespace redeliver::tester {
 
 Injector::Controls::Controls(Injector& injector, const WorkerFault& fault, ConnectionId id,
@@ -56,12 +58,6 @@ void Injector::Controls::kill_and_rename() {
     kill();
 }
 
-void Injector::Controls::add_replica() {
-    for (Worker& spare : trial_.pool.workers())
-        if (spare.is_spare && spare.service == worker_.service && !spare.child)
-            injector_.supervisor_.start(spare);
-}
-
 void Injector::Controls::cut() {
     disturb();
     trial_.gate.cut(id_);
@@ -99,6 +95,39 @@ void Injector::Controls::hold(std::optional<Milliseconds> length) {
                           .message = message,
                           .since = trial_.clock_time(),
                           .length = length};
+}
+
+void Injector::Controls::overlap() {
+    hold(injector_.caller_.send_rival());
+    trial_.faults.held.value().awaited = step();
+}
+
+void Injector::Controls::slow_down() {
+    hold(timing::far_future);
+    trial_.faults.held.value().awaited = step();
+}
+
+void Injector::Controls::kill_twice() {
+    trial_.faults.recurring = {.at = step(), .row = general_row(Fault::killed_before), .most = 2};
+    kill();
+}
+
+void Injector::Controls::kill_sender() {
+    const pid_t sender = WorkerPool::sender_of(worker_, *trial_.gate.find(id_));
+    if (sender == 0) return kill();
+    ::kill(sender, SIGKILL);
+    worker_.child->threads().forget_sleep();
+    worker_.has_lost_child = trial_.has_marked_workers = true;
+    cut();
+}
+
+/// A stub answers with an error. Other servers cannot, so the connection breaks.
+void Injector::Controls::fail_always() {
+    const WorkerFault* const error = trial_.record.traits.at(step()).row_of(Fault{"failed"});
+    const WorkerFault* const row = error != nullptr ? error : general_row(Fault::request_lost);
+    trial_.faults.recurring = {.at = step(), .row = row, .most = most_failed_attempts};
+    Controls controls(injector_, *row, id_, worker_);
+    row->before(controls);
 }
 
 void Injector::Controls::silence() {

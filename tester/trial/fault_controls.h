@@ -25,7 +25,7 @@ public:
     void kill_and_rename() override;
     void terminate() override { injector_.supervisor_.terminate(worker_); }
     void pause() override { injector_.pause(id_, worker_); }
-    void add_replica() override;
+    void add_replica() override { injector_.supervisor_.add_replica(worker_.service); }
 
     void cut() override;
     void take_down(Milliseconds time) override;
@@ -36,12 +36,18 @@ public:
     void silence() override;
     void ignore() override;
     void replace_workers_afterwards() override { trial_.has_marked_workers = true; }
+    void overlap() override;
+    void kill_twice() override;
+    void kill_sender() override;
+    void slow_down() override;
+    void fail_always() override;
     void break_recovery() override { injector_.recovery_breaks_.begin(server_); }
     void roll_out() override { injector_.rollout_.begin(); }
 
 private:
     void hold(std::optional<Milliseconds> length);
     bool is_executed() const;
+    const Step& step() const { return injector_.requests_.of(id_).step.value(); }
 
     Injector& injector_;
     TrialState& trial_;

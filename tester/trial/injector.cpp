@@ -11,11 +11,13 @@
 
 namespace redeliver::tester {
 
-Injector::Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Publisher& publisher,
-                   Supervisor& supervisor, Requests& requests, FinishRequest finish_request)
+Injector::Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Caller& caller,
+                   Publisher& publisher, Supervisor& supervisor, Requests& requests,
+                   FinishRequest finish_request)
     : trial_(trial),
       timeline_(timeline),
       ledger_(ledger),
+      caller_(caller),
       publisher_(publisher),
       supervisor_(supervisor),
       requests_(requests),
@@ -47,9 +49,25 @@ void Injector::begin(Messages messages) {
         row->when_idle(controls);
     }
     const auto& outage = trial_.faults.outage;
-    if (publisher_.has_postponed() && !recovery_breaks_.is_active() &&
+    if (!add_planned_replica() && publisher_.has_postponed() && !recovery_breaks_.is_active() &&
         (!outage || trial_.servers.at(outage->server).is_cached_by_clients()))
         publisher_.publish_first_round();
+}
+
+bool Injector::add_planned_replica() {
+    std::optional<std::string> service = trial_.plan.replicated;
+    if (fires_at(Fault::second_replica, idle_step, 0)) {
+        service = trial_.plan.fault.value().at.service;
+        trial_.record.events.back().sentence = "a second replica starts {}";
+    }
+    if (!service) return false;
+    const auto is_replica = [&](const Worker& each) {
+        return each.child && each.service == *service;
+    };
+    trial_.record.application.value().replicated = service;
+    if (std::ranges::count_if(trial_.pool.workers(), is_replica) > 1) return false;
+    supervisor_.add_replica(*service);
+    return true;
 }
 
 bool Injector::fires_at(Fault fault, std::string_view moment, std::uint32_t message) {
@@ -89,7 +107,9 @@ void Injector::log(const WorkerFault& row, ConnectionId id, const Worker& worker
     const Step& step = *requests_.of(id).step;
     const Fault fault{row.name};
     const bool cuts = fault == Fault::request_lost || fault == Fault::answer_lost;
-    const Event::Kind kind = kills(fault)             ? Event::Kind::crashed
+    const bool crashes =
+        kills(fault) || fault == Fault::killed_twice || fault == Fault::child_killed;
+    const Event::Kind kind = crashes                  ? Event::Kind::crashed
                              : cuts                   ? Event::Kind::cut
                              : fault == Fault::paused ? Event::Kind::paused
                                                       : Event::Kind::other_fault;
@@ -230,11 +250,28 @@ void Injector::release_request() {
     Worker& worker = trial_.pool.workers().at(held.worker);
     if (!worker.child || worker.client != held.client) return;
     if (held.length) {
-        timeline_.log(Event::Kind::resumed, worker.name, held.message, "goes on");
+        const bool has_lock_wait = has_running_query();
+        if (auto& application = trial_.record.application)
+            application->has_lock_wait = has_lock_wait;
+        timeline_.log(
+            Event::Kind::resumed, worker.name, held.message,
+            has_lock_wait ? "goes on, because another query waits for its lock" : "goes on");
         return;
     }
     timeline_.log(Event::Kind::crashed, worker.name, held.message, "is killed");
     supervisor_.restart(worker);
+}
+
+bool Injector::has_running_query() const {
+    for (const Worker& worker : trial_.pool.workers())
+        for (const ConnectionId id :
+             worker.child ? trial_.gate.connections_of(worker.client) : std::vector<ConnectionId>())
+            if (const Gate::Connection& connection = *trial_.gate.find(id);
+                connection.state == Gate::Connection::State::running && requests_.of(id).step &&
+                !connection.server->leads_to_service() &&
+                !trial_.servers.is_broker(*connection.server))
+                return true;
+    return false;
 }
 
 void Injector::begin_outage(model::Server& server, Milliseconds length) {
@@ -284,7 +321,11 @@ void Injector::end_all() {
     if (server_fault_) server_fault_->server->heal(server_fault_->name);
     if (held_reply_ && trial_.gate.find(held_reply_->connection))
         trial_.gate.answer(held_reply_->connection);
+    trial_.pool.prefer_last_replica(false);
     for (Worker& worker : trial_.pool.workers()) {
+        // Its group would wait for it in the next trial.
+        trial_.has_marked_workers |=
+            worker.is_spare && worker.child && worker.style.has_groups && !worker.is_request;
         if (worker.is_spare) trial_.pool.stop(worker);
         if (!worker.child) continue;
         if (std::exchange(worker.resumed_at, std::nullopt)) worker.child->signal(SIGCONT);

@@ -22,8 +22,9 @@ using FinishRequest = std::function<void(ConnectionId id, Worker& worker)>;
 /// Carries out the rows of the fault tables, and ends the faults that last.
 class Injector {
 public:
-    Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Publisher& publisher,
-             Supervisor& supervisor, Requests& requests, FinishRequest finish_request);
+    Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Caller& caller,
+             Publisher& publisher, Supervisor& supervisor, Requests& requests,
+             FinishRequest finish_request);
 
     /// Injects the faults that come before the first step, and hands the messages to the publisher.
     void begin(Messages messages);
@@ -71,16 +72,21 @@ private:
 
     /// Whether this fault is planned for a moment that is no request. It then counts as fired.
     bool fires_at(Fault fault, std::string_view moment, std::uint32_t message);
+    /// Starts the second replica that the plan wants before the request. Returns whether it has.
+    bool add_planned_replica();
     /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
     void continue_resumed();
     void log(const WorkerFault& row, ConnectionId id, const Worker& worker);
     void pause(ConnectionId id, Worker& worker);
     void begin_outage(model::Server& server, Milliseconds length);
+    /// Whether a database has yet to answer a step.
+    bool has_running_query() const;
     std::size_t connections_to(const Worker& worker, const model::Server& server) const;
 
     TrialState& trial_;
     Timeline& timeline_;
     Ledger& ledger_;
+    Caller& caller_;
     Publisher& publisher_;
     Supervisor& supervisor_;
     Requests& requests_;

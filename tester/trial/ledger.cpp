@@ -49,6 +49,13 @@ std::uint32_t Ledger::add_extra(Role role) {
     return add(trial_.numbers.reserve(1), role, false);
 }
 
+void Ledger::add_other_key() {
+    // --prepare has then used the number after the trial's own.
+    const std::uint64_t number =
+        trial_.plan.number > 0 ? trial_.plan.number + 1 : trial_.numbers.reserve(1);
+    trial_.record.unpublished.insert(add(number, Role::left_out, false));
+}
+
 std::uint32_t Ledger::add(std::uint64_t number, Role role, bool is_poison) {
     const auto position = static_cast<std::uint32_t>(entries_.size() + 1);
     if (is_poison) trial_.record.poison = position;
@@ -105,6 +112,7 @@ Messages Ledger::relocate() {
                 location.server = server;
                 location.is_tracked = style.is_tracked;
                 location.is_in_log = style.has_groups;
+                if (trial_.is_baseline()) trial_.calibration.visited.insert(location.pattern);
                 const bool is_read = location.state != State::untracked;
                 if (!location.is_own && (is_read || location.kind == model::Place::Kind::stream))
                     trial_.seen.reached.insert(location.place);

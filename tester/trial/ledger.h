@@ -37,6 +37,8 @@ public:
     Messages name_messages();
     /// Adds a probe or a nudge, and returns its number.
     std::uint32_t add_extra(Role role);
+    /// Adds the key of an overlapping request, of which no effect is expected.
+    void add_other_key();
     Entry& at(std::uint32_t message) { return entries_.at(message - 1); }
     MessageTemplate template_of(std::uint32_t message) const;
     Messages with_role(Role role) const;

@@ -29,7 +29,8 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
                  .within = trial_.setup.within,
                  .is_application = trial_.setup.is_application(),
                  .awaits_later_timers = trial_.plan.awaits_later_timers,
-                 .only_tries_request = trial_.plan.only_tries_request},
+                 .only_tries_request = trial_.plan.only_tries_request,
+                 .may_drop_job = trial_.plan.has(Fault::always_fails)},
         .progress = progress,
         .faults = trial_.faults,
         .memory = trial_.memory,
@@ -45,6 +46,7 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
         .has_postponed = from_.publisher.has_postponed(),
         .has_second_round = from_.publisher.has_second_round(),
         .has_late_duplicate = from_.injector.has_late_duplicate(),
+        .next_request = from_.caller.wait_before_next(),
         .count = {.next = next_count_,
                   .is_reusable = trial_.effects.runs_a_command() &&
                                  counted_for_ == std::pair(progress.moved, progress.jumps),

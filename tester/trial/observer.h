@@ -20,6 +20,7 @@ public:
         Ledger& ledger;
         Requests& requests;
         CommitWatch& commits;
+        const Caller& caller;
         Publisher& publisher;
         Supervisor& supervisor;
         Injector& injector;

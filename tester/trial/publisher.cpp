@@ -26,23 +26,12 @@ void Publisher::publish_first_round() {
 void Publisher::publish(const Messages& messages) {
     sim::ensure(!command_, "only one --publish command runs at a time");
     trial_.progress.moved = trial_.now();
-    if (trial_.setup.request)
-        start_request();
+    if (trial_.setup.has_request())
+        caller_.begin();
     else if (trial_.setup.publish)
         command_.emplace(trial_, timeline_, ledger_, messages);
     else
         queued_.insert(queued_.end(), messages.begin(), messages.end());
-}
-
-void Publisher::start_request() {
-    Worker& request = *std::ranges::find_if(trial_.pool.workers(), &Worker::is_request);
-    const std::string& key = trial_.record.keys.front();
-    trial_.pool.start(request, {{"{key}", key}, {"{keys}", key}});
-    request.state = Worker::State::working;
-    request.is_ready = ledger_.at(1).is_published = true;
-    trial_.record.logs.push_back(request.log);
-    trial_.record.application.value().request_failure = "it never ends";
-    timeline_.log(Event::Kind::published, request.name, 1, "starts");
 }
 
 /// All messages but one come at once, so that a worker that takes batches gets one. The last

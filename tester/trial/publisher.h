@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "tester/trial/caller.h"
 #include "tester/trial/publish_command.h"
 
 namespace redeliver::tester {
@@ -11,8 +12,8 @@ namespace redeliver::tester {
 /// Puts the messages of a trial into the entry: one in each turn, or by the --publish command.
 class Publisher {
 public:
-    Publisher(TrialState& trial, Timeline& timeline, Ledger& ledger)
-        : trial_(trial), timeline_(timeline), ledger_(ledger) {}
+    Publisher(TrialState& trial, Timeline& timeline, Ledger& ledger, Caller& caller)
+        : trial_(trial), timeline_(timeline), ledger_(ledger), caller_(caller) {}
 
     /// They wait for `publish_first_round`.
     void postpone(Messages messages) { postponed_ = std::move(messages); }
@@ -39,11 +40,10 @@ public:
     void serve_command();
 
 private:
-    void start_request();
-
     TrialState& trial_;
     Timeline& timeline_;
     Ledger& ledger_;
+    Caller& caller_;
     Messages postponed_;
     /// They are published when the first message is finished.
     Messages second_round_;

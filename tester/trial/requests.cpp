@@ -158,6 +158,14 @@ bool Requests::keeps_waiting(ConnectionId id, Worker& worker, const model::Reque
 bool Requests::is_step(ConnectionId id, const Worker& worker, const model::Request& request) {
     const Exchange& exchange = exchanges_.at(id);
     if (exchange.messages.empty() || request.role != RequestRole::ordinary) return false;
+    if (const auto& fault = trial_.faults.recurring;
+        fault && last_step(exchange, worker, request).repeats(fault->at)) {
+        if (fault->times < fault->most) return true;
+        if (fault->times == most_failed_attempts) {
+            ledger_.end_in_loop(fault->at.message);
+            return false;
+        }
+    }
     // Asking again and again for something that does not change is a poll, whatever it names.
     const auto fruitless = fruitless_.find({worker.client, exchange.shape, exchange.messages});
     if (fruitless != fruitless_.end() && fruitless->second.times >= 2) return false;
@@ -285,7 +293,8 @@ Step Requests::last_step(const Exchange& exchange, const Worker& worker,
     Step step = {.command = name_of(exchange, request),
                  .message = exchange.messages.empty() ? 0 : exchange.messages.front(),
                  .is_inferred = exchange.is_inferred,
-                 .service = worker.service};
+                 .service = worker.service,
+                 .request = trial_.last_request};
     step.occurrence = occurrences_[step];
     return step;
 }
@@ -311,7 +320,9 @@ std::uint32_t Requests::max_occurrences(const Exchange& exchange) const {
     constexpr std::uint32_t usual = 50;
     if (exchange.is_inferred) return 3;
     // Retries during an outage or after skipped time are no sign of a loop.
-    return usual + 3 * trial_.progress.rounds + (trial_.faults.has_had_outage ? usual : 0);
+    return usual + 3 * trial_.progress.rounds +
+           (trial_.faults.recurring ? usual * trial_.faults.recurring->times : 0) +
+           (trial_.faults.has_had_outage ? usual : 0);
 }
 
 std::string Requests::name_of(const Exchange& exchange, const model::Request& request) {

@@ -41,6 +41,8 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     traits.is_late = timing == Timing::late && !step.is_inferred;
     traits.server = server.name();
     traits.is_for_broker = trial_.servers.is_broker(server);
+    if (step.message > 0) note_role(traits, worker, *trial_.gate.find(id));
+    note_catching_up(step);
     add_server_faults(traits, server, worker, request, step.message > 0);
     const std::vector<Step> addresses = addresses_of(step, exchange, request);
     if (step.is_inferred && !trial_.plan.fault && step.occurrence == 1)
@@ -61,6 +63,14 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     const auto due = std::ranges::find_if(trial_.ahead, [&](const PlannedFault& planned) {
         return std::ranges::count(addresses, planned.at) > 0;
     });
+    if (auto& again = trial_.faults.recurring;
+        again && again->is_due(step) && timing == Timing::early) {
+        ++again->times;
+        // The job may need as long to come back as it did the first time.
+        trial_.memory.restart_waits();
+        trial_.record.fault_positions.push_back(trial_.record.steps.size());
+        return again->row;
+    }
     if (due == trial_.ahead.end()) return nullptr;
     const WorkerFault* fault = traits.row_of(due->fault);
     for (const WorkerFault* const row : trial_.servers.faults_of(server))
@@ -74,7 +84,29 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
         return nullptr;
     exchange.step = step;
     trial_.mark_fired(due);
+    trial_.record.fault_positions.push_back(trial_.record.steps.size());
     return fault;
+}
+
+void Steps::note_role(StepTraits& traits, const Worker& worker,
+                      const Gate::Connection& connection) const {
+    const auto is_running_request = [](const Worker& each) {
+        return each.is_request && each.child;
+    };
+    traits.is_during_request = std::ranges::any_of(trial_.pool.workers(), is_running_request);
+    traits.is_job =
+        !traits.is_during_request || !trial_.pool.called_services().contains(worker.service);
+    traits.is_work = !traits.is_for_broker;
+    if (trial_.is_baseline() && !trial_.plan.is_probe &&
+        (trial_.setup.is_application() || trial_.setup.publish))
+        traits.is_from_child = WorkerPool::is_sent_by_child(worker, connection);
+}
+
+void Steps::note_catching_up(const Step& step) {
+    std::optional<ActiveFaults::HeldRequest>& held = trial_.faults.held;
+    if (held && held->awaited && step.repeats(*held->awaited))
+        held->length = std::min(held->length.value(),
+                                trial_.clock_time() - held->since + timing::after_catching_up);
 }
 
 void Steps::add_server_faults(StepTraits& traits, const model::Server& server, const Worker& worker,
@@ -106,7 +138,7 @@ std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange
         if (step.is_inferred || std::ranges::count(former_names, former) > 0) continue;
         addresses.push_back({former, step.message,
                              ++former_occurrences_[{former + step.service, step.message}], false,
-                             step.service});
+                             step.service, step.request});
         if (former != step.command) former_names.push_back(former);
     }
     if (matches_batches_)
@@ -168,7 +200,10 @@ void Steps::finish(ConnectionId id, Worker& worker, const Locations& before,
                      std::chrono::ceil<Milliseconds>(trial_.now() - trial_.progress.last_step));
     }
     note_progress(id, worker);
-    if (!trial_.effects.runs_a_command() && !ledger_.has_much_data()) ledger_.count_effects();
+    if (trial_.effects.runs_a_command() || ledger_.has_much_data()) return;
+    const Effects effects = trial_.record.effects;
+    ledger_.count_effects();
+    traits.is_work |= effects != trial_.record.effects && !traits.is_fetch && !settles_any;
 }
 
 void Steps::finish_in_application(ConnectionId id, Worker& worker) {
@@ -182,6 +217,7 @@ void Steps::finish_in_application(ConnectionId id, Worker& worker) {
     traits.is_fetch = meaning == Meaning::reads || meaning == Meaning::claims;
     traits.changes_broker = traits.is_for_broker && connection.reply.changed_data;
     traits.is_incidental = step.occurrence > most_occurrences;
+    traits.settles = meaning == Meaning::settles;
     if (traits.is_incidental)
         trial_.seen.requests.add_skipped(step.name(), RequestHistory::Skipped::repeated);
     const Event::Kind kind = traits.is_fetch               ? Event::Kind::delivered
@@ -208,6 +244,7 @@ bool Steps::follow_message(std::uint32_t message, ConnectionId id, Worker& worke
     const bool settles = !is_fetch && (request.meaning == model::Request::Meaning::settles ||
                                        (worker.style.is_tracked && departs) ||
                                        trial_.calibration.settles.contains(step.command));
+    trial_.record.traits.at(step).settles |= settles;
     note_holder(worker, message, is_fetch, settles);
 
     const Kind fetch =

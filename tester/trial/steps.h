@@ -36,6 +36,10 @@ public:
 private:
     void add_server_faults(StepTraits& traits, const model::Server& server, const Worker& worker,
                            const model::Request& request, bool has_message) const;
+    void note_role(StepTraits& traits, const Worker& worker,
+                   const Gate::Connection& connection) const;
+    /// Ends a hold soon if this step is the one that it waits for.
+    void note_catching_up(const Step& step);
     /// Everything that a plan may call this step.
     std::vector<Step> addresses_of(const Step& step, const Exchange& exchange,
                                    const model::Request& request);

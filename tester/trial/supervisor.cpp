@@ -13,6 +13,12 @@ void Supervisor::start(Worker& worker) {
     timeline_.log(Event::Kind::started, worker.name, 0, "starts");
 }
 
+void Supervisor::add_replica(const std::string& service) {
+    for (Worker& spare : trial_.pool.workers())
+        if (spare.is_spare && spare.service == service && !spare.child) start(spare);
+    if (auto& application = trial_.record.application) application->replicated = service;
+}
+
 void Supervisor::restart(Worker& worker) {
     trial_.pool.stop(worker);
     if (trial_.faults.outage) return trial_.faults.outage->absent.push_back(worker.index);
@@ -46,11 +52,7 @@ void Supervisor::check_for_exits() {
 
 void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
     if (worker.is_request) {
-        const bool has_failed = end.code != 0 || end.signal != 0;
-        trial_.record.application.value().request_failure = has_failed ? text(end) : "";
-        trial_.record.application.value().http_status = trial_.gate.http_status(worker.client);
-        timeline_.log(Event::Kind::stopped, worker.name, trial_.message_count,
-                      has_failed ? "fails with " + text(end) : "succeeds");
+        caller_.note_exit(worker, end);
         trial_.progress.moved = trial_.now();
         return trial_.pool.stop(worker);
     }
@@ -63,6 +65,15 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
     trial_.progress.moved = trial_.now();
     const bool was_leaving = worker.state == Worker::State::leaving;
     trial_.pool.stop(worker);
+    // A launcher exits with its only child, so the fault has been an ordinary kill.
+    if (worker.has_lost_child) return restart(worker);
+    // A service may refuse to run twice, for example by a lock.
+    if (auto& application = trial_.record.application;
+        application && worker.is_spare && worker.last_turn == 0 &&
+        first_row(trial_.plan.fault.value().fault).site == WorkerFault::Site::by_role) {
+        application->has_replica_exited = true;
+        return;
+    }
     if (!worker.cut_off.empty() && !was_leaving) {
         for (const auto& [server, connections] : worker.cut_off)
             trial_.seen.fatal_outages.emplace(trial_.servers.at(server).name());

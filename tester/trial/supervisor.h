@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "tester/trial/caller.h"
 #include "tester/trial/timeline.h"
 
 namespace redeliver::tester {
@@ -11,9 +12,12 @@ namespace redeliver::tester {
 /// Follows workers while they start, shut down and exit.
 class Supervisor {
 public:
-    Supervisor(TrialState& trial, Timeline& timeline) : trial_(trial), timeline_(timeline) {}
+    Supervisor(TrialState& trial, Timeline& timeline, Caller& caller)
+        : trial_(trial), timeline_(timeline), caller_(caller) {}
 
     void start(Worker& worker);
+    /// Starts the spare worker of a service, if it has one.
+    void add_replica(const std::string& service);
     /// During an outage, the new process starts when that is over.
     void restart(Worker& worker);
     void terminate(Worker& worker);
@@ -33,6 +37,7 @@ private:
 
     TrialState& trial_;
     Timeline& timeline_;
+    Caller& caller_;
     Moment terminated_at_{};
     Moment next_wake_{};
     std::uint32_t restarts_ = 0;

@@ -39,6 +39,7 @@ void Timeline::add_request(Event& event, ConnectionId id) const {
         return part.line.empty() ? model::line_of_words(part.texts) : part.line;
     };
     event.server = connection.server->name();
+    event.connection = static_cast<std::uint64_t>(id);
     const model::Request* const request =
         connection.state == State::reading ? connection.server->request(id) : &connection.request;
     if (request) event.request = line_of(*request);

@@ -14,18 +14,29 @@
 
 namespace redeliver::tester {
 
+namespace {
+
+std::vector<PlannedFault> injected_faults(const TrialPlan& plan) {
+    std::vector<PlannedFault> faults = faults_of(plan);
+    for (PlannedFault& each : faults) each.fault = each.injected();
+    return faults;
+}
+
+}  // namespace
+
 Trial::Trial(const TrialContext& context, const TrialPlan& plan, std::uint32_t messages)
-    : state_{context, plan, messages, faults_of(plan)},
-      injector_(state_, timeline_, ledger_, publisher_, supervisor_, requests_,
+    : state_{context, plan, messages, injected_faults(plan)},
+      injector_(state_, timeline_, ledger_, caller_, publisher_, supervisor_, requests_,
                 [this](ConnectionId id, Worker& worker) { finish_request(id, worker); }),
       timekeeper_(state_, flow_, timeline_, requests_, heartbeats_,
                   [this](ConnectionId id, Worker& worker) { finish_request(id, worker); }),
-      observer_(state_,
-                {ledger_, requests_, commits_, publisher_, supervisor_, injector_, timekeeper_},
-                [this](Moment began) {
-                    serve();
-                    flow_.pass_while_counting(began);
-                }) {}
+      observer_(
+          state_,
+          {ledger_, requests_, commits_, caller_, publisher_, supervisor_, injector_, timekeeper_},
+          [this](Moment began) {
+              serve();
+              flow_.pass_while_counting(began);
+          }) {}
 
 /// Other trials may be waiting for the result of this one's thorough wait.
 Trial::~Trial() {
@@ -367,6 +378,7 @@ void Trial::carry_out(Proceed next, const std::string& /*reason*/) {
         observer_.forget_count();
         return publisher_.publish_second_round();
     case Proceed::publish_duplicate: return injector_.publish_late_duplicate();
+    case Proceed::send_request: return caller_.send_next();
     case Proceed::resume: return injector_.resume();
     case Proceed::release_request: return injector_.release_request();
     case Proceed::end_outage: return injector_.end_outage();

@@ -57,8 +57,9 @@ private:
     TrialState state_;
     Timeline timeline_{state_};
     Ledger ledger_{state_, timeline_};
-    Publisher publisher_{state_, timeline_, ledger_};
-    Supervisor supervisor_{state_, timeline_};
+    Caller caller_{state_, timeline_, ledger_};
+    Publisher publisher_{state_, timeline_, ledger_, caller_};
+    Supervisor supervisor_{state_, timeline_, caller_};
     Requests requests_{state_, ledger_};
     CommitWatch commits_{state_, ledger_};
     Steps steps_{state_, timeline_, ledger_, requests_, commits_};

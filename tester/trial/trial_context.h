@@ -87,6 +87,8 @@ struct TrialContext {
     SharedPublisher& shared_publisher;
     /// No work is shared between trials.
     bool is_exhaustive = false;
+    /// An overlap may give a service a second replica.
+    bool may_add_replicas = true;
     /// Null unless the writes of this trial are compared.
     WriteRecorder* writes = nullptr;
     /// Asked during the horizon of an application, with the trial so far. It may be empty.

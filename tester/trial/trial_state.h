@@ -34,6 +34,8 @@ struct TrialState : TrialContext {
     Memory memory = {};
     std::vector<Turn> turns = {};
     std::uint64_t turn_count = 0;
+    /// For `Step::request`.
+    std::uint32_t last_request = 0;
     /// With a running clock: messages for which the workers have been woken, because they are old.
     std::set<std::uint32_t> sought = {};
     /// What the servers' clocks showed when the trial began, and how far they have gone since.

@@ -31,6 +31,7 @@ void Worker::next_trial() {
     in_hand.clear();
     touched.clear();
     cut_off.clear();
+    senders.clear();
     is_retrying = is_disturbed = must_read_again = has_taken_probe = was_woken = is_armed = false;
 }
 
@@ -46,8 +47,8 @@ WorkerPool::WorkerPool(SharedTime& time, Gate& gate, const Topology& topology,
     for (const Service& service : topology_.services) {
         const std::size_t broker = servers_.index_of(service.broker);
         const model::DeliveryStyle& style = servers_.style_of(servers_.at(broker));
-        const bool needs_spare =
-            !service.is_request && (style.has_groups || options_.is_application);
+        const bool needs_spare = service.is_request ? service.name == request_name
+                                                    : style.has_groups || options_.is_application;
         for (std::uint32_t i = 0; i < service.replicas + (needs_spare ? 1 : 0); ++i) {
             Worker& worker = workers_.emplace_back();
             worker.service = service.name;
@@ -92,7 +93,8 @@ Child::Command WorkerPool::command_for(std::vector<std::string> words, ClientId 
     return command;
 }
 
-void WorkerPool::start(Worker& worker, Texts placeholders) {
+void WorkerPool::start(Worker& worker, Texts placeholders,
+                       const std::optional<std::string>& script) {
     static_cast<ProcessState&>(worker) = {};
     static_cast<WorkerProcess&>(worker) = {};
     worker.log = std::make_shared<WorkerLog>(worker.name);
@@ -100,8 +102,10 @@ void WorkerPool::start(Worker& worker, Texts placeholders) {
     worker.client = gate_.add_client(worker.log);
     const Service& service = *std::ranges::find(topology_.services, worker.service, &Service::name);
     placeholders["{name}"] = worker.name;
+    std::vector<std::string> words = service.command;
+    if (script) words.back() = *script;
     Child::Command command =
-        command_for(service.command, worker.client, worker.fence.get(),
+        command_for(std::move(words), worker.client, worker.fence.get(),
                     servers_.at(servers_.index_of(service.broker)), std::move(placeholders));
     command.environment.insert(service.environment.begin(), service.environment.end());
     if (options_.on_line) command.output = Child::Output::terminal;
@@ -156,11 +160,30 @@ std::optional<ServerSocket> WorkerPool::connect_to_service(std::uint16_t route) 
     const auto target = network_.route_of(route);
     if (!target) return {};
     called_services_.insert(target->service);
-    for (const Worker& worker : workers_)
-        if (worker.child && worker.service == target->service)
-            if (Descriptor socket = worker.fence->connect(target->port); socket.is_open())
-                return ServerSocket(std::move(socket));
+    for (std::size_t i = 0; i < workers_.size(); ++i) {
+        const Worker& worker = workers_[prefers_last_replica_ ? workers_.size() - 1 - i : i];
+        if (!worker.child || worker.service != target->service) continue;
+        if (Descriptor socket = worker.fence->connect(target->port); socket.is_open())
+            return ServerSocket(std::move(socket));
+    }
     return {};
+}
+
+pid_t WorkerPool::sender_of(const Worker& worker, const Gate::Connection& connection) {
+    // Children inherit the sockets of their parent, which comes first.
+    pid_t& sender = worker.senders[connection.client_port];
+    for (const pid_t process : sender == 0 ? worker.child->processes() : std::vector<pid_t>())
+        if (sender == 0 && owns_connection(process, connection.client_port, connection.server_port))
+            sender = process;
+    return sender;
+}
+
+bool WorkerPool::is_sent_by_child(const Worker& worker, const Gate::Connection& connection) {
+    const std::vector<pid_t> family = worker.child->processes();
+    const auto first = std::ranges::find_if_not(family, is_shell);
+    if (first == family.end() || first + 1 == family.end()) return false;
+    const pid_t sender = sender_of(worker, connection);
+    return sender != 0 && std::ranges::count(descendants_of(*first), sender) > 0;
 }
 
 std::string WorkerPool::port_hint() const {
@@ -181,7 +204,7 @@ void WorkerPool::set_broker(const std::string& service, const model::Server& bro
 
 void WorkerPool::rename(Worker& worker) {
     if (worker.is_request) {
-        worker.name = worker.service;
+        worker.name = worker.replica == 0 ? worker.service : std::string(rival_name);
         return;
     }
     worker.name = fmt::format("{}-{}", worker.service.empty() ? "worker" : worker.service,

@@ -66,6 +66,10 @@ struct WorkerProcess : Program {
     std::map<std::size_t, std::size_t> cut_off = {};
     /// A fault has closed a connection, which fails only when the worker uses it again.
     bool may_have_stale_connection = false;
+    /// A fault has killed one of its processes.
+    bool has_lost_child = false;
+    /// What `sender_of` has found, by the client's port.
+    mutable std::map<std::uint16_t, pid_t> senders = {};
 };
 
 struct Worker : WorkerState, WorkerProcess {
@@ -107,7 +111,9 @@ public:
     std::uint64_t starts() const { return starts_; }
 
     using Texts = std::map<std::string, std::string>;
-    void start(Worker& worker, Texts placeholders = {});
+    /// `script` replaces the shell command of the worker's service.
+    void start(Worker& worker, Texts placeholders = {},
+               const std::optional<std::string>& script = {});
     /// Opens the client's ports, and returns a command whose variables and placeholders name them.
     Child::Command command_for(std::vector<std::string> words, ClientId client, NetworkFence* fence,
                                const model::Server& broker, Texts placeholders);
@@ -139,6 +145,12 @@ public:
     bool share_ports(Worker& worker);
     /// Connects to the first replica that accepts.
     std::optional<ServerSocket> connect_to_service(std::uint16_t route);
+    /// Makes it begin with the last replica.
+    void prefer_last_replica(bool prefers) { prefers_last_replica_ = prefers; }
+    /// The process behind a connection, or 0.
+    static pid_t sender_of(const Worker& worker, const Gate::Connection& connection);
+    /// Whether that is a child of another process of the worker, apart from shells.
+    static bool is_sent_by_child(const Worker& worker, const Gate::Connection& connection);
     const std::set<std::string>& called_services() const { return called_services_; }
     /// `; api listens on port 5000`, for the end of an error.
     std::string port_hint() const;
@@ -180,6 +192,7 @@ private:
     std::set<std::string> called_services_;
     std::uint64_t starts_ = 0;
     bool has_checked_reach_ = false;
+    bool prefers_last_replica_ = false;
 };
 
 }  // namespace redeliver::tester

@@ -15,7 +15,6 @@ void WriteRecorder::begin() {
     trial_ = {.began = last_step_, .machine_began = std::chrono::system_clock::now()};
     writing_steps_.clear();
     deliveries_.clear();
-    owners_.clear();
 }
 
 bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connection,
@@ -44,16 +43,24 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
 
     const bool commits = is_step && (has_log ? !writes.empty() : connection.reply.changed_data);
     if (commits) writing_steps_.push_back({trial.record.steps.size(), worker.service});
+    // That is how a library's acknowledgement looks. Its next job may have been fetched long
+    // before.
+    const auto removes = [](const Write& write) { return !write.after; };
+    if (is_step && servers_.is_broker(server) && std::ranges::any_of(writes, removes))
+        ++deliveries_[worker.client];
     if (writes.empty()) return has_log;
     const Write::Cause cause = is_step || worker.is_request              ? Write::Cause::step
                                : now - last_step_ <= timing::right_after ? Write::Cause::near_step
                                                                          : Write::Cause::timer;
     // Only the reference needs the writers, and finding a process takes milliseconds.
-    const std::string writer = trial.plan.fault || trial.is_start_up() ||
-                                       (trial.plan.is_probe && trial.calibration.has_baseline) ||
-                                       cause == Write::Cause::timer
-                                   ? ""
-                                   : writer_of(connection, worker);
+    const std::string writer =
+        trial.plan.fault || trial.is_start_up() ||
+                (trial.plan.is_probe && trial.calibration.has_baseline) ||
+                cause == Write::Cause::timer
+            ? ""
+            : fmt::format("{} {} {}", worker.name,
+                          worker.is_request ? 0 : WorkerPool::sender_of(worker, connection),
+                          deliveries_[worker.client]);
     for (Write& write : writes) {
         if (commits && write.kind == Write::Kind::mail)
             writing_steps_.back().mail = trial_.writes.size();
@@ -61,44 +68,46 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         if (has_log || !write.clock) write.clock = now;
         write.cause = cause;
         write.writer = writer;
+        write.step = trial.record.steps.size();
+        write.call = trial.record.application.value().calls.size();
         trial_.writes.push_back(std::move(write));
     }
     return false;
 }
 
-std::string WriteRecorder::writer_of(const Gate::Connection& connection, const Worker& worker) {
-    // Children inherit the sockets of their parent, which comes first.
-    pid_t& owner = owners_[{worker.client, connection.client_port}];
-    for (const pid_t process : worker.is_request ? std::vector<pid_t>() : worker.child->processes())
-        if (owner == 0 && owns_connection(process, connection.client_port, connection.server_port))
-            owner = process;
-    return fmt::format("{} {} {}", worker.name, owner, deliveries_[worker.client]);
-}
-
-void WriteRecorder::mark_unrecorded_mail(const PlannedFault& fault, const Record& record) {
-    const auto step = std::ranges::find(record.steps, fault.at);
-    if (step == record.steps.end()) return;
-    const auto position = static_cast<std::size_t>(step - record.steps.begin()) + 1;
-    std::map<std::string, std::optional<std::size_t>> last_writes;
-    for (const WritingStep& each : writing_steps_)
-        if (each.position <= position) last_writes[each.service] = each.mail;
+/// Only a write of its sender can keep a mail from being sent again, and only if that sender runs.
+void WriteRecorder::mark_mail_that_may_repeat(const PlannedFault& fault, const Record& record) {
+    if (fault.fault == Fault::requests_overlap) return;
     const bool hits_all = fault.fault == Fault::short_outage || fault.fault == Fault::long_outage;
-    for (const auto& [service, mail] : last_writes)
-        if (mail && (hits_all || service == fault.at.service))
-            trial_.writes[*mail].is_unrecorded = true;
+    const bool stalls = fault.fault == Fault::second_replica || fault.fault == Fault::slow_work;
+    for (const std::size_t position : record.fault_positions) {
+        if (!record.steps.at(position - 1).repeats(fault.at)) continue;
+        std::map<std::string, std::optional<std::size_t>> last_writes;
+        for (const WritingStep& each : writing_steps_)
+            if (each.position <= position) last_writes[each.service] = each.mail;
+        for (const auto& [service, mail] : last_writes)
+            if (mail && (hits_all || service == fault.at.service))
+                trial_.writes[*mail].is_unrecorded = true;
+        const auto next_mail = std::ranges::find_if(writing_steps_, [&](const WritingStep& each) {
+            return each.position > position && each.mail && each.service == fault.at.service;
+        });
+        if (stalls && next_mail != writing_steps_.end())
+            trial_.writes[next_mail->mail.value()].is_of_stalled_job = true;
+    }
 }
 
 TrialWrites WriteRecorder::finish(const TrialPlan& plan, const Record& record) {
     for (Store* const store : servers_.stores())
         std::ranges::move(store->take_writes(), std::back_inserter(trial_.writes));
     std::ranges::move(in_servers_.rest(), std::back_inserter(trial_.writes));
-    for (const PlannedFault& fault : faults_of(plan)) mark_unrecorded_mail(fault, record);
+    for (const PlannedFault& fault : faults_of(plan)) mark_mail_that_may_repeat(fault, record);
     return so_far(record);
 }
 
 TrialWrites WriteRecorder::so_far(const Record& record) const {
     TrialWrites writes = trial_;
     if (!record.keys.empty()) writes.key = record.keys.front();
+    if (record.keys.size() > 1) writes.other_key = record.keys[1];
     writes.ended = time_.time_of_day();
     writes.machine_ended = std::chrono::system_clock::now();
     return writes;

@@ -41,8 +41,7 @@ private:
         std::optional<std::size_t> mail = {};
     };
 
-    std::string writer_of(const Gate::Connection& connection, const Worker& worker);
-    void mark_unrecorded_mail(const PlannedFault& fault, const Record& record);
+    void mark_mail_that_may_repeat(const PlannedFault& fault, const Record& record);
 
     const ServerSet& servers_;
     SharedTime& time_;
@@ -52,8 +51,6 @@ private:
     std::vector<WritingStep> writing_steps_;
     /// How often each worker has got or settled a message.
     std::map<ClientId, std::uint32_t> deliveries_;
-    /// The process behind each connection, by the client's port.
-    std::map<std::pair<ClientId, std::uint16_t>, pid_t> owners_;
 };
 
 }  // namespace redeliver::tester

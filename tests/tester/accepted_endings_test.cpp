@@ -38,7 +38,7 @@ std::string file_for(const Breach& breach) {
 
 TEST(AcceptedEndings, AnEndingIsValidUnderAnyFaultAndAcceptsNoOther) {
     const std::string text = file_for(breach_of(7, saga(7, "cancelled", "POST /refunds")));
-    EXPECT_THAT(text, HasSubstr("version 6\n"));
+    EXPECT_THAT(text, HasSubstr("version 7\n"));
     EXPECT_THAT(text, HasSubstr("  extra in POST /refunds: amount=~980 at=<time> order={key}\n"));
     const KnownBreaches known(text, "accept.txt");
     const auto accepts = [&](const Writes& writes, bool has_failed = false) {

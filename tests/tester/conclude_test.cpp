@@ -39,6 +39,18 @@ TEST_F(ConcludeTest, LetsALibraryKeepAMessageAsFailedAndSaysSo) {
     EXPECT_THAT(conclusion.taken_for_dead_letters, ElementsAre("failed"));
 }
 
+TEST_F(ConcludeTest, GivesUpAJobByWhereItRestsAndNotByTheName) {
+    library().missing().put("parked", State::untracked);
+    trial.faults.recurring = {.at = {"SET", 1}, .times = 2, .most = 2};
+    EXPECT_THAT(ending({1}).given_up, ElementsAre(Pair(1, "parked")));
+    EXPECT_THAT(ending({1}).left, IsEmpty());
+    known.visited = {"parked"};
+    EXPECT_THAT(ending({1}).left, ElementsAre(1));
+    known.visited = {};
+    trial.faults.recurring->times = 1;
+    EXPECT_THAT(ending({1}).given_up, IsEmpty());
+}
+
 TEST_F(ConcludeTest, TakesAJobWithOnlyItsRecordForStuck) {
     library().missing().put("job:{}", State::untracked).is_own = true;
     trial.backlog->queues = {"job:{}"};

@@ -41,7 +41,8 @@ std::string words_of(const Probe& probe) {
 }
 std::string words_of(Proceed next) {
     return word(next, std::array{"publish postponed", "publish second round", "publish duplicate",
-                                 "resume", "release request", "end outage", "ask about recovery"});
+                                 "send request", "resume", "release request", "end outage",
+                                 "ask about recovery"});
 }
 std::string words_of(const End& end) {
     return word(end.kind, std::array{"end", "started", "undecided", "spoilt"}) +
@@ -112,6 +113,24 @@ const std::vector<Row> rows = {
     {"ends a probe", [](Scene& s) { s.resting_application().trial.haste = Haste::end; }, "end"},
     {"ends the first try of the request with its command",
      [](Scene& s) { s.application().trial.plan.only_tries_request = true; }, "end"},
+
+    // Further requests.
+    {"waits before the next request",
+     [](Scene& s) { s.resting_application().trial.next_request = 30s; },
+     "jump 250 ms: the next request"},
+    {"sends the next request, also during a pause",
+     [](Scene& s) {
+         s.resting_application().trial.next_request = 30s;
+         s.trial.memory.stretch->situation = "the next request";
+         s.trial.faults.pause.emplace();
+     },
+     "send request"},
+    {"ends slow work after half the horizon and five minutes",
+     [](Scene& s) {
+         s.application().skipped(65min).trial.faults.held = {.length = timing::far_future,
+                                                             .awaited = Step()};
+     },
+     "release request"},
 
     // Jumps that disturb nothing.
     {"passes the polls of an application", [](Scene& s) { s.resting_application(); },

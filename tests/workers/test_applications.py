@@ -16,7 +16,7 @@ from pathlib import Path
 
 from test_verdicts import HERE, InAFolder
 
-SHOP_REQUEST = ("--request", "curl -sf -d @../order.json localhost:5000/orders")
+SHOP_REQUEST = ("--request", "curl -sf -H Idempotency-Key:{key} -d @../order.json localhost:5000/orders")
 PAID = "create table paid (id integer primary key auto_increment, order_id text, at datetime default now())"
 
 

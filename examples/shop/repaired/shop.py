@@ -31,13 +31,20 @@ def connect_to_broker() -> Any:
     return channel
 
 
+def place_order(order: dict[str, int], key: str) -> None:
+    with connect_to_database() as database, database.transaction():
+        # A second request with this key waits here until the first has committed.
+        if database.execute("insert into requests values (%s) on conflict do nothing", [key]).rowcount == 0:
+            return
+        insert = "insert into orders (customer_id, cents) values (%(customer)s, %(cents)s) returning id"
+        [(number,)] = database.execute(insert, order)
+        database.execute("insert into outbox (order_id) values (%s)", [number])
+
+
 class Api(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        with connect_to_database() as database, database.transaction():
-            insert = "insert into orders (customer_id, cents) values (%(customer)s, %(cents)s) returning id"
-            [(number,)] = database.execute(insert, order)
-            database.execute("insert into outbox (order_id) values (%s)", [number])
+        place_order(order, self.headers["Idempotency-Key"])
         self.send_response(201)
         self.end_headers()
 

@@ -1,0 +1,127 @@
+#include "reports/tester/race_words.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "reports/tester/application_words.h"
+#include "tester/history/overlap.h"
+
+namespace redeliver::reports {
+namespace {
+
+using tester::OverlapEvent;
+using Pair = std::array<std::string, 2>;
+
+/// The steps of the held request are on the left. Long lists keep what is nearest to the hold.
+std::vector<Pair> step_rows(const tester::Record& record) {
+    constexpr std::ptrdiff_t most_per_phase = 6;
+    const std::vector<OverlapEvent> events = tester::overlap_events(record);
+    const auto hold = std::ranges::find(events, OverlapEvent::Phase::hold, &OverlapEvent::phase);
+    std::vector<Pair> rows;
+    for (auto each = events.begin(); each != events.end(); ++each) {
+        const auto [first, last] =
+            std::ranges::equal_range(events, each->phase, {}, &OverlapEvent::phase);
+        const tester::Event& event = *each->event;
+        const bool is_near =
+            each < hold ? last - each <= most_per_phase
+                        : each - first < most_per_phase || event.service == hold->event->service;
+        const std::string what = each == hold
+                                     ? "held before " + event.what.substr(event.what.find(": ") + 2)
+                                     : event.what;
+        std::string text = is_near ? fmt::format("{}: {}", event.who, what) : "...";
+        if (is_near && each->side == OverlapEvent::Side::unknown) text += " (of either request)";
+        const Pair row = each->side == OverlapEvent::Side::other ? Pair{"", text} : Pair{text, ""};
+        if (is_near || rows.empty() || rows.back() != row) rows.push_back(row);
+    }
+    return rows;
+}
+
+/// `held, then other`
+std::string order_text(const tester::Calls& order, const std::vector<tester::SentCall>& calls) {
+    const tester::Call held = calls.end()[-2].call;
+    if (order.size() == calls.size())
+        return order.back() == calls.back().call ? "held, then other" : "other, then held";
+    return order.size() + 1 < calls.size() ? "neither"
+           : order.back() == held          ? "only held"
+                                           : "only other";
+}
+
+/// Each line of an ending, with the name of the ending beside its first.
+std::vector<Pair> ending_rows(const tester::Record& record) {
+    if (!record.application || record.application->serial_endings.empty()) return {};
+    const tester::ApplicationResult& result = *record.application;
+    const auto differs = [&](std::string_view table) {
+        return std::ranges::count(result.differences, table, &tester::TableDifference::table) > 0;
+    };
+    const bool are_outcomes_wrong = differs(tester::outcomes_name);
+    std::vector<Pair> rows;
+    const auto add = [&](std::string name, std::vector<tester::ChangedRow> changes,
+                         std::size_t successes) {
+        std::erase_if(changes, [&](const tester::ChangedRow& row) {
+            return !are_outcomes_wrong && !differs(row.table);
+        });
+        std::vector<std::string> lines = change_lines(changes);
+        if (lines.empty()) lines.emplace_back("no change in those tables");
+        if (are_outcomes_wrong)
+            lines.push_back(fmt::format("{} of the requests succeed", successes));
+        for (const std::string& line : lines) rows.push_back({std::exchange(name, ""), line});
+    };
+    for (const auto& [order, successes, changes] : result.serial_endings)
+        add(order_text(order, result.calls), changes, successes);
+    add("overlapping", result.changes, succeeded_calls(result.calls).size());
+    return rows;
+}
+
+std::vector<std::string> in_columns(const std::vector<Pair>& rows) {
+    std::size_t width = 0;
+    for (const Pair& row : rows) width = std::max(width, row[0].size());
+    std::vector<std::string> lines;
+    lines.reserve(rows.size());
+    for (const auto& [left, right] : rows)
+        lines.push_back(right.empty() ? left : fmt::format("{:{}}   {}", left, width, right));
+    return lines;
+}
+
+}  // namespace
+
+std::string rival_text(const tester::PlannedFault& overlap, const tester::Record& record) {
+    using tester::Rival;
+    std::string text = overlap.rival == Rival::next_request
+                           ? fmt::format("request {}", overlap.at.request + 2)
+                       : overlap.rival == Rival::other_key ? "one with another key"
+                                                           : "an equal one";
+    text += " runs";
+    if (const auto& service = record.application.value().replicated)
+        text += service->empty() ? " in another worker" : " in a second replica of " + *service;
+    return text;
+}
+
+std::vector<std::string> race_step_lines(const tester::Record& record) {
+    std::vector<Pair> rows = step_rows(record);
+    if (!rows.empty()) rows.insert(rows.begin(), {"the held request", "the other request"});
+    return in_columns(rows);
+}
+
+std::vector<std::string> race_ending_lines(const tester::Record& record) {
+    return in_columns(ending_rows(record));
+}
+
+std::vector<model::Table> race_tables(const tester::Record& record) {
+    std::vector<model::Table> tables;
+    const auto add = [&](const char* title, const char* left, const char* right,
+                         const std::vector<Pair>& rows) {
+        if (rows.empty()) return;
+        model::Table& table =
+            tables.emplace_back(model::Table{title, {{"number"}, {left}, {right}}});
+        for (const Pair& row : rows)
+            table.rows.push_back({std::to_string(table.rows.size() + 1), row[0], row[1]});
+    };
+    add("the steps of both requests", "the held request", "the other request", step_rows(record));
+    add("the serial endings, and this one", "order", "changes", ending_rows(record));
+    return tables;
+}
+
+}  // namespace redeliver::reports

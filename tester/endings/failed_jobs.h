@@ -1,0 +1,23 @@
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "tester/endings/reference.h"
+
+namespace redeliver::tester {
+
+/// What has become of a job that could not finish. It looks at ignored places too, because those
+/// hold the queues of job libraries.
+struct FailedJob {
+    /// Places that got a write after the last fault, of a kind that no trial without faults has.
+    std::set<std::string> marked_in = {};
+    /// Places that still hold a row whose removal, in the baseline, comes before further work.
+    std::set<std::string> awaited_in = {};
+};
+
+/// `last_fault` is on the scale of `Write::step`.
+FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
+                        std::size_t last_fault);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,135 @@
+#include "tester/trial/caller.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+
+namespace redeliver::tester {
+
+void Caller::begin() {
+    waiting_ = calls_of(trial_.plan, trial_.setup.requests.size());
+    if (needs_other_key(trial_.plan)) ledger_.add_other_key();
+    ledger_.at(1).is_published = true;
+    send_next();
+}
+
+bool Caller::wants_retry() const {
+    const std::vector<SentCall>& calls = trial_.record.application.value().calls;
+    return trial_.plan.has(Fault::request_retried) && trial_.record.was_struck &&
+           !calls.back().failure.empty() && retries_ < timing::retry_delays.size();
+}
+
+std::optional<Milliseconds> Caller::wait_before_next() const {
+    const Record& record = trial_.record;
+    if (!record.application || record.application->calls.empty()) return {};
+    if (wants_retry())
+        return is_running() ? timing::request_timeout : timing::retry_delays.at(retries_);
+    if (is_running() || !record.application->request_failure.empty()) return {};
+    const std::optional<PlannedFault>& fault = trial_.plan.fault;
+    if (waiting_.empty() && (!trial_.plan.has(Fault::request_repeated) || record.was_struck))
+        return {};
+    const bool follows_fault = fault && record.was_struck && is_request(fault->at) &&
+                               fault->at.request == trial_.last_request;
+    return follows_fault ? timing::between_requests_after_fault : timing::between_requests;
+}
+
+void Caller::send_next() {
+    using Role = SentCall::Role;
+    const std::vector<SentCall>& calls = trial_.record.application.value().calls;
+    if (!calls.empty() && wants_retry()) {
+        for (const auto& [worker, position] : std::exchange(running_, {}))
+            trial_.pool.stop(trial_.pool.workers().at(worker));
+        ++retries_;
+        start(calls.size() - 1, "is retried");
+    } else if (waiting_.empty()) {
+        const Call call = {trial_.ahead.at(0).at.request};
+        trial_.mark_fired(trial_.ahead.begin());
+        Event& event =
+            timeline_.log(Event::Kind::other_fault, "", 1,
+                          fmt::format("{}: {}", Fault::request_repeated.name, idle_step));
+        event.fault = Fault::request_repeated;
+        event.sentence = first_row(Fault::request_repeated).sentence;
+        send({call, Role::repeat}, "is sent again");
+    } else {
+        const Call call = waiting_.front();
+        waiting_.erase(waiting_.begin());
+        // No fault is planned for the steps of the other key, so they get numbers of their own.
+        trial_.last_request = call.request + (call.has_other_key ? most_requests : 0);
+        // As behind a load balancer, which gives each replica its turn.
+        if (trial_.plan.has(Fault::second_replica))
+            trial_.pool.prefer_last_replica(call.request % 2 == 1);
+        send({call, trial_.plan.serial_order.empty() ? Role::in_order : Role::serial}, "starts");
+    }
+}
+
+Milliseconds Caller::send_rival() {
+    const PlannedFault& fault = trial_.plan.fault.value();
+    const bool is_in_request = is_running();
+    const auto lead = std::chrono::ceil<Milliseconds>(trial_.time() - sent_at_);
+    // In a case that was edited by hand, the step may come before its request.
+    waiting_.clear();
+    trial_.pool.prefer_last_replica(trial_.plan.replicated.has_value());
+    const bool follows = fault.rival == Rival::next_request && !is_in_request;
+    send({rival_of(fault), follows ? SentCall::Role::following : SentCall::Role::overlapping},
+         "starts");
+    return std::min(lead + (is_in_request ? timing::overlap_in_request : timing::overlap_in_job),
+                    timing::longest_overlap);
+}
+
+void Caller::send(SentCall call, std::string what) {
+    std::vector<SentCall>& calls = trial_.record.application.value().calls;
+    if (trial_.setup.requests.size() > 1)
+        what += fmt::format(" (request {})", call.call.request + 1);
+    if (call.call.has_other_key) what += " with another key";
+    calls.push_back(std::move(call));
+    start(calls.size() - 1, std::move(what));
+}
+
+void Caller::start(std::size_t position, std::string what) {
+    SentCall& sent = trial_.record.application.value().calls.at(position);
+    std::vector<Worker>& workers = trial_.pool.workers();
+    const auto worker =
+        std::ranges::find(workers, sent.is_rival() ? rival_name : request_name, &Worker::name);
+    sim::ensure(worker != workers.end() && !worker->child, "each call has a free slot");
+    const std::string key = trial_.record.keys.at(sent.call.has_other_key ? 1 : 0);
+    trial_.pool.start(*worker, {{"{key}", key}, {"{keys}", key}},
+                      trial_.setup.requests.at(sent.call.request));
+    worker->state = Worker::State::working;
+    worker->is_ready = true;
+    trial_.record.logs.push_back(worker->log);
+    running_[worker->index] = position;
+    sent.failure = never_ends;
+    update_failure();
+    sent_at_ = trial_.time();
+    trial_.progress.moved = trial_.now();
+    trial_.memory.restart_waits();
+    timeline_.log(Event::Kind::published, worker->name, 1, std::move(what));
+}
+
+void Caller::note_exit(const Worker& worker, const Child::End& end) {
+    ApplicationResult& result = trial_.record.application.value();
+    const std::string failure = end.code != 0 || end.signal != 0 ? text(end) : "";
+    result.http_status = trial_.gate.http_status(worker.client);
+    if (const auto running = running_.extract(worker.index)) {
+        result.calls.at(running.mapped()).failure = failure;
+        result.is_retried_in_vain = !failure.empty() && retries_ == timing::retry_delays.size();
+        update_failure();
+    } else {
+        result.request_failure = failure;
+    }
+    timeline_.log(Event::Kind::stopped, worker.name, trial_.message_count,
+                  failure.empty() ? "succeeds" : "fails with " + failure);
+}
+
+void Caller::update_failure() {
+    ApplicationResult& result = trial_.record.application.value();
+    result.request_failure.clear();
+    for (const SentCall& each : result.calls)
+        if (!each.failure.empty() && (each.role == SentCall::Role::in_order || each.is_rival()))
+            result.request_failure = each.failure;
+}
+
+}  // namespace redeliver::tester
