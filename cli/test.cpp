@@ -44,16 +44,19 @@ public:
         setup_ = so_far.setup;
         if (options_.is_json) return;
         if (!so_far.setup.is_redis() && !so_far.setup.has_request()) print("broker", so_far.broker);
-        print(reports::baseline_line(first, so_far.summary, streams_.look));
+        print(reports::baseline_line(first, so_far.summary, options_.is_verbose, streams_.look));
     }
 
     void on_planned(const tester::CampaignResult& campaign) override {
         on_trial(0, campaign.planned);
-        if (!options_.is_json) print(reports::inferred_line(campaign.baseline, streams_.look));
+        if (!options_.is_json && options_.is_verbose)
+            print(reports::inferred_line(campaign.baseline, streams_.look));
     }
 
     void on_trial(std::size_t done, std::size_t of) override {
-        progress_.set_stage(fmt::format("{} of {} trials", done, of));
+        progress_.set_stage(
+            fmt::format("{} of {} trials{}", done, of,
+                        done == of && has_first_ ? ", confirming the findings" : ""));
     }
 
     /// The user has something to look at while the remaining trials run.
@@ -186,6 +189,8 @@ private:
             mark_as_shard(options_, words_);
         }
         keep_reports(campaign, examples);
+        // Without a page, the terminal must have everything.
+        words_.is_verbose = options_.is_verbose || words_.index_page.empty();
         display_.print(options_.is_json
                            ? reports::worker_document(campaign, words_, options_.command, findings_)
                            : reports::summary(campaign, words_, findings_, streams_.look));

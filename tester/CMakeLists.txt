@@ -3,6 +3,7 @@ add_folder_library(tester
         campaign/application_data.cpp
         campaign/baseline.cpp
         campaign/campaign.cpp
+        campaign/causes.cpp
         campaign/coverage.cpp
         campaign/effects_command.cpp
         campaign/ending_baselines.cpp
@@ -119,6 +120,8 @@ add_folder_library(tester
         servers/server_clock.cpp
         servers/smtp_stub.cpp
         servers/stub_answers.cpp
+        sources/source_lines.cpp
+        sources/stack_log.cpp
         stores/binlog.cpp
         stores/binlog_values.cpp
         stores/change_log.cpp
@@ -196,6 +199,20 @@ add_folder_library(tester
     USES bridge json redis http kafka_wire sqs_wire rabbitmq_wire
         Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB)
 
+# Makes the bytes of a file the result of the function `name`.
+function(embed_bytes name file dependency)
+    set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
+    add_custom_command(
+        OUTPUT ${output}
+        COMMAND ${CMAKE_COMMAND} -D OUTPUT=${output} -D FUNCTION=${name} -D FILE=${file}
+                -P ${PROJECT_SOURCE_DIR}/cmake/write_embedded_bytes.cmake
+        DEPENDS ${dependency} ${PROJECT_SOURCE_DIR}/cmake/write_embedded_bytes.cmake
+        COMMENT "Embedding ${name}"
+        VERBATIM)
+    target_sources(redeliver_tester PRIVATE ${output})
+    set_source_files_properties(${output} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+endfunction()
+
 # The clocks that are preloaded into redis-server and into workers. The program holds them within
 # itself, so that there is nothing more to install and nothing to look for.
 function(embed_preloaded name source)
@@ -210,18 +227,9 @@ function(embed_preloaded name source)
         target_compile_options(redeliver_${name} PRIVATE -mno-outline-atomics)
     endif()
     target_link_options(redeliver_${name} PRIVATE -nostdlib -s -fno-sanitize=all ${ARGN})
-    set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
-    add_custom_command(
-        OUTPUT ${output}
-        COMMAND ${CMAKE_COMMAND} -D OUTPUT=${output} -D FUNCTION=${name}
-                -D FILE=$<TARGET_FILE:redeliver_${name}>
-                -P ${PROJECT_SOURCE_DIR}/cmake/write_embedded_bytes.cmake
-        DEPENDS redeliver_${name} ${PROJECT_SOURCE_DIR}/cmake/write_embedded_bytes.cmake
-        COMMENT "Embedding ${name}"
-        VERBATIM)
-    target_sources(redeliver_tester PRIVATE ${output})
-    set_source_files_properties(${output} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+    embed_bytes(${name} $<TARGET_FILE:redeliver_${name}> redeliver_${name})
 endfunction()
+
 embed_preloaded(server_clock_library servers/server_clock_preloaded.cpp)
 # Before glibc 2.34, dlsym is in a library that not every program loads.
 embed_preloaded(worker_clock_library process/worker_clock_preloaded.cpp
@@ -229,3 +237,7 @@ embed_preloaded(worker_clock_library process/worker_clock_preloaded.cpp
 target_sources(redeliver_worker_clock_library PRIVATE
     process/worker_files_preloaded.cpp process/worker_slots_preloaded.cpp
     process/worker_timers_preloaded.cpp)
+
+embed_preloaded(stack_hook_library sources/stack_hook_preloaded.cpp -Wl,--no-as-needed -l:libdl.so.2)
+set(stack_hook_script ${CMAKE_CURRENT_SOURCE_DIR}/sources/stack_hook.mjs)
+embed_bytes(stack_hook_script ${stack_hook_script} ${stack_hook_script})

@@ -32,6 +32,8 @@ inline constexpr Milliseconds yielding_poll = 50ms;
 inline constexpr Milliseconds job_poll = 20ms;
 /// A trial that is running when --seconds have passed gets this long to end by itself.
 inline constexpr Milliseconds deadline_grace = 2s;
+/// The same for the trial that finds source lines.
+inline constexpr Milliseconds sources_grace = 15s;
 /// Requests of one process that belong together arrive within this time.
 inline constexpr Milliseconds together = 2ms;
 /// A worker that has shown no request for this long no longer holds up the turns of others.
@@ -277,6 +279,8 @@ inline constexpr Milliseconds after_catching_up = 1500ms;
 inline constexpr Milliseconds slow_work_margin = 5min;
 /// A service that reacts later than this runs on a schedule, and may be meant to run only once.
 inline constexpr Milliseconds prompt_reaction = 10s;
+/// Stacks are logged until so much time has been skipped. Hours of polls would make that slow.
+inline constexpr Milliseconds logged_time = 5min;
 /// Migrations can take minutes.
 inline constexpr std::chrono::seconds set_up_timeout = 15min;
 

@@ -88,11 +88,17 @@ std::string markdown_code(const std::vector<std::string>& lines) {
 }
 
 std::string workflow_command(std::string_view kind, std::string_view title,
-                             const std::vector<std::string>& lines) {
+                             const std::vector<std::string>& lines, std::string_view file,
+                             std::uint32_t number) {
     std::string text;
     for (const std::string& line : lines)
         text.append(text.empty() ? "" : "\n").append(scenarios::printable(line));
-    return fmt::format("::{} title={}::{}\n", kind, escaped_property(scenarios::printable(title)),
+    const std::string place =
+        file.empty()
+            ? ""
+            : fmt::format("file={},line={},", escaped_property(scenarios::printable(file)), number);
+    return fmt::format("::{} {}title={}::{}\n", kind, place,
+                       escaped_property(scenarios::printable(title)),
                        escaped_data(within_limit(std::move(text))));
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,7 @@ std::string markdown_code(const std::vector<std::string>& lines);
 /// Source: actions/toolkit, packages/core/src/command.ts (escapeData, escapeProperty);
 /// actions/runner, src/Runner.Worker/ExecutionContext.cs (_maxIssueMessageLength).
 std::string workflow_command(std::string_view kind, std::string_view title,
-                             const std::vector<std::string>& lines);
+                             const std::vector<std::string>& lines, std::string_view file = {},
+                             std::uint32_t number = 0);
 
 }  // namespace redeliver::reports

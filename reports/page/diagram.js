@@ -163,7 +163,8 @@ class Diagram {
     }
 
     lane_head(lane, index) {
-        const title = this.lane_width >= 60 ? lane.title : short_name(lane.title, this.lane_width);
+        const names = this.trial.lanes.map((each) => each.title);
+        const title = this.lane_width >= 60 ? lane.title : short_name(lane.title, this.lane_width, names);
         return el(
             "button",
             {
@@ -682,9 +683,15 @@ class Diagram {
 }
 Diagram.made = 0;
 
-/** `worker-1` as `w1`, `redis` as `rd` where five letters are too many. */
-function short_name(name, room) {
+/** `worker-1` as `w1`, or as `wo1` beside `web-1`. `redis` as `rd` where five letters are too many. */
+function short_name(name, room, names) {
     const number = name.match(/\d+$/)?.[0];
-    if (number) return name[0] + number;
+    if (number) {
+        const others = names.filter((each) => each !== name && each.match(/\d+$/)?.[0] === number);
+        const rivals = others.filter((each) => each[0] === name[0]);
+        const differs_at = (other) => [...name].findIndex((letter, place) => letter !== other[place]);
+        const places = [...new Set(rivals.map(differs_at))].sort((a, b) => a - b);
+        return name[0] + places.map((place) => name[place] ?? "").join("") + number;
+    }
     return room >= 32 ? name.slice(0, 5) : name[0] + name.slice(1).replace(/[aeiou]/g, "")[0];
 }

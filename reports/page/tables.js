@@ -1,7 +1,8 @@
 // What the servers hold at the scrubber's step, and the promises over time.
 
-const change_signs = {added: "+", removed: "−", changed: "~", same: ""};
-const change_words = {added: "new", removed: "gone", changed: "changed"};
+const change_signs = {added: "+", removed: "−", changed: "~", same: "", missing: "−", extra: "+", different: "~"};
+const list_changes = {missing: "missing", extra: "extra", different: "different"};
+const change_words = {added: "new", removed: "gone", changed: "changed", ...list_changes};
 const most_rows_of_a_table = 24;
 
 function show_tables(trial, number) {
@@ -28,6 +29,11 @@ function show_step_text(trial, number) {
 }
 
 function table_element(trial, table) {
+    // A numbered list compares two endings. Its rows are not new to any server.
+    if (table.columns[0] === "#") {
+        const as_listed = (row) => ({...row, change: list_changes[row.values.difference?.split(" ")[0]] ?? "same"});
+        table = {...table, rows: table.rows.map(as_listed)};
+    }
     const changes = Object.entries(change_words)
         .map(([change, word]) => [table.rows.filter((row) => row.change === change).length, word])
         .filter(([count]) => count > 0);

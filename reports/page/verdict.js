@@ -88,7 +88,7 @@ function show_verdict(trial) {
                 )
               : null,
         el("p", {class: "story"}, about.sentence),
-        ...complaints.map((complaint) => el("p", {class: "complaint"}, "✗ ", complaint)),
+        ...complaints.map((complaint) => el("p", {class: "complaint"}, about.is_real ? "" : "✗ ", complaint)),
         about.checks?.length
             ? el(
                   "ol",
@@ -253,7 +253,7 @@ function show_prevented(trial) {
     if (promise.advice) {
         put(
             panel,
-            el("h2", {}, "Advice (not tested)"),
+            el("h2", {}, "Repair (not tested)"),
             el("p", {class: "advice"}, promise.advice),
             el(
                 "p",

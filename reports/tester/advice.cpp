@@ -1,6 +1,7 @@
 #include "reports/tester/advice.h"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 
 namespace redeliver::reports {
@@ -38,7 +39,8 @@ std::string_view advice_on_duplicate(const Window& window) {
         return "A slow worker goes on after another one has taken over its message. Make the "
                "effect idempotent with a unique constraint or an idempotency key. A longer "
                "timeout only makes this rarer.";
-    if (!window.step.is_for_broker && window.has({Fault::killed_after, Fault::answer_lost}))
+    if ((!window.step.is_for_broker || window.step.is_work) &&
+        window.has({Fault::killed_after, Fault::answer_lost}))
         return "The worker cannot know whether this request succeeded, so it is sent again. Give"
                " every attempt the same idempotency key, taken from the message, or add a unique"
                " constraint.";
@@ -104,6 +106,53 @@ std::string_view advice_on_stuck_message(const Window& window) {
            "that you skip.";
 }
 
+/// The examples and tests try each of these settings once. Empty if none fits.
+std::string_view library_setting(const tester::Finding& finding) {
+    using tester::Promise;
+    const Promise promise = finding.breach.promise;
+    const auto& fault = finding.plan.fault;
+    const auto uses = [&](const char* library) { return finding.libraries.contains(library); };
+    const bool is_lost_in_own_code = promise == Promise::none_lost && fault &&
+                                     !finding.is_in_library() &&
+                                     !finding.plan.has(Fault::killed_twice);
+    const bool follows_kill = is_lost_in_own_code && kills(fault->fault);
+    if (uses("Celery") && promise == Promise::none_lost && finding.plan.has(Fault::child_killed))
+        return "Set task_reject_on_worker_lost=True and task_acks_late=True, so that Celery gives "
+               "back the task of a child that dies.";
+    if (uses("Celery") && follows_kill)
+        return "Set task_acks_late=True, so that Celery acknowledges a task after its work. It can "
+               "then run twice, so make it idempotent.";
+    if (uses("Celery") && promise == Promise::none_twice &&
+        (!fault || finding.plan.has(Fault::slow_work)))
+        return "With Redis or SQS, raise visibility_timeout in broker_transport_options above the "
+               "longest countdown and the longest task. Make the task idempotent as well.";
+    if (uses("RQ") && is_lost_in_own_code)
+        return "Enqueue the job with retry=Retry(max=3), because RQ does not run a failed or "
+               "abandoned job again. Make it idempotent as well.";
+    if (uses("BullMQ") && is_lost_in_own_code && !follows_kill)
+        return "Add the job with attempts and backoff, because BullMQ does not retry a job that "
+               "has thrown. Make it idempotent as well.";
+    if (uses("Spring Data Redis") && promise == Promise::none_deaf)
+        return "Add cancelOnError(error -> false) to the StreamReadRequest. By default, the first "
+               "exception cancels the subscription.";
+    return {};
+}
+
+/// A push to a Redis list is left out, because the list may be plain data.
+bool sends_message(const std::optional<tester::Step>& step) {
+    return step &&
+           std::ranges::any_of(std::array{"XADD", "basic.publish", "Produce", "SendMessage"},
+                               [&](const char* name) { return step->command.starts_with(name); });
+}
+
+/// The user's code has no say in a message that is gone as soon as a library has fetched it.
+bool follows_fetch_by_library(const tester::Finding& finding) {
+    const std::optional<tester::Step>& step = finding.window.after;
+    return step && kills(finding.plan.fault.value().fault) && finding.sources.contains(*step) &&
+           finding.sources.at(*step).file.empty() && finding.record.traits.contains(*step) &&
+           finding.record.traits.at(*step).is_fetch;
+}
+
 /// For retries, races and jobs that keep failing. Otherwise empty.
 std::string_view advice_on_role(const tester::Finding& finding) {
     using tester::Promise;
@@ -121,8 +170,9 @@ std::string_view advice_on_role(const tester::Finding& finding) {
         return "Record the request's key in the same transaction as its work. A key that is "
                "recorded first makes the retry look like a duplicate.";
     if (theme == tester::Theme::retries)
-        return "Record the request's key under a unique constraint, in the same transaction as its "
-               "work, and skip a request whose key is there.";
+        return "Record each request's own id, such as its idempotency key or the id of its event, "
+               "under a unique constraint in the same transaction as its work. Skip a request "
+               "whose id is there.";
     if (promise == Promise::none_stuck && plan.has(Fault::requests_overlap) &&
         finding.record.last_seen_in.empty())
         return "The two requests probably wait for each other. Take locks in the same order, and "
@@ -137,8 +187,7 @@ std::string_view advice_on_role(const tester::Finding& finding) {
         return "When a job is given up, settle it, and fail whatever waits for it, such as a "
                "parent job. If a library does that, try its latest version.";
     if (promise == Promise::none_lost && plan.has(Fault::child_killed))
-        return "Have the pool give a job back when the process that runs it dies. In Celery, that "
-               "is task_reject_on_worker_lost.";
+        return "Have the pool give a job back when the process that runs it dies.";
     if (promise == Promise::none_twice &&
         (plan.has(Fault::slow_work) || plan.has(Fault::second_replica)))
         return "Two workers do the same job. Make the effect idempotent with a unique constraint. "
@@ -168,6 +217,20 @@ std::string_view advice_on_deafness(const Window& window) {
 
 std::string_view advice_for(const tester::Finding& finding) {
     using tester::Promise;
+    if (const std::string_view setting = library_setting(finding); !setting.empty()) return setting;
+    if (finding.breach.is_stranded)
+        return "Nobody takes over this job. Give jobs a lease or a heartbeat, and have workers "
+               "take again those whose worker is gone. If a library runs the queue, turn on its "
+               "recovery of stalled jobs.";
+    if (finding.breach.promise == Promise::none_deaf && finding.record.deaf.front().takes_work)
+        return "The service goes on with something that the error has broken, such as a connection "
+               "or an open transaction. Replace it after an error, or exit so that a supervisor "
+               "restarts the process.";
+    if (finding.breach.promise == Promise::none_lost && finding.plan.fault &&
+        (finding.is_in_library() || follows_fetch_by_library(finding)))
+        return "The library takes the message out of the broker before it is safe. Use a broker or "
+               "a mode that keeps it there until it is acknowledged, or store this loss with "
+               "--accept.";
     const tester::Record& record = finding.record;
     Window window = {.faults = faults_of(finding.plan),
                      .step = {},
@@ -201,13 +264,28 @@ std::string_view advice_for(const tester::Finding& finding) {
         return "Turn on heartbeats, a read timeout or TCP keepalive in the client, and reconnect "
                "when they fail. If they are on, try the library's latest version.";
     if (const std::string_view advice = advice_on_role(finding); !advice.empty()) return advice;
-    if (record.application && promise == Promise::none_lost)
+    const std::optional<tester::Step>& last = finding.window.after;
+    if (record.application && promise == Promise::none_lost && last &&
+        record.traits.contains(*last) && record.traits.at(*last).settles)
+        return "Acknowledge the message only after its work is committed. It can then come twice, "
+               "so make the work idempotent.";
+    if (record.application && promise == Promise::none_lost && last &&
+        sends_message(finding.window.before))
+        return "The change is stored, and the message that must follow is never sent. Write the "
+               "message into an outbox in the same transaction, and mark it as sent only after the "
+               "broker has confirmed it.";
+    if (record.application && promise == Promise::none_lost &&
+        !(window.step.is_fetch && window.step.is_for_broker))
         return "Write what must follow into the same transaction as the change, as in an outbox. "
                "Acknowledge a message only when its work is committed, and retry after an error. "
                "If this ending is intended, store it with --accept.";
     if (record.application && promise == Promise::none_twice && window.faults.empty())
         return "Look for a job that runs in several processes, or for longer than its timeout. Let "
                "it claim its work in one statement, or under a unique constraint.";
+    if (record.application && promise == Promise::none_twice && sends_message(last))
+        return "The message is sent again, which no sender can avoid. Repair the consumer that "
+               "does this damage: let it record the message's key under a unique constraint, in "
+               "the same transaction as its work.";
     if (record.application && promise == Promise::none_twice)
         return "Give the work an id, and record that id under a unique constraint in the same "
                "transaction. Send it as an idempotency key with calls to other systems.";

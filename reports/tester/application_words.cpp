@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -71,12 +72,36 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t
     return lines;
 }
 
+/// A single wrong value is named.
+std::string table_text(const TableDifference& difference) {
+    if (difference.details.size() != 1 || difference.details.front().baseline.size() != 1)
+        return difference_text(difference);
+    const tester::RowDifference& row = difference.details.front();
+    const auto& [column, wanted] = *row.baseline.begin();
+    const std::string& found = row.cells.at(column);
+    if (std::max(found.size(), wanted.size()) > longest_cell / 2 || found.empty() || wanted.empty())
+        return difference_text(difference);
+    return fmt::format("{}.{} is {} where the baseline has {}", row.table,
+                       scenarios::printable(column), scenarios::printable(found),
+                       scenarios::printable(wanted));
+}
+
 /// Those that explain the finding come first.
 std::vector<TableDifference> differences_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
-    if (!finding.record.application || !is_about_data(promise)) return {};
+    if (!finding.record.application || !(is_about_data(promise) || finding.breach.is_stranded))
+        return {};
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
+    // Damage spreads from the table that is written at the fault.
+    std::ranges::stable_sort(differences, {}, [&](const TableDifference& each) {
+        const auto writes_it = [&](const tester::Step& step) {
+            return step.command.ends_with(" " + each.table);
+        };
+        return std::tuple(!finding.plan.fault || !writes_it(finding.plan.fault->at),
+                          std::ranges::none_of(finding.window.steps(), writes_it),
+                          each.rows == each.baseline_rows);
+    });
     std::ranges::stable_partition(differences, [&](const TableDifference& each) {
         if (promise == Promise::none_half_done) return each.kind != Kind::lost;
         return each.kind == (promise == Promise::none_twice ? Kind::repeated : Kind::lost);
@@ -154,7 +179,7 @@ std::string data_consequence(const tester::Finding& finding) {
                            failed.how);
     }
     const std::vector<TableDifference> differences = differences_of(finding);
-    if (differences.empty()) return {};
+    if (differences.empty() || finding.breach.is_stranded) return {};
     std::vector<std::string> parts;
     if (finding.breach.promise == Promise::none_half_done) {
         std::vector<std::string> done;
@@ -164,7 +189,7 @@ std::string data_consequence(const tester::Finding& finding) {
     }
     constexpr std::size_t most_tables = 2;
     for (std::size_t i = 0; i < std::min(differences.size(), most_tables); ++i)
-        parts.push_back(difference_text(differences[i]));
+        parts.push_back(table_text(differences[i]));
     if (differences.size() > most_tables)
         parts.push_back("and " + counted(differences.size() - most_tables, "more difference"));
     const std::string text = fmt::format("{}", fmt::join(parts, "; "));
@@ -185,6 +210,9 @@ std::vector<std::string> row_lines(const tester::Finding& finding) {
             lines.push_back("from the check: " + line);
         return first_lines(lines, most_lines, "lines");
     }
+    if (finding.breach.is_stranded)
+        for (const tester::ChangedRow& row : finding.record.application.value().stranded)
+            lines.push_back(fmt::format("left in {}: {}", row.table, row_text(row.cells)));
     for (const TableDifference& difference : differences_of(finding))
         for (const tester::RowDifference& row : difference.details)
             lines.push_back(row_line(
@@ -197,7 +225,7 @@ std::vector<model::Table> row_tables(const tester::ApplicationResult& result) {
     std::vector<model::Table> tables;
     for (const TableDifference& difference : result.differences) {
         model::Table& table = tables.emplace_back(model::Table{
-            difference.table + ", compared with the baseline", {{"number"}, {"row"}, {"cells"}}});
+            difference.table + ", compared with the baseline", {{"#"}, {"difference"}, {"cells"}}});
         for (const tester::RowDifference& row : difference.details)
             if (table.rows.size() < most_rows)
                 table.rows.push_back({std::to_string(table.rows.size() + 1), how_text(row),
@@ -214,7 +242,9 @@ std::vector<std::string> suggested_ignores(const tester::Finding& finding) {
 
 std::vector<std::string> doubts_about(const tester::Finding& finding) {
     const tester::Record& record = finding.record;
-    if (!record.application || !is_about_data(finding.breach.promise)) return {};
+    if (differences_of(finding).empty() &&
+        !(record.application && is_about_data(finding.breach.promise)))
+        return {};
     const tester::ApplicationResult& result = *record.application;
     std::vector<std::string> doubts;
     constexpr std::uint32_t first_error = 400;

@@ -45,6 +45,7 @@ std::string kinds_text(const std::vector<tester::Fault>& faults) {
 }  // namespace
 
 std::string fault_table(const std::vector<tester::Tried>& trials,
+                        const std::vector<tester::PlannedFault>& untried,
                         const std::function<std::string(const tester::Tried&)>& step_of,
                         const Look& look) {
     if (trials.empty()) return {};
@@ -62,14 +63,37 @@ std::string fault_table(const std::vector<tester::Tried>& trials,
     constexpr std::size_t margin = 11;
     Columns table({{.gap = margin}, {.wraps = true}});
     table.add({{"kinds", Tone::faint}, {kinds_text(all_faults)}});
+    const auto left_at = [&](const std::string& name) {
+        return static_cast<std::size_t>(
+            std::ranges::count(untried, name, [](const auto& each) { return each.at.name(); }));
+    };
     std::vector<std::string> passed;
+    std::vector<std::string> unfinished;
     for (const StepTrials& step : steps)
         if (std::ranges::none_of(outcome_labels, [&step](const OutcomeLabel& label) {
                 return step.faults.contains(label.outcome);
-            }))
-            passed.push_back(step.name);
+            })) {
+            if (const std::size_t left = left_at(step.name); left > 0)
+                unfinished.push_back(
+                    fmt::format("{} ({} of {})", step.name, step.count, step.count + left));
+            else
+                passed.push_back(step.name);
+        }
+    std::vector<std::string> unreached;
+    for (const tester::PlannedFault& each : untried)
+        if (const std::string name = each.at.name();
+            std::ranges::count(steps, name, &StepTrials::name) +
+                std::ranges::count(unreached, name) ==
+            0)
+            unreached.push_back(name);
     if (!passed.empty())
         table.add({{"passed", Tone::good}, {fmt::format("{}", fmt::join(passed, ", "))}});
+    if (!unfinished.empty())
+        table.add(
+            {{"partly tried", Tone::uncertain}, {fmt::format("{}", fmt::join(unfinished, ", "))}});
+    if (!unreached.empty())
+        table.add(
+            {{"not reached", Tone::uncertain}, {fmt::format("{}", fmt::join(unreached, ", "))}});
     for (const OutcomeLabel& label : outcome_labels)
         for (const StepTrials& step : steps)
             if (const auto faults = step.faults.find(label.outcome); faults != step.faults.end())

@@ -114,8 +114,7 @@ std::vector<model::Table> race_tables(const tester::Record& record) {
     const auto add = [&](const char* title, const char* left, const char* right,
                          const std::vector<Pair>& rows) {
         if (rows.empty()) return;
-        model::Table& table =
-            tables.emplace_back(model::Table{title, {{"number"}, {left}, {right}}});
+        model::Table& table = tables.emplace_back(model::Table{title, {{"#"}, {left}, {right}}});
         for (const Pair& row : rows)
             table.rows.push_back({std::to_string(table.rows.size() + 1), row[0], row[1]});
     };

@@ -62,6 +62,7 @@ void members(auto& io, tester::Tried& tried) {
     io("then", tried.then);
     io("outcome", tried.outcome);
     io("covered", tried.is_covered);
+    io("moment", tried.moment);
     io("breaches", tried.breaches);
 }
 
@@ -130,6 +131,14 @@ void members(auto& io, RecordFacts::Delay& delay) {
     io("faults", delay.faults);
 }
 
+void members(auto& io, StepSource& source) {
+    io("step", source.step);
+    io("file", source.origin.file);
+    io("line", source.origin.line);
+    io("code", source.origin.code);
+    io("library", source.origin.library);
+}
+
 void members(auto& io, ToldFinding& told) {
     io("key", told.key);
     io("other_keys", told.other_keys);
@@ -138,6 +147,11 @@ void members(auto& io, ToldFinding& told) {
     io("logs", told.logs);
     io("files", told.files);
     io("sentence", told.sentence);
+    io("damage", told.damage);
+    io("when", told.when);
+    io("source", told.source);
+    io("in_library", told.is_in_library);
+    io("holds_all", told.holds_all);
     io("advice", told.advice);
     io("rows", told.rows);
     io("overlap_steps", told.race_steps);

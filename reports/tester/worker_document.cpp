@@ -59,6 +59,19 @@ Json json_of(const ToldFinding& told) {
                  {"hits", finding.hits},
                  {"confirmed", finding.is_confirmed()},
                  {"untested_advice", told.advice}};
+    json.add("damage", damage_text(told));
+    json.add("when", told.when);
+    if (!told.source.empty())
+        json.add("source", json_list(told.source, [](const StepSource& each) {
+                     const tester::SourceLine& origin = each.origin;
+                     if (origin.file.empty())
+                         return Json{{"step", each.step}, {"library", origin.library}};
+                     return Json{{"step", each.step},
+                                 {"file", origin.file},
+                                 {"line", origin.line},
+                                 {"code", origin.code}};
+                 }));
+    if (told.is_in_library) json.add("in_library", true);
     if (finding.is_race()) json.add("race", true);
     if (!told.rows.empty()) json.add("rows", told.rows);
     if (!told.race_steps.empty()) json.add("overlap_steps", told.race_steps);

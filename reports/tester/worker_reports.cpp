@@ -10,6 +10,7 @@
 #include "reports/campaign/overview.h"
 #include "reports/exports/github_text.h"
 #include "reports/exports/junit_xml.h"
+#include "reports/tester/application_words.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
 #include "tester/campaign/findings.h"
@@ -28,6 +29,8 @@ struct FaultGrid {
     std::vector<std::string> steps = {};
     std::set<tester::Fault> faults = {};
     std::map<TableCell, std::multiset<TrialOutcome>> cells = {};
+    /// How many planned trials of each cell were not run.
+    std::map<TableCell, std::size_t> untried = {};
 };
 
 std::vector<FaultGrid> grids_of(const tester::CampaignResult& result) {
@@ -43,6 +46,14 @@ std::vector<FaultGrid> grids_of(const tester::CampaignResult& result) {
         }
     };
     add(TableCell::Table::singles, "Single faults", result.tried);
+    for (const tester::PlannedFault& fault : result.untried) {
+        const TableCell cell = tester::cell_of({.fault = fault});
+        if (grids.empty() || cell.table != TableCell::Table::singles) continue;
+        FaultGrid& grid = grids.front();
+        if (std::ranges::count(grid.steps, cell.step) == 0) grid.steps.push_back(cell.step);
+        grid.faults.insert(cell.fault);
+        ++grid.untried[cell];
+    }
     add(TableCell::Table::starts, "Faults at start-up", result.starts.tried);
     add(TableCell::Table::pairs, "Pairs of faults", result.pairs.tried);
     return grids;
@@ -108,24 +119,65 @@ std::string page_link(const WorkerRun& run, const ToldFinding& told) {
     return markup_text(fs::path(told.page).lexically_normal().lexically_relative(folder).string());
 }
 
+std::string lines_html(const std::vector<std::string>& lines) {
+    std::string html;
+    for (const std::string& line : lines) html += markup_text(line) + "\n";
+    return lines.empty() ? "" : fmt::format("<pre class=\"lines\" tabindex=\"0\">{}</pre>\n", html);
+}
+
 std::string finding_card(const WorkerRun& run, const ToldFinding& told) {
     const bool is_confirmed = told.finding->is_confirmed();
     std::string html = fmt::format(
         "<div class=\"found {0}\"><span class=\"badge {0}\">{1}</span>"
         "<span class=\"sentence\">{2}</span>\n",
         is_confirmed ? "wrong" : "inconclusive", violation_word(told),
-        markup_text(finding_text(told)));
+        markup_text(damage_text(told)));
+    html += fmt::format("<p><b>When</b> {}.</p>\n", markup_text(told.when)) +
+            lines_html(source_lines(told));
+    if (const std::string also = also_text(told); !also.empty())
+        html += fmt::format("<p><b>Also</b> {}.</p>\n", markup_text(also));
+    for (const std::vector<std::string>& lines :
+         {told.output.value_or(std::vector<std::string>()), told.rows, told.race_steps,
+          told.race_endings, told.questions})
+        html += lines_html(lines);
+    html += fmt::format(
+        "<p><b>Repair</b> {} This repair was not tested.</p>\n<p class=\"soft\">Repeats: {}.</p>\n",
+        markup_text(told.advice), repeats_text(*told.finding));
     if (!told.page.empty())
         html += fmt::format(
             "<p class=\"way\"><a class=\"button\" href=\"{}\">Open the trial</a></p>\n<p>{}</p>\n",
             page_link(run, told), command_html(told.replay));
-    return html + fmt::format("<p>{}</p></div>\n", markup_text(advice_line(told)));
+    return html + "</div>\n";
+}
+
+std::string endings_html(const CampaignWords& words) {
+    std::string html = fmt::format(
+        "<h2>The baseline</h2>\n<p>Without faults: {}. Check these changes, because they count as "
+        "right.</p>\n{}",
+        markup_text(words.facts.baseline), lines_html(words.facts.changes));
+    if (!words.endings.empty())
+        html += "<h2>Other endings, as differences from the baseline</h2>\n";
+    for (const tester::EndingGroup& group : words.endings) {
+        std::vector<std::string> rows;
+        for (const tester::RowDifference& row : group.ending.rows)
+            if (row.how != tester::RowDifference::How::same) rows.push_back(row_line(row));
+        html += fmt::format("<div class=\"found{}\"><p>In {}{}, the request {}.</p>\n{}</div>\n",
+                            group.is_accepted ? "" : " wrong", counted(group.trials, "trial"),
+                            group.is_accepted ? ", accepted" : "",
+                            group.ending.has_failed ? "fails" : "succeeds", lines_html(rows));
+    }
+    return html;
 }
 
 std::string grid_cell_html(const WorkerRun& run, const FaultGrid& grid, const TableCell& cell) {
     const auto found = grid.cells.find(cell);
-    if (found == grid.cells.end()) return "<td></td>";
-    const CellVerdict verdict = verdict_of_cell(found->second);
+    const bool is_cut = grid.untried.contains(cell);
+    if (found == grid.cells.end())
+        return is_cut ? "<td class=\"uncertain\">not reached</td>" : "<td></td>";
+    CellVerdict verdict = verdict_of_cell(found->second);
+    if (is_cut) verdict.text += fmt::format(", {} not reached", grid.untried.at(cell));
+    if (is_cut && verdict.outcome == TrialOutcome::as_promised)
+        verdict.outcome = TrialOutcome::not_reached;
     std::string links;
     for (const ToldFinding* const told : examples_in(run, cell))
         links += fmt::format(" <a href=\"{}\" title=\"{}\">{}</a>", page_link(run, *told),
@@ -161,6 +213,17 @@ std::string items_html(const std::vector<std::string>& texts) {
     return html + "</ul>\n";
 }
 
+/// GitHub wants a path from the root of the repository, and the test may run in a folder below it.
+std::string path_in_repository(const std::string& file) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    const fs::path path = fs::absolute(file, error);
+    for (fs::path folder = path.parent_path(); !file.empty() && folder.has_relative_path();
+         folder = folder.parent_path())
+        if (fs::exists(folder / ".git", error)) return path.lexically_relative(folder);
+    return file;
+}
+
 // ------------------------------------------------------------------ JUnit
 
 JunitCase case_of_finding(const ToldFinding& told) {
@@ -169,7 +232,9 @@ JunitCase case_of_finding(const ToldFinding& told) {
                       .outcome = told.finding->is_confirmed() ? Outcome::failure : Outcome::error,
                       .type = std::string(violation_word(told)),
                       .message = fmt::format("{} {}", violation_word(told), finding_text(told))};
-    if (!told.replay.empty()) test.body = {{"replay", told.replay}, {"page", told.page}};
+    for (const std::string& line : source_lines(told)) test.body.emplace_back("source", line);
+    if (!told.replay.empty())
+        test.body.insert(test.body.end(), {{"replay", told.replay}, {"page", told.page}});
     test.body.emplace_back("advice", fmt::format("(not tested) {}", told.advice));
     return test;
 }
@@ -205,6 +270,8 @@ std::string worker_index(const WorkerRun& run) {
     std::string cards;
     for (const ToldFinding& told : run.findings) cards += finding_card(run, told);
     if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
+    if (!run.words.facts.changes.empty())
+        add("endings", "baseline and endings", endings_html(run.words));
     std::string grids;
     for (const FaultGrid& grid : grids_of(run.result)) grids += grid_html(run, grid);
     if (!run.examples.empty())
@@ -261,6 +328,7 @@ std::string worker_summary(const WorkerRun& run) {
     for (const ToldFinding& told : run.findings) {
         text += fmt::format("\n### {}\n\n{}\n\n", violation_word(told),
                             markdown_text(finding_text(told)));
+        if (!told.source.empty()) text += markdown_code(source_lines(told)) + "\n";
         if (!told.replay.empty()) text += markdown_code({told.replay});
         text += fmt::format("\n{}\n", markdown_text(advice_line(told)));
     }
@@ -272,10 +340,18 @@ std::string worker_summary(const WorkerRun& run) {
 
 std::string worker_annotations(const WorkerRun& run) {
     std::string text;
-    for (const ToldFinding& told : run.findings)
+    for (const ToldFinding& told : run.findings) {
+        std::vector<std::string> lines = source_lines(told);
+        lines.insert(lines.begin(), finding_text(told));
+        lines.insert(lines.end(), {told.replay, advice_line(told)});
+        const auto own = std::ranges::find_if(
+            told.source, [](const StepSource& each) { return !each.origin.file.empty(); });
+        const tester::SourceLine place =
+            own == told.source.end() ? tester::SourceLine() : own->origin;
         text += workflow_command(told.finding->is_confirmed() ? "error" : "warning",
-                                 fmt::format("redeliver test: {}", violation_word(told)),
-                                 {finding_text(told), told.replay, advice_line(told)});
+                                 fmt::format("redeliver test: {}", violation_word(told)), lines,
+                                 path_in_repository(place.file), place.line);
+    }
     if (const std::string result = result_text(run.result, run.words); !result.empty())
         text +=
             workflow_command(run.words.passes ? "notice" : "warning", "redeliver test", {result});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -88,9 +89,7 @@ std::string told(const Event& event, const std::string& key) {
     using Kind = Event::Kind;
     if (event.fault) return fault_sentence(event, key);
     switch (event.kind) {
-    case Kind::published:
-        if (event.what != "published") return fmt::format("{} {}.", event.who, event.what);
-        return fmt::format("{} is published.", key);
+    case Kind::published: return fmt::format("{} is published.", key);
     case Kind::delivered:
         if (event.deliveries == 0)
             return fmt::format("{} gets {} with {}.", event.who, key, event.what);
@@ -103,6 +102,45 @@ std::string told(const Event& event, const std::string& key) {
     case Kind::took_effect: return fmt::format("{} {}.", key, event.what);
     default: return fmt::format("{}{}{}.", event.who, event.who.empty() ? "" : " ", event.what);
     }
+}
+
+bool is_request_command(const Event& event) {
+    return event.who == tester::request_name || event.who == tester::rival_name;
+}
+
+/// An application's steps are about its request, so they name no message.
+std::string told_of_application(const Event& event) {
+    using Kind = Event::Kind;
+    if (event.fault) return fault_sentence(event, "");
+    if (is_request_command(event))
+        return fmt::format("The {}request {}.", event.who == tester::rival_name ? "other " : "",
+                           event.what);
+    if (event.kind == Kind::asked) return fmt::format("{} sends {}.", event.who, event.what);
+    if (event.kind == Kind::delivered)
+        return fmt::format("{} gets a message ({}).", event.who, event.what);
+    return told(event, "the message");
+}
+
+/// A library that starts again sends dozens of requests to its broker that are new to the trial.
+std::set<const Event*> start_up_steps(const Record& record) {
+    std::set<std::string> starting;
+    std::set<std::pair<std::string, std::string>> known;
+    std::set<const Event*> steps;
+    for (const Event& event : record.events) {
+        if (event.kind == Event::Kind::started) starting.insert(event.who);
+        if (event.kind == Event::Kind::published) starting.clear();
+        if (event.connection == 0) continue;
+        const bool is_own_business = event.kind == Event::Kind::asked &&
+                                     event.server == record.broker &&
+                                     !known.contains({event.service, event.what});
+        if (is_own_business && starting.contains(event.who)) {
+            steps.insert(&event);
+        } else {
+            starting.erase(event.who);
+            known.emplace(event.service, event.what);
+        }
+    }
+    return steps;
 }
 
 std::string_view sentence_of(Promise promise) {
@@ -234,7 +272,10 @@ private:
                              .from = event.kind == Event::Kind::claimed ? event.from : "",
                              .count = event.deliveries,
                              .idle_ms = 0};
-        if (event.kind == Event::Kind::published)
+        if (record_.application) step.meaning.clear();
+        if (is_request_command(event))
+            add_request(event, step);
+        else if (event.kind == Event::Kind::published)
             step.node = record_.broker;
         else if (event.fault)
             add_fault(event, step);
@@ -246,6 +287,17 @@ private:
         std::vector<model::Table> tables = row_tables(record_.application.value());
         std::ranges::move(race_tables(record_), std::back_inserter(tables));
         add_tables(std::move(tables), step);
+    }
+
+    /// If it is an HTTP call, it goes to the service that takes the next step.
+    void add_request(const Event& event, TraceStep& step) const {
+        if (event.kind != Event::Kind::published) return;
+        step.kind = "Requested";
+        const auto next = std::ranges::find_if(record_.events, [&](const Event& each) {
+            return &each > &event && each.connection != 0;
+        });
+        if (next != record_.events.end() && record_.application.value().http_status != 0)
+            step.node = next->who;
     }
 
     void add_fault(const Event& event, TraceStep& step) {
@@ -312,6 +364,13 @@ TracePromise broken_promise(const tester::Finding& finding, const WorkerSteps& s
     promise.subject = steps.key_of(breach.message);
     promise.evidence = evidence_of(breach.promise);
     promise.advice = advice_for(finding);
+    const ToldFinding words = in_words(finding);
+    if (record.application) {
+        promise.subject.clear();
+        promise.evidence = words.damage;
+    }
+    const std::set<const Event*> start_up =
+        record.application ? start_up_steps(record) : std::set<const Event*>();
     const Event* const last = last_about(record, breach);
     if (!last) return promise;
     promise.step = steps.number_of(*last);
@@ -321,10 +380,12 @@ TracePromise broken_promise(const tester::Finding& finding, const WorkerSteps& s
             breach.promise == Promise::none_overtaken && event.kind == Event::Kind::took_effect;
         const bool matters = event.message == breach.message || event.message == 0 || event.fault ||
                              overtakes || breach.promise == Promise::none_deaf;
-        if (!matters || &event > last) continue;
+        if (!matters || &event > last || start_up.contains(&event)) continue;
         promise.why.push_back({.step = steps.number_of(event),
                                .at_us = event.at.count(),
-                               .text = told(event, steps.key_of(event.message))});
+                               .text = record.application
+                                           ? told_of_application(event)
+                                           : told(event, steps.key_of(event.message))});
     }
     return promise;
 }
@@ -337,8 +398,8 @@ std::string whose(const tester::Step& step, const std::vector<std::string>& keys
 
 std::vector<TraceNode> nodes_of(const Record& record) {
     const bool has_request = std::ranges::count(record.events, "request", &Event::who) > 0;
-    std::vector<TraceNode> nodes = {{has_request ? "request" : "producer", "gateway"},
-                                    {record.broker, "broker"}};
+    std::vector<TraceNode> nodes = {{has_request ? "request" : "producer", "gateway"}};
+    if (record.uses_broker) nodes.push_back({record.broker, "broker"});
     const auto add = [&](const std::string& name, const char* role) {
         if (!name.empty() && std::ranges::count(nodes, name, &TraceNode::name) == 0)
             nodes.push_back({name, role});
@@ -386,7 +447,13 @@ Trace worker_trace(const tester::Finding& finding, const WorkerTrial& trial) {
     Trace trace;
     trace.is_real = true;
     trace.story = trial.command;
-    trace.sentence = fmt::format("Real workers on {}: {}.", trial.broker, sentence(finding));
+    const ToldFinding words = in_words(finding);
+    trace.sentence = record.application
+                         ? fmt::format("This happens when {}.", words.when)
+                         : fmt::format("Real workers on {}: {}.", trial.broker, sentence(finding));
+    if (!finding.plan.fault && record.application)
+        trace.sentence = "This happens without any fault.";
+    for (const std::string& line : source_lines(words)) trace.complaints.push_back(line);
     if (!finding.is_confirmed())
         trace.sentence += finding.tries == 0
                               ? " This trial was not repeated."

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/choices.h"
+#include "tester/campaign/causes.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/plans.h"
 #include "tester/messages/request_history.h"
@@ -49,6 +50,8 @@ private:
     void try_pairs();
     void try_random();
     void confirm_all();
+    /// Gives each cause of the single faults a finding. The one at `index` stands for all so far.
+    void split_by_cause(std::size_t index, const std::vector<Cause>& causes);
     /// Runs a trial and records its outcome. Returns whether there are enough findings.
     bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
     void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
@@ -225,17 +228,40 @@ void Campaign::try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>
 void Campaign::confirm_all() {
     std::vector<Tried> combined = result_.pairs.tried;
     combined.insert(combined.end(), result_.random.tried.begin(), result_.random.tried.end());
+    const std::vector<Cause> causes = causes_of(result_.tried, plan_.known);
     for (const auto& [key, slot] : slots_) {
         const Group group = std::get<Group>(key);
         Finding& finding = result_.findings[slot.index];
-        if (group == Group::no_fault || (is_out_of_time_ && finding.is_confirmed())) continue;
-        std::vector<Tried> tried = group == Group::singles  ? result_.tried
-                                   : group == Group::starts ? result_.starts.tried
-                                                            : combined;
-        std::erase_if(tried, [&key = key](const Tried& each) {
-            return theme_of(plan_of(each), std::get<Promise>(key)) != std::get<Theme>(key);
+        if (group == Group::singles)
+            split_by_cause(slot.index, causes);
+        else if (group != Group::no_fault && !(is_out_of_time_ && finding.is_confirmed()))
+            findings_.simplify(group == Group::starts ? result_.starts.tried : combined, finding,
+                               plan_.tries_of_a_finding);
+    }
+}
+
+void Campaign::split_by_cause(std::size_t index, const std::vector<Cause>& causes) {
+    // The promise is known to break, so a further cause needs fewer repeats.
+    constexpr std::uint32_t further_tries = 2;
+    const Finding first = result_.findings[index];
+    const Promise promise = first.breach.promise;
+    for (const Cause& cause : causes) {
+        if (cause.promise != promise || cause.theme != theme_of(first.plan, promise)) continue;
+        const bool is_first = cause.has(first.plan);
+        const auto example = std::ranges::find_if(result_.examples, [&](const Finding& each) {
+            return each.breach.promise == promise && cause.has(each.plan);
         });
-        findings_.simplify(tried, finding);
+        // Without a record it could not be shown, so its trials stay with the first finding.
+        if (!is_first && example == result_.examples.end()) continue;
+        if (!is_first) {
+            const auto extent = static_cast<std::uint32_t>(cause.trials.size());
+            result_.findings[index].extent -= std::min(extent, result_.findings[index].extent - 1);
+            result_.findings.emplace_back(*example).extent = extent;
+        }
+        Finding& finding = is_first ? result_.findings[index] : result_.findings.back();
+        if (!is_out_of_time_ || (is_first && !finding.is_confirmed()))
+            findings_.simplify(cause.trials, finding,
+                               is_first ? plan_.tries_of_a_finding : further_tries);
     }
 }
 
@@ -366,7 +392,9 @@ void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
 }
 
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
-    Tried tried{.fault = *trial.fault, .then = trial.then};
+    Tried tried{.fault = *trial.fault,
+                .then = trial.then,
+                .moment = moment_of(*trial.fault, result_.baseline.points)};
     if (record.ending == Record::Ending::undecided) {
         tried.outcome = Outcome::undecided;
         tried.why = record.why;
@@ -505,6 +533,23 @@ KnownBreaches accepting_everything(const CampaignResult& result) {
 void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
                      const std::function<void(Record& first)>& inspect, CampaignResult& result) {
     Campaign(run, plan, result).try_everything(inspect);
+}
+
+void add_windows(CampaignResult& result, const KnownBreaches& known) {
+    const std::vector<Cause> causes = causes_of(result.tried, known);
+    for (Finding& finding : result.findings) {
+        const auto cause = std::ranges::find_if(causes, [&](const Cause& each) {
+            return each.promise == finding.breach.promise && each.has(finding.plan);
+        });
+        finding.window =
+            window_of(finding, cause == causes.end() ? Cause() : *cause, result.baseline.points);
+    }
+    // Causes of the same kind of damage are read together.
+    std::map<Promise, std::size_t> places;
+    for (const Finding& each : result.findings) places.emplace(each.breach.promise, places.size());
+    std::ranges::stable_sort(result.findings, {}, [&](const Finding& each) {
+        return std::pair(!each.is_confirmed(), places.at(each.breach.promise));
+    });
 }
 
 }  // namespace redeliver::tester

@@ -13,6 +13,7 @@
 #include "tester/checks/known.h"
 #include "tester/history/plan.h"
 #include "tester/history/record.h"
+#include "tester/sources/source_lines.h"
 
 namespace redeliver::tester {
 
@@ -36,6 +37,8 @@ struct Tried {
     /// It was not run, because another trial must end in the same way.
     bool is_covered = false;
     bool has_failed_request = false;
+    /// How many steps of its service lie before the fault. Nothing if it is at no step of theirs.
+    std::optional<std::uint32_t> moment = {};
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.
@@ -52,12 +55,28 @@ struct Further {
 enum class Theme : std::uint8_t { faults, retries, races };
 Theme theme_of(const TrialPlan& trial, Promise promise);
 
-/// A broken promise, with the simplest trial that breaks it.
+/// Where a cause lies: after a change and before a later step, or else at one step. Any may be
+/// missing.
+struct Window {
+    std::optional<Step> after = {};
+    std::optional<Step> before = {};
+    std::optional<Step> at = {};
+    /// `after` is a statement whose transaction has been committed.
+    bool is_committed = false;
+    /// `before` settles the message.
+    bool settles = false;
+    /// Every fault of the cause lies between the two.
+    bool holds_all = false;
+
+    std::vector<Step> steps() const;
+};
+
+/// One cause of a broken promise, with the simplest trial that shows it.
 struct Finding {
     Breach breach;
     /// It may have no fault.
     TrialPlan plan;
-    /// How many trials broke this promise.
+    /// How many trials have this cause.
     std::uint32_t extent = 0;
     /// How often the trial was repeated with fresh processes, and how often it broke again.
     std::uint32_t tries = 0;
@@ -66,6 +85,14 @@ struct Finding {
     Record record;
     /// Other messages that the same fault harmed in the same way.
     std::vector<std::uint32_t> others = {};
+    Window window = {};
+    /// For the steps of the window, as far as they are sure.
+    std::map<Step, SourceLine> sources = {};
+    /// The job libraries of its service.
+    std::set<std::string> libraries = {};
+
+    /// Whether a library sends all steps of the window by itself.
+    bool is_in_library() const;
 
     std::chrono::milliseconds delay() const { return record.delays.at(breach.message); }
     bool is_confirmed() const { return hits > 0; }
@@ -132,7 +159,8 @@ struct CampaignResult {
     std::vector<Tried> tried;
     /// The single faults and the faults at start-up, also those that are left to other shards.
     std::vector<PlannedFault> whole_plan;
-    /// After a merge: the faults that some shard planned and none tried.
+    /// The faults that were planned and not tried: because the run has stopped early, or after a
+    /// merge, by any shard.
     std::vector<PlannedFault> untried;
     Further starts;
     Further pairs;
@@ -172,6 +200,10 @@ std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings
 std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known);
 /// One note for each difference that is no violation, with the number of its trials.
 std::vector<std::string> tolerance_notes(const CampaignResult& result);
+void add_windows(CampaignResult& result, const KnownBreaches& known);
+/// Gives the findings their source lines, and puts those in the user's own code first.
+void add_sources(const Sources& sources, CampaignResult& result);
+
 /// The lines of an --accept file with which this campaign would have passed.
 KnownBreaches accepting_everything(const CampaignResult& result);
 

@@ -166,6 +166,8 @@ void EndingEvaluator::compare_writes(const TrialWrites& writes, Record& record,
     if (result.changes.empty() && !result.differences.empty() &&
         !succeeded_calls(result.calls).empty())
         result.request_failure.clear();
+    const bool is_undone = result.lacks_writes && result.request_failure.empty();
+    result.stranded = is_undone ? stranded_rows(*known, writes) : std::vector<ChangedRow>();
     if (result.has_replica_exited)
         result.tolerated.insert(
             "a second replica exits at its start, so its service has run only once");
@@ -236,10 +238,18 @@ void EndingEvaluator::excuse_failed_job(const TrialPlan& plan, const TrialWrites
         if (may_drop_job && !record.effects.contains(1)) record.given_up[1] = "";
         return;
     }
+    using Kind = TableDifference::Kind;
+    if (std::ranges::count(result.differences, Kind::repeated, &TableDifference::kind) > 0) {
+        // What the fault itself prevents is not lost.
+        if (may_drop_job) {
+            std::erase_if(result.differences,
+                          [](const TableDifference& each) { return each.kind == Kind::lost; });
+            result.lacks_writes = false;
+        }
+        return;
+    }
     if (result.differences.empty() ||
-        (!may_drop_job && !result.lacks_writes && result.other_values.empty()) ||
-        std::ranges::count(result.differences, TableDifference::Kind::repeated,
-                           &TableDifference::kind) > 0)
+        (!may_drop_job && !result.lacks_writes && result.other_values.empty()))
         return;
     const FailedJob job = failed_job_in(*known, writes, record.fault_positions.back());
     if (job.marked_in.empty() && !may_drop_job) return;
@@ -249,6 +259,7 @@ void EndingEvaluator::excuse_failed_job(const TrialPlan& plan, const TrialWrites
         record.ending = Record::Ending::unfinished;
         return;
     }
+    result.stranded.clear();
     record.given_up[1] = listed(job.marked_in);
     static_cast<Comparison&>(result) = {.changes = std::move(result.changes)};
     std::erase_if(record.events,

@@ -107,10 +107,23 @@ void EndingEvaluator::blame_deaf_service(const Record& probe, Record& record) {
     const Step& missing = *std::ranges::find_if(
         steps.begin(), steps.end() - 1,
         [&](const Step& step) { return std::ranges::count(probe.steps, step) == 0; });
+    const ApplicationResult& result = probe.application.value();
+    const std::string lacked =
+        !result.request_failure.empty() ? "the request fails: " + result.request_failure
+        : !result.differences.empty()   ? difference_text(result.differences.front())
+                                        : "it has no effect";
+    const bool takes_work = std::ranges::count(probe.steps, missing.service, &Step::service) > 0;
+    // The page shows the last of those requests.
+    const std::chrono::microseconds start = record.events.back().at + timing::event_gap;
+    for (Event event : probe.events) {
+        event.at += start;
+        if (event.kind == Event::Kind::published) event.what += " a later request";
+        if (event.kind != Event::Kind::compared) record.events.push_back(std::move(event));
+    }
     for (const Worker& worker : pool_.workers()) {
         if (!worker.child || worker.service != missing.service) continue;
         const Event last = record.events.back();
-        record.deaf.push_back({worker.name, worker.log});
+        record.deaf.push_back({worker.name, worker.log, worker.service, lacked, takes_work});
         record.events.push_back(
             {.kind = Event::Kind::deaf,
              .at = last.at + timing::event_gap,

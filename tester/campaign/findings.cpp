@@ -34,9 +34,9 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
         const auto victims =
             takes ? std::ranges::count(each.breaches, promise, &Breach::promise) : 0;
         // A fault in the service that goes wrong is the easier one to follow.
-        const bool is_elsewhere =
-            std::ranges::find(each.breaches, promise, &Breach::promise)->service !=
-            each.fault.at.service;
+        const std::string& service =
+            std::ranges::find(each.breaches, promise, &Breach::promise)->service;
+        const bool is_elsewhere = !service.empty() && service != each.fault.at.service;
         return std::tuple(each.then.size(), is_elsewhere, -victims, each.fault.fault);
     });
     return culprits;
@@ -44,9 +44,34 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
 
 }  // namespace
 
+std::vector<Step> Window::steps() const {
+    std::vector<Step> all;
+    for (const std::optional<Step>& step : {after, at, before})
+        if (step) all.push_back(*step);
+    return all;
+}
+
+bool Finding::is_in_library() const {
+    return !sources.empty() && sources.size() == window.steps().size() &&
+           std::ranges::all_of(sources, [](const auto& each) { return each.second.file.empty(); });
+}
+
+void add_sources(const Sources& sources, CampaignResult& result) {
+    for (Finding& finding : result.findings)
+        for (const Step& step : finding.window.steps()) {
+            if (sources.lines.contains(step)) finding.sources[step] = sources.lines.at(step);
+            if (sources.libraries.contains(step.service))
+                finding.libraries = sources.libraries.at(step.service);
+        }
+    std::ranges::stable_sort(result.findings, {}, [](const Finding& each) {
+        return std::pair(!each.is_confirmed(), each.is_in_library());
+    });
+}
+
 TrialPlan plan_of(const Tried& tried) { return {.fault = tried.fault, .then = tried.then}; }
 
-void Findings::simplify(const std::vector<Tried>& tried, Finding& finding) const {
+void Findings::simplify(const std::vector<Tried>& tried, Finding& finding,
+                        std::uint32_t tries) const {
     const Promise promise = finding.breach.promise;
     const std::vector<Tried> culprits = that_break(tried, promise, plan_.known);
     for (std::size_t i = 0; i < std::min<std::size_t>(culprits.size(), most_culprits); ++i) {
@@ -56,7 +81,7 @@ void Findings::simplify(const std::vector<Tried>& tried, Finding& finding) const
         for (const TrialPlan& plan : {thin, trial}) {
             Finding simple = {
                 .breach = breach, .plan = plan, .extent = finding.extent, .record = {}};
-            repeat(simple, plan_.tries_of_a_finding);
+            repeat(simple, tries);
             if (simple.is_confirmed()) {
                 for (const Breach& each : culprits[i].breaches)
                     if (each.promise == promise && each.message != simple.breach.message)

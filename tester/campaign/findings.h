@@ -20,7 +20,7 @@ public:
     void repeat(Finding& finding, std::uint32_t tries) const;
     /// Replaces the finding by the one that shows its promise breaking with the fewest faults,
     /// messages and workers. It stays as it is if none of those can be confirmed.
-    void simplify(const std::vector<Tried>& tried, Finding& finding) const;
+    void simplify(const std::vector<Tried>& tried, Finding& finding, std::uint32_t tries) const;
 
     /// How many of the trials that broke a promise are repeated before giving up.
     static constexpr std::uint32_t most_culprits = 3;

@@ -152,6 +152,15 @@ Record ProcessRunner::run_until_unspoilt(const TrialPlan& plan) {
 }
 
 Record ProcessRunner::run_once(const TrialPlan& plan) {
+    if (plan.logs_stacks) {
+        crew_ = 0;
+        pool_.log_stacks(true);
+        prepare(Processes::fresh);
+        Record record = run_trial(plan, message_count_of(options_.setup));
+        pool_.log_stacks(false);
+        can_keep_ = false;
+        return record;
+    }
     if (plan.idle_for.count() > 0) {
         prepare(Processes::kept);
         return run_trial(plan, 0);

@@ -99,7 +99,7 @@ private:
         for (const std::scoped_lock lock(refusals_mutex_); shown_refusals_ < refusals_.size();)
             listener_.on_refusal(refusals_[shown_refusals_++]);
         listener_.attend(waiting_for);
-        if (is_past_deadline(timing::deadline_grace)) throw OutOfTime();
+        if (is_past_deadline(grace_)) throw OutOfTime();
         if (!waiting_for.empty()) last_wait_ = waiting_for;
     }
 
@@ -155,7 +155,36 @@ private:
             fail(error);
         }
         summarize(campaign, plan);
+        add_windows(campaign, plan.known);
+        if (!result_.is_interrupted && !result_.failure) find_sources(campaign);
         result_.campaign = std::move(campaign);
+    }
+
+    /// The result is complete by now, so nothing that the hooks do to a worker can change it.
+    void find_sources(CampaignResult& campaign) {
+        std::set<bool> needs_single;
+        for (const Finding& finding : campaign.findings)
+            for (const Step& step : finding.window.steps()) needs_single.insert(step.is_inferred);
+        // With --seconds, a short time more is worth the lines.
+        grace_ = timing::sources_grace;
+        try {
+            for (const bool is_single : needs_single) {
+                const Record record = runner_->run({.processes = Processes::fresh,
+                                                    .is_single = is_single,
+                                                    .is_probe = true,
+                                                    .logs_stacks = true});
+                add_sources(sources_of(record, std::filesystem::current_path()), campaign);
+            }
+            runner_->stop();
+        } catch (const NotTestable& error) {
+            summary_.notes.push_back(
+                fmt::format("there are no source lines, because with the hooks that find them, {}",
+                            error.what()));
+        } catch (const OutOfTime&) {
+            summary_.notes.emplace_back("there are no source lines, because --seconds ran out");
+        } catch (const Interrupted&) {
+            result_.is_interrupted = true;
+        }
     }
 
     CampaignPlan campaign_plan(const CampaignResult& campaign) {
@@ -228,7 +257,7 @@ private:
                  summary_.on_random;
     }
 
-    void summarize(const CampaignResult& campaign, const CampaignPlan& plan) {
+    void summarize(CampaignResult& campaign, const CampaignPlan& plan) {
         summary_.seconds = seconds();
         account_time(campaign);
         const ProcessRunner& runner = runner_->alone();
@@ -236,6 +265,12 @@ private:
         result_.effect_places = runner.effects().chosen();
         summary_.gaps = gaps_of(campaign, plan, options_.setup, runner.usage(campaign.baseline),
                                 faults_.left_out);
+        std::vector<PlannedFault> ignored;
+        for (const PlannedFault& fault : plan.shard.select(campaign.whole_plan, ignored))
+            if (std::ranges::count(
+                    strikes_at_start({.fault = fault}) ? campaign.starts.tried : campaign.tried,
+                    fault, &Tried::fault) == 0)
+                campaign.untried.push_back(fault);
         summary_.passes = passes(campaign, summary_.gaps);
         summary_.endings = endings_of(campaign, plan.known);
         for (std::string& note : tolerance_notes(campaign))
@@ -255,6 +290,7 @@ private:
     FaultChoice faults_ = choose_faults(options_, topology_);
     Result result_ = {.setup = options_.setup};
     Summary& summary_ = result_.summary;
+    Milliseconds grace_ = timing::deadline_grace;
     std::string last_wait_;
     std::mutex refusals_mutex_;
     std::vector<std::string> refusals_;

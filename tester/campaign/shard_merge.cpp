@@ -10,6 +10,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/campaign/causes.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -42,17 +44,23 @@ void sort_as_planned(const ShardResults& shards, CampaignResult& whole) {
                                  [&](const Tried& each) { return positions[each.fault]; });
 }
 
-/// Keeps one finding for each promise and theme: a confirmed one if there is any, and the simplest
+/// Keeps one finding for each cause: a confirmed one if there is any, and the simplest
 /// of those.
-void merge_findings(const std::vector<Finding>& findings, std::size_t shard, MergedShards& merged) {
+void merge_findings(const std::vector<Finding>& findings, std::size_t shard,
+                    const std::vector<Cause>& causes, MergedShards& merged) {
     const auto rank = [](const Finding& each) {
         const PlannedFault first = each.plan.fault.value_or(PlannedFault());
         return std::tuple(!each.is_confirmed(), each.is_race(), faults_of(each.plan).size(),
                           strikes_at_start(each.plan), each.breach.service != first.at.service,
                           first.fault, each.breach.message);
     };
-    const auto slot_of = [](const Finding& each) {
-        return std::pair(each.breach.promise, theme_of(each.plan, each.breach.promise));
+    const auto slot_of = [&](const Finding& each) {
+        const Promise promise = each.breach.promise;
+        const auto is_its_cause = [&](const Cause& cause) {
+            return cause.promise == promise && cause.has(each.plan);
+        };
+        return std::tuple(promise, theme_of(each.plan, promise),
+                          std::ranges::find_if(causes, is_its_cause));
     };
     std::vector<Finding>& all = merged.campaign.findings;
     for (std::size_t index = 0; index < findings.size(); ++index) {
@@ -211,9 +219,14 @@ void account_for_plans(const ShardResults& shards, MergedShards& merged) {
 
 MergedShards merge_shards(const std::vector<ShardResult>& shards) {
     MergedShards merged;
+    for (const ShardResult& part : shards) merge_trials(part, merged);
+    // A shard has seen only some moments of each stretch.
+    std::vector<Tried> trials = merged.campaign.tried;
+    for (Tried& each : trials)
+        if (each.outcome == Tried::Outcome::known) each.breaches.clear();
+    const std::vector<Cause> causes = causes_of(trials, {});
     for (std::size_t i = 0; i < shards.size(); ++i) {
-        merge_trials(shards[i], merged);
-        merge_findings(shards[i].campaign.findings, i, merged);
+        merge_findings(shards[i].campaign.findings, i, causes, merged);
         merge_examples(shards[i].campaign.examples, i, merged);
     }
     sort_as_planned(shards, merged.campaign);

@@ -28,9 +28,14 @@ bool is_any_down(const Record& record) {
     return !std::ranges::all_of(record.ended, &EndedWorker::is_restarted);
 }
 
+bool has_stranded_job(const Record& record) {
+    return record.application && !record.application->stranded.empty() &&
+           !record.application->differences.empty();
+}
+
 /// A service that is down or deaf, or a message that is stuck, explains work that is not done.
 bool has_work_pending(const Record& record) {
-    return !record.left.empty() || is_any_down(record) ||
+    return !record.left.empty() || has_stranded_job(record) || is_any_down(record) ||
            (!record.deaf.empty() && !record.is_deafness_hidden);
 }
 
@@ -90,7 +95,7 @@ Violations stuck(const History& history) {
     if (record.held_up.count() > 0) messages.push_back(record.poison);
     // If no worker is there to take a message, the finding is about the workers.
     const bool are_all_deaf = !record.deaf.empty() && !record.is_deafness_hidden;
-    for (const std::uint32_t message : record.left)
+    for (const std::uint32_t message : has_stranded_job(record) ? Violations{1} : record.left)
         if (!is_any_down(record) && (!are_all_deaf || message == record.poison))
             messages.push_back(message);
     return messages;
@@ -163,6 +168,13 @@ std::string repeating_service(const Record& record, std::uint32_t message) {
     return repeats.size() == 1 && repeats.begin()->second ? repeats.begin()->first : "";
 }
 
+std::string ended_service(const Record& record, std::uint32_t /*message*/) {
+    return record.ended.front().service;
+}
+std::string deaf_service(const Record& record, std::uint32_t /*message*/) {
+    return record.deaf.front().service;
+}
+
 constexpr std::array promises = {
     PromiseInfo{Promise::none_lost, "LOST", "it is never processed", lost, furthest_service},
     PromiseInfo{Promise::none_twice, "TWICE", "it is processed again", repeated, repeating_service},
@@ -170,11 +182,11 @@ constexpr std::array promises = {
                 owed_service},
     PromiseInfo{Promise::none_taken, "TAKEN",
                 "it is claimed from a worker that is still processing it", taken},
-    PromiseInfo{Promise::all_at_work, "ENDED", "the worker exits", exits},
+    PromiseInfo{Promise::all_at_work, "ENDED", "the worker exits", exits, ended_service},
     PromiseInfo{Promise::none_overtaken, "OVERTAKEN", "it takes effect after a later message",
                 overtaken},
     PromiseInfo{Promise::none_deaf, "DEAF", "the worker stays alive and takes no more messages",
-                deafness},
+                deafness, deaf_service},
     PromiseInfo{Promise::none_late, "LATE", "it takes effect too late", late},
     PromiseInfo{Promise::none_half_done, "HALF DONE",
                 "the request fails, and leaves a part of its changes behind", half_done},
@@ -209,16 +221,21 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
     std::vector<Breach> breaches;
     if (record.ending == Record::Ending::undecided) return breaches;
     for (const PromiseInfo& check : promises)
-        for (const std::uint32_t message : check.violations({record, expected}))
+        for (const std::uint32_t message : check.violations({record, expected})) {
+            const bool is_stranded =
+                check.promise == Promise::none_stuck && has_stranded_job(record);
+            const bool has_ending =
+                record.application && (is_about_data(check.promise) || is_stranded);
+            // In an application, no message can be followed to a service.
+            const bool has_service =
+                check.service != nullptr && (!record.application || message == 0);
             breaches.push_back({.promise = check.promise,
                                 .message = message,
                                 .is_about_poison = record.poison != 0 && message == record.poison,
-                                .service = check.service && !record.application
-                                               ? check.service(record, message)
-                                               : "",
-                                .ending = record.application && is_about_data(check.promise)
-                                              ? record.application->ending()
-                                              : Ending()});
+                                .service = has_service ? check.service(record, message) : "",
+                                .ending = has_ending ? record.application->ending() : Ending(),
+                                .is_stranded = is_stranded});
+        }
     return breaches;
 }
 

@@ -59,6 +59,8 @@ struct Breach {
     std::string service = {};
     /// Has rows only if the violation is in the data of an application.
     Ending ending = {};
+    /// The work is missing because its job is stranded in a table. Older releases called that LOST.
+    bool is_stranded = false;
     friend auto operator<=>(const Breach&, const Breach&) = default;
 };
 

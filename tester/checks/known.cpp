@@ -137,7 +137,10 @@ KnownBreaches::Rule KnownBreaches::parse(std::string_view line, const scenarios:
 }
 
 bool KnownBreaches::Rule::matches(const Breach& breach, const TrialPlan& plan) const {
-    if (breach.promise != promise || (is_for_poison && !breach.is_about_poison)) return false;
+    const bool is_same =
+        breach.promise == promise ||
+        (breach.is_stranded && is_about_data(promise) && promise != Promise::none_twice);
+    if (!is_same || (is_for_poison && !breach.is_about_poison)) return false;
     auto next = faults.begin();
     const auto is_next_step = [&](const std::string& name) {
         return is_same_text(name, next->second);

@@ -194,13 +194,14 @@ void EffectCounter::list_unchecked(const Tallies& tallies) {
             std::ranges::count(chosen_, place) == 0)
             others.push_back(place);
     if (!others.empty())
-        unchecked_.push_back(fmt::format("effects in {} (use --effects-in '{}')", joined(others),
-                                         others.front().name));
+        unchecked_.push_back(fmt::format("effects in {} (use --effects-in '{}' in a second run)",
+                                         joined(others), others.front().name));
     for (const std::string& name : calls_without_key())
         if (name != setup_.effects_in)
-            unchecked_.push_back(fmt::format(
-                "effects of the calls '{0}', which name no message (use --effects-in '{0}')",
-                name));
+            unchecked_.push_back(
+                fmt::format("effects of the calls '{0}', which name no message (use --effects-in "
+                            "'{0}' in a second run)",
+                            name));
     if (setup_.postgres && !command_ && !setup_.is_producer)
         unchecked_.emplace_back("effects in PostgreSQL (use --effects with a query)");
 }

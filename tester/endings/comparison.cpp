@@ -303,6 +303,11 @@ private:
                                     change->operation == Operation::insert && !is_work);
                 }
         }
+        // Nothing refers to the rows of a log.
+        for (const RowPattern& row : reference_.required())
+            for (const auto& [column, cell] : row.cells)
+                is_damage_plain_ |= result_.ignorable.contains(cell.example().parent) &&
+                                    !result_.ignorable.contains(row.place);
         const auto is_offered = [&](const RowPattern& row) {
             return result_.ignorable.contains(row.place);
         };

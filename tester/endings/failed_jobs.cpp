@@ -12,6 +12,14 @@ std::string shape_of_write(const TrialWrites& trial, std::size_t position) {
     return change ? shape_of(*change) : "";
 }
 
+/// The positions of the writes to each row, by the first of them.
+std::map<std::size_t, std::vector<std::size_t>> writes_by_row(const TrialWrites& trial) {
+    const std::vector<std::size_t> firsts = first_writes(trial.writes);
+    std::map<std::size_t, std::vector<std::size_t>> rows;
+    for (std::size_t i = 0; i < firsts.size(); ++i) rows[firsts[i]].push_back(i);
+    return rows;
+}
+
 /// The shapes of the rows that the baseline adds, and removes again before its last change.
 std::set<std::string> queue_entries_of(const Reference& reference) {
     const TrialWrites& baseline = reference.evidence().baselines.back();
@@ -38,12 +46,10 @@ FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
             for (std::size_t i = 0; i < each.writes.size(); ++i)
                 usual.insert(shape_of_write(each, i));
     const std::set<std::string> queue_entries = queue_entries_of(reference);
-    const std::vector<std::size_t> firsts = first_writes(trial.writes);
-    std::map<std::size_t, std::size_t> last_writes;
-    for (std::size_t i = 0; i < firsts.size(); ++i) last_writes[firsts[i]] = i;
 
     FailedJob job;
-    for (const auto& [first, last] : last_writes) {
+    for (const auto& [first, positions] : writes_by_row(trial)) {
+        const std::size_t last = positions.back();
         const Write& write = trial.writes[last];
         if (!write.after) continue;
         // A broker moves a message to its dead-letter queue without any step.
@@ -55,6 +61,39 @@ FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
             job.awaited_in.insert(write.place);
     }
     return job;
+}
+
+std::vector<ChangedRow> stranded_rows(const Reference& reference, const TrialWrites& trial) {
+    const Reference::Evidence& evidence = reference.evidence();
+    const TrialWrites& baseline = evidence.baselines.back();
+    // Each state is a row's first write and its latest one.
+    std::set<std::pair<std::string, std::string>> passed;
+    std::set<std::pair<std::string, std::string>> lasting;
+    for (const auto& [first, positions] : writes_by_row(baseline)) {
+        const Write& last = baseline.writes[positions.back()];
+        if (baseline.writes[first].before ||
+            (last.after && !is_ignored(evidence.ignored, last.place)))
+            continue;
+        for (const std::size_t position : positions)
+            (position == positions.back() ? lasting : passed)
+                .emplace(shape_of_write(baseline, first), shape_of_write(baseline, position));
+    }
+    std::set<std::string> background;
+    for (const TrialWrites& idle : evidence.idle)
+        for (std::size_t i = 0; i < idle.writes.size(); ++i)
+            background.insert(shape_of_write(idle, i));
+    std::vector<ChangedRow> rows;
+    for (const auto& [first, positions] : writes_by_row(trial)) {
+        const std::pair state(shape_of_write(trial, first),
+                              shape_of_write(trial, positions.back()));
+        const std::optional<Change> change = change_of(trial, positions, {});
+        if (!change || !passed.contains(state) || lasting.contains(state) ||
+            background.contains(state.first))
+            continue;
+        ChangedRow& row = rows.emplace_back(ChangedRow{change->place});
+        for (const auto& [column, cell] : change->cells) row.cells[column] = cell.value;
+    }
+    return rows;
 }
 
 }  // namespace redeliver::tester

@@ -2,8 +2,10 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "tester/endings/reference.h"
+#include "tester/history/ending.h"
 
 namespace redeliver::tester {
 
@@ -19,5 +21,9 @@ struct FailedJob {
 /// `last_fault` is on the scale of `Write::step`.
 FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
                         std::size_t last_fault);
+
+/// The rows that a trial leaves in a state through which the baseline's only pass: rows that the
+/// baseline deletes again, or that it goes on to update in an ignored table.
+std::vector<ChangedRow> stranded_rows(const Reference& reference, const TrialWrites& trial);
 
 }  // namespace redeliver::tester

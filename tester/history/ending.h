@@ -114,6 +114,9 @@ struct ApplicationResult : Comparison {
     /// What the trial has written, by absolute path. Only a trial that confirms a finding has them.
     std::map<std::string, std::string> files = {};
 
+    /// If work is missing: the rows of a queue that nobody has finished.
+    std::vector<ChangedRow> stranded = {};
+
     std::vector<SentCall> calls = {};
     /// The serial order that the comparison is with. Empty for the baseline's.
     Calls compared_order = {};

@@ -103,6 +103,8 @@ struct TrialPlan {
     bool is_slow = false;
     /// The number for `{n}` in its one message, if --prepare has used that already. Otherwise 0.
     std::uint64_t number = 0;
+    /// Its fresh processes log the stack behind each step. It gets no verdict.
+    bool logs_stacks = false;
     /// These are sent one after the other, in place of the --request commands in their order.
     Calls serial_order = {};
     /// The service that gets the two requests of an overlap in different replicas.

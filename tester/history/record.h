@@ -88,12 +88,18 @@ struct EndedWorker {
     std::shared_ptr<const WorkerLog> log = {};
     /// A service is started again, so that its data can be judged too.
     bool is_restarted = false;
+    std::string service = {};
 };
 
 /// A worker that is alive and takes no messages.
 struct DeafWorker {
     std::string name;
     std::shared_ptr<const WorkerLog> log = {};
+    std::string service = {};
+    /// In an application: what the last of the later requests lacked, and whether this service
+    /// still took steps for it.
+    std::string lacked = {};
+    bool takes_work = false;
 };
 
 /// A message that was claimed from a worker that was still processing it.
@@ -154,6 +160,10 @@ struct Record {
     /// For each time that a fault fired at a step: how many steps had begun.
     std::vector<std::size_t> fault_positions = {};
     std::map<Step, StepTraits> traits = {};
+    /// Only if the plan `logs_stacks`: those that may have sent each step, and those of blocking
+    /// reads.
+    std::map<Step, std::vector<std::string>> stacks = {};
+    std::set<std::string> poll_stacks = {};
     /// The requests of the workers' start-up, which may have been in an earlier trial.
     std::vector<Step> start = {};
     /// The name of the request that last took each message out of a place in the broker.

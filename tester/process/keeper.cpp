@@ -38,11 +38,11 @@ void close_between(int first, int last) {
     for (int number = first; number <= std::min(last, highest_in_use); ++number) ::close(number);
 }
 
-/// The clock's library and its page, or 0.
-using LentFiles = std::array<int, 2>;
+/// The clock's library and its page, and the stack hook and its log, or 0.
+using LentFiles = std::array<int, 4>;
 
 /// Sockets of other workers must close when redeliver closes them.
-void close_others(std::array<int, 4> kept) {
+void close_others(std::array<int, 6> kept) {
     std::ranges::sort(kept);
     int first = control_socket + 1;
     for (const int file : kept) {
@@ -64,12 +64,14 @@ LentFiles lend_memory_files(char* const* variables) {
     const auto theirs = descriptor_folder(::getppid());
     const auto ours = descriptor_folder(::getpid());
     LentFiles lent{};
-    for (std::size_t count = 0; *variables != nullptr && count < lent.size(); ++variables) {
-        const std::size_t at = std::string_view(*variables).find({theirs.data(), theirs.size()});
-        if (at == std::string_view::npos) continue;
-        const char* const number = std::ranges::copy(ours, *variables + at).out;
-        lent[count++] = static_cast<int>(std::strtol(number, nullptr, 10));
-    }
+    for (std::size_t count = 0; *variables != nullptr; ++variables)
+        while (count < lent.size()) {
+            const std::size_t at =
+                std::string_view(*variables).find({theirs.data(), theirs.size()});
+            if (at == std::string_view::npos) break;
+            const char* const number = std::ranges::copy(ours, *variables + at).out;
+            lent[count++] = static_cast<int>(std::strtol(number, nullptr, 10));
+        }
     ::__user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
     std::array<::__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> none{};
     // Root gets them all back when it starts a program.
@@ -186,7 +188,7 @@ void become_keeper(char* const* words, char* const* variables, int output, int e
     ::fcntl(control_socket, F_SETFD, FD_CLOEXEC);
     const bool is_at_home = !command.confinement && user_namespace() == home;
     const LentFiles lent = is_at_home ? LentFiles() : lend_memory_files(variables);
-    close_others({lent[0], lent[1], watch, reports});
+    close_others({lent[0], lent[1], lent[2], lent[3], watch, reports});
 
     std::array<int, 2> failure{};
     const int program = ::pipe2(failure.data(), O_CLOEXEC) == 0 ? ::fork() : -1;

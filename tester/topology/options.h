@@ -45,6 +45,7 @@ struct Options {
     std::optional<std::string> accepted = {};
     std::string folder = "out";
     bool is_json = false;
+    bool is_verbose = false;
     std::optional<std::string> case_file = {};
     bool prints_schema = false;
 

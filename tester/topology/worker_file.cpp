@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -138,7 +139,8 @@ Options read_worker_file(std::string_view text, const std::string& file) {
 
 std::string worker_file_text(const Options& options) {
     std::string text = fmt::format(
-        "// Options for `redeliver test`. Members that are commented out are examples.\n{{\n"
+        "// Options for `redeliver test`. Members that are commented out are examples.\n"
+        "// `redeliver test --help` lists all.\n{{\n"
         "  // the version of this format\n  \"worker_file\": {},\n",
         worker_file_version);
     for (const OptionInfo& option : option_table()) {
@@ -149,6 +151,12 @@ std::string worker_file_text(const Options& options) {
         // Every test of a worker needs these.
         const bool is_shown = is_set || (!options.setup.is_application() &&
                                          (option.key == "command" || option.key == "message"));
+        static const std::set<std::string_view> for_workers = {"broker", "effects", "accept"};
+        static const std::set<std::string_view> for_applications = {"request", "postgres", "ignore",
+                                                                    "accept"};
+        if (!is_shown &&
+            !(options.setup.is_application() ? for_applications : for_workers).contains(option.key))
+            continue;
         text += fmt::format("\n{}  {}\"{}\": {},\n", comment_of(option), is_shown ? "" : "// ",
                             option.key, is_set ? on_one_line(*value) : std::string(option.example));
     }

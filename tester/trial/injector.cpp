@@ -342,4 +342,10 @@ std::size_t Injector::connections_to(const Worker& worker, const model::Server& 
         [&](ConnectionId id) { return trial_.gate.find(id)->server == &server; }));
 }
 
+std::vector<PlannedFault> injected_faults(const TrialPlan& plan) {
+    std::vector<PlannedFault> faults = faults_of(plan);
+    for (PlannedFault& each : faults) each.fault = each.injected();
+    return faults;
+}
+
 }  // namespace redeliver::tester

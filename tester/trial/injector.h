@@ -98,4 +98,7 @@ private:
     Rollout rollout_{trial_, timeline_, publisher_, supervisor_};
 };
 
+/// The faults of a plan, each as the kind whose row is carried out.
+std::vector<PlannedFault> injected_faults(const TrialPlan& plan);
+
 }  // namespace redeliver::tester

@@ -19,6 +19,13 @@ constexpr std::size_t max_shapes = 10'000;
 void Requests::observe(ConnectionId id, Worker& worker, const model::Request& request) {
     const Gate::Connection& connection = *trial_.gate.find(id);
     exchanges_[id] = {.number = connection.number, .shape = shape_of(request)};
+    // A push comes without any write of the worker.
+    if (worker.stack_log && !(trial_.servers.style_of(*connection.server).pushes &&
+                              request.meaning == Meaning::reads)) {
+        const auto& stacks = exchanges_[id].stacks = worker.stack_log->take(connection.client_port);
+        if (request.role == RequestRole::waiting)
+            trial_.record.poll_stacks.insert(stacks.begin(), stacks.end());
+    }
     trial_.seen.servers.emplace(connection.server->name());
     if (connection.server == &trial_.broker_of(worker)) trial_.pool.check_reach(worker, connection);
     if (id > worker.last_connection) trial_.pool.add_to_clock(worker, connection);

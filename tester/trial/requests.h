@@ -27,6 +27,8 @@ struct Exchange {
     const WorkerFault* fault_after = nullptr;
     /// The reply has been looked at, and is only held back.
     bool is_finished = false;
+    /// From the `StackLog` of its worker.
+    std::vector<std::string> stacks = {};
 };
 
 /// Finds out which requests are steps, and of which message.

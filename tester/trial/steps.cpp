@@ -43,6 +43,7 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     traits.is_for_broker = trial_.servers.is_broker(server);
     if (step.message > 0) note_role(traits, worker, *trial_.gate.find(id));
     note_catching_up(step);
+    if (!exchange.stacks.empty()) trial_.record.stacks[step] = exchange.stacks;
     add_server_faults(traits, server, worker, request, step.message > 0);
     const std::vector<Step> addresses = addresses_of(step, exchange, request);
     if (step.is_inferred && !trial_.plan.fault && step.occurrence == 1)
@@ -63,8 +64,12 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     const auto due = std::ranges::find_if(trial_.ahead, [&](const PlannedFault& planned) {
         return std::ranges::count(addresses, planned.at) > 0;
     });
-    if (auto& again = trial_.faults.recurring;
-        again && again->is_due(step) && timing == Timing::early) {
+    // Another statement on the same table may be the one that marks the job as failed.
+    const std::string statement =
+        !traits.is_for_broker && trial_.servers.store_of(server) ? exchange.shape : "";
+    if (auto& again = trial_.faults.recurring; again && again->is_due(step) &&
+                                               statement == recurring_statement_ &&
+                                               timing == Timing::early) {
         ++again->times;
         // The job may need as long to come back as it did the first time.
         trial_.memory.restart_waits();
@@ -83,6 +88,7 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
         !(fault->if_executed == IfExecuted::needs_undo && exchange.has_checkpoint))
         return nullptr;
     exchange.step = step;
+    if (!trial_.faults.recurring) recurring_statement_ = statement;
     trial_.mark_fired(due);
     trial_.record.fault_positions.push_back(trial_.record.steps.size());
     return fault;

@@ -63,6 +63,8 @@ private:
     std::map<std::pair<std::string, std::uint32_t>, ClientId> first_senders_;
     /// The worker behind each consumer name.
     std::map<std::string, std::string> consumers_;
+    /// The shape of the statement at which a recurring fault has first fired.
+    std::string recurring_statement_ = {};
 };
 
 }  // namespace redeliver::tester

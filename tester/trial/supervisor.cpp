@@ -93,7 +93,7 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
     if (was_leaving || is_supervised || may_start_again) return restart(worker);
     const bool goes_on =
         trial_.record.application && trial_.plan.fault && restarts_++ < max_failed_starts;
-    trial_.record.ended.push_back({worker.name, text(end), worker.log, goes_on});
+    trial_.record.ended.push_back({worker.name, text(end), worker.log, goes_on, worker.service});
     if (goes_on) restart(worker);
 }
 

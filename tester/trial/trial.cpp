@@ -14,16 +14,6 @@
 
 namespace redeliver::tester {
 
-namespace {
-
-std::vector<PlannedFault> injected_faults(const TrialPlan& plan) {
-    std::vector<PlannedFault> faults = faults_of(plan);
-    for (PlannedFault& each : faults) each.fault = each.injected();
-    return faults;
-}
-
-}  // namespace
-
 Trial::Trial(const TrialContext& context, const TrialPlan& plan, std::uint32_t messages)
     : state_{context, plan, messages, injected_faults(plan)},
       injector_(state_, timeline_, ledger_, caller_, publisher_, supervisor_, requests_,
@@ -413,7 +403,7 @@ void Trial::carry_out(const End& end, const std::string& reason) {
     state_.seen.taken_for_dead_letters.merge(conclusion.taken_for_dead_letters);
     for (const std::size_t index : conclusion.deaf) {
         const Worker& worker = state_.pool.workers().at(index);
-        state_.record.deaf.push_back({worker.name, worker.log});
+        state_.record.deaf.push_back({worker.name, worker.log, worker.service});
         timeline_.log(Event::Kind::deaf, worker.name, 0, "is alive and takes no message");
     }
     state_.is_over = true;

@@ -114,6 +114,8 @@ void WorkerPool::start(Worker& worker, Texts placeholders,
     worker.clock = make_clock(lead);
     if (worker.clock) command.environment.merge(worker.clock->environment());
     add_unset_variables(topology_.variables, command.environment);
+    if (logs_stacks_ && !worker.is_request)
+        (worker.stack_log = std::make_unique<StackLog>())->install(command.environment);
     if (!worker.is_request) ++starts_;
     worker.child = std::make_unique<Child>(command);
     worker.state = Worker::State::starting;

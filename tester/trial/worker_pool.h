@@ -15,6 +15,7 @@
 #include "tester/process/child.h"
 #include "tester/process/network_fence.h"
 #include "tester/process/worker_clock.h"
+#include "tester/sources/stack_log.h"
 #include "tester/trial/gate.h"
 #include "tester/trial/private_network.h"
 #include "tester/trial/server_set.h"
@@ -43,6 +44,8 @@ struct Program {
 /// What belongs to one worker process besides its `ProcessState`. It starts empty with each one.
 struct WorkerProcess : Program {
     std::shared_ptr<WorkerLog> log = {};
+    /// Null unless the pool `logs_stacks`.
+    std::unique_ptr<StackLog> stack_log = {};
     /// The end of its output, until the line is complete.
     std::string partial_line = {};
     /// Connections are numbered as they come. Those up to this one have had `add_to_clock`.
@@ -121,6 +124,8 @@ public:
     void stop(Worker& worker);
     void rename(Worker& worker);
     void restore_names();
+    /// For the workers that start from now on.
+    void log_stacks(bool logs) { logs_stacks_ = logs; }
 
     /// Whether the workers' clocks can be set ahead, and if not, why.
     bool has_clock() const { return options_.why_real_time.empty(); }
@@ -193,6 +198,7 @@ private:
     std::uint64_t starts_ = 0;
     bool has_checked_reach_ = false;
     bool prefers_last_replica_ = false;
+    bool logs_stacks_ = false;
 };
 
 }  // namespace redeliver::tester

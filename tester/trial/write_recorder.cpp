@@ -15,6 +15,7 @@ void WriteRecorder::begin() {
     trial_ = {.began = last_step_, .machine_began = std::chrono::system_clock::now()};
     writing_steps_.clear();
     deliveries_.clear();
+    removing_steps_.clear();
 }
 
 bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connection,
@@ -47,7 +48,9 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
     // before.
     const auto removes = [](const Write& write) { return !write.after; };
     if (is_step && servers_.is_broker(server) && std::ranges::any_of(writes, removes))
-        ++deliveries_[worker.client];
+        removing_steps_.insert(step->name());
+    // The acknowledgement of a second copy finds nothing left to remove.
+    if (is_step && removing_steps_.contains(step->name())) ++deliveries_[worker.client];
     if (writes.empty()) return has_log;
     const Write::Cause cause = is_step || worker.is_request              ? Write::Cause::step
                                : now - last_step_ <= timing::right_after ? Write::Cause::near_step

@@ -51,6 +51,7 @@ private:
     std::vector<WritingStep> writing_steps_;
     /// How often each worker has got or settled a message.
     std::map<ClientId, std::uint32_t> deliveries_;
+    std::set<std::string> removing_steps_;
 };
 
 }  // namespace redeliver::tester

@@ -114,7 +114,7 @@ TEST(Init, WritesNoLineOfWhichAnotherValueGoesUnnoticed) {
     }
 }
 
-TEST(InitWorker, WritesWhatIsTypedAndExamplesOfTheRest) {
+TEST(InitWorker, WritesWhatIsTypedAndAFewExamples) {
     const TemporaryFolder folder;
     const Call init{.arguments = {"init", "worker", "--effects", "cat done.txt", "--workers", "5",
                                   "--", "python3", "my worker.py", "{name}"},
@@ -127,7 +127,8 @@ TEST(InitWorker, WritesWhatIsTypedAndExamplesOfTheRest) {
     EXPECT_THAT(text, HasSubstr("\n  \"command\": [\"python3\", \"my worker.py\", \"{name}\"],\n"));
     EXPECT_THAT(text, HasSubstr("\n  \"effects\": \"cat done.txt\",\n"));
     EXPECT_THAT(text, HasSubstr("\n  \"workers\": 5,\n"));
-    EXPECT_THAT(text, HasSubstr("\n  // \"messages\": 3,\n"));
+    EXPECT_THAT(text, HasSubstr("\n  // \"broker\": "));
+    EXPECT_THAT(text, testing::Not(HasSubstr("\"messages\"")));
     const Finished again = run_program(init);
     EXPECT_EQ(again.exit_code, 64);
     EXPECT_THAT(again.err, HasSubstr("worker.json is there already"));
@@ -138,33 +139,20 @@ TEST(InitWorker, HasOnlyExamplesThatCanBeUsed) {
     run_program({.arguments = {"init", "worker", "--", "true"}, .folder = folder.path()});
     std::ifstream file(folder.path() / "worker.json");
     const std::string text((std::istreambuf_iterator<char>(file)), {});
-    folder.write("definitions.json", R"({"queues": []})");
-    folder.write("answers.json", R"({"answers": []})");
     const std::string mark = "  // \"";
     int examples = 0;
     for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark, at + 1)) {
         std::string changed = text;
         changed.erase(at + 2, 3);
-        // Some members work only together with another one.
-        const std::string_view member = std::string_view(text).substr(at + mark.size());
-        // These name the user's own programs and servers, as in tests/workers/test_applications.py.
-        const std::set<std::string_view> others = {
-            "relays",      "procfile", "services", "replicas", "set_up",
-            "mysql",       "mongodb",  "sqlite",   "ignore",   "ca_files",
-            "allow_paths", "env_file", "prepare",  "checks",   "compare_files"};
-        if (others.contains(member.substr(0, member.find('"')))) continue;
-        if (member.starts_with("producer")) changed.insert(at, R"("publish": "true {keys}",)");
-        if (member.starts_with("inputs")) changed.insert(at, R"("stream": "orders",)");
-        if (member.starts_with("allow_ports")) changed.insert(at, R"("isolate": true,)");
         folder.write("changed.json", changed);
         const Finished finished =
             run_program({.arguments = {"test", "changed.json"}, .folder = folder.path()});
-        if (finished.err.find("allows no network namespace") != std::string::npos) continue;
+
         EXPECT_THAT(finished.err, HasSubstr("exited with exit code 0 before it got a message"))
             << changed.substr(at, 60);
         ++examples;
     }
-    EXPECT_GE(examples, 12);
+    EXPECT_EQ(examples, 3);
 }
 
 TEST(Init, IsFollowedByARunThatSaysWhatHasNoEffect) {

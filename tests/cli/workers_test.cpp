@@ -39,7 +39,7 @@ protected:
 };
 
 TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
-    const Finished finished = test("none", {"--without", "outage"});
+    const Finished finished = test("none", {"--without", "outage", "--verbose"});
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
     EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("41 of 41 tried"),
                                     Not(HasSubstr("undecided")), Not(HasSubstr(" broke ")),
@@ -50,7 +50,7 @@ TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
 TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
     const Finished found = test("no_unique_key", {"--only", "killed-before"});
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, AllOf(HasSubstr("TWICE      o-1"), HasSubstr("before XACK"),
+    EXPECT_THAT(found.out, AllOf(HasSubstr("TWICE      o-1"), HasSubstr("before it acknowledges"),
                                  HasSubstr("5 of 5 times"),
                                  HasSubstr("broke   XACK, 3 of 3 trials: killed before\n"),
                                  HasSubstr("redeliver test --case out/twice-o-1.json -- python3")));
@@ -96,7 +96,7 @@ TEST_F(WorkersTest, MergesAllShardsOfOneRunAndNoOthers) {
     shard("no_unique_key", "1/2", elsewhere);
     shard("no_unique_key", "2/2", elsewhere);
     std::filesystem::rename(folder.path() / elsewhere, folder.path() / "wrong");
-    EXPECT_THAT(merge(1, {"wrong"}), AllOf(HasSubstr("TWICE      o-1 in 3 trials"),
+    EXPECT_THAT(merge(1, {"wrong"}), AllOf(HasSubstr("TWICE      o-1 is processed again"),
                                            HasSubstr("--case out/twice-o-1.json -- python3")));
     EXPECT_EQ(test("no_unique_key", {"--case", "out/twice-o-1.json"}).exit_code, 1);
     EXPECT_EQ(file("out/twice-o-1/report.html").find("-of-2/"), std::string::npos);
@@ -129,10 +129,10 @@ TEST_F(WorkersTest, WritesAnIndexAndFilesForCI) {
     const Finished found = test("no_unique_key", options);
     EXPECT_EQ(found.exit_code, 1) << found.err;
     EXPECT_THAT(found.out, AllOf(HasSubstr("index      ci/report.html"),
-                                 HasSubstr("advice     (not tested) If a worker fails")));
+                                 HasSubstr("repair     If a worker fails")));
     EXPECT_THAT(file("report.html"), HasSubstr("1 of 1 break <a href=\"trials/trial-1.html\""));
     EXPECT_THAT(file("junit.xml"), AllOf(HasSubstr("<failure"), HasSubstr("killed before: XACK")));
-    EXPECT_THAT(file("annotations.txt"), HasSubstr("::error title=redeliver test%3A TWICE::o-1"));
+    EXPECT_THAT(file("annotations.txt"), HasSubstr("title=redeliver test%3A TWICE::o-1"));
     EXPECT_THAT(file("summary.md"), HasSubstr("### TWICE"));
     EXPECT_EQ(test("no_unique_key", {"--case", "ci/trials/trial-1.json"}).exit_code, 1);
 
@@ -155,8 +155,7 @@ TEST_F(WorkersTest, WantsMessagesThatBelongTogetherInTheirOrder) {
     EXPECT_EQ(test("comes_back_late", {"--workers", "1", "--only", "answer-lost"}).exit_code, 0);
     const Finished found = test("comes_back_late", options);
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, AllOf(HasSubstr("OVERTAKEN  o-1 in 2"),
-                                 HasSubstr("it takes effect after a later message"),
+    EXPECT_THAT(found.out, AllOf(HasSubstr("OVERTAKEN  o-1 takes effect after a later message"),
                                  HasSubstr("--case out/overtaken-o-1.json")));
     const Finished again = test("comes_back_late", {"--case", "out/overtaken-o-1.json"});
     EXPECT_EQ(again.exit_code, 1) << again.err;
@@ -182,7 +181,7 @@ TEST_F(WorkersTest, TriesPairsOfFaultsWhereOneIsNotEnough) {
     EXPECT_EQ(test("none", {"--case", "out/lost-o-1-by-2.json"}).exit_code, 2);
 
     std::vector<std::string> drawn = only;
-    drawn.insert(drawn.end(), {"--random", "3", "--seed", "7"});
+    drawn.insert(drawn.end(), {"--random", "3", "--seed", "7", "--verbose"});
     EXPECT_THAT(test("none", drawn).out, HasSubstr("\nrandom     3 of 3 tried"));
     EXPECT_THAT(test("none", {"--seed", "7"}).err, HasSubstr("--random"));
     EXPECT_THAT(test("none", {"--first", "0"}).err, HasSubstr("--first: found '0'"));

@@ -109,7 +109,10 @@ TEST(OptionTable, EveryExampleIsReadAndWrittenAgain) {
         const std::string member = fmt::format(R"("{}": {})", option.key, option.example);
         const Options read = file_with(member);
         ASSERT_TRUE(option.field.get(read)) << member;
-        EXPECT_THAT(worker_file_text(read), HasSubstr(member + ",\n"));
+        // A default is not written.
+        if (!option.field.get(Options())) {
+            EXPECT_THAT(worker_file_text(read), HasSubstr(member + ",\n"));
+        }
         EXPECT_EQ(read_worker_file(worker_file_text(read), "again.json").setup, read.setup)
             << member;
     }

@@ -143,7 +143,7 @@ TEST(SeveralFaults, EndWhereNothingIsLeftToBeDrawn) {
 /// The simplest trial that loses a message as `tried` does.
 Finding simplified(const RunTrial& run, const CampaignPlan& plan, const Tried& tried) {
     Finding finding = {.breach = tried.breaches.front(), .plan = plan_of(tried), .record = {}};
-    Findings(run, plan).simplify({tried}, finding);
+    Findings(run, plan).simplify({tried}, finding, plan.tries_of_a_finding);
     return finding;
 }
 

@@ -34,7 +34,7 @@ judge() {
 }
 
 judge no_unique_key paid 1 TWICE --first
-judge gives_up paid_once 1 'LOST .*PostgreSQL is down for a minute' --first --only long-outage --messages 1
+judge gives_up paid_once 1 'first .*LOST.*PostgreSQL is down for a minute' --first --only long-outage --messages 1
 [[ ${2-} != --short ]] || exit 0
 judge gives_up paid_once 0 faults --only short-outage --messages 1
 judge looks_first paid 1 TWICE --first --only paused

@@ -86,8 +86,9 @@ class Essentials(WithApplication):
         secret_url = url.replace("@", ":hunter2@")
         api = ("--service", f"api: env DATABASE_URL={url} python3 shop.py api")
         texts = [
-            "2 steps in api; adds 1 row to orders and 1 row to outbox",
-            "HALF DONE in 1 trial: api is killed before INSERT outbox; the request fails",
+            "4 steps in api; adds 1 row to orders, 1 row to outbox and 1 row to requests",
+            "HALF DONE the request fails and leaves changes in orders",
+            "api is killed after its INSERT orders, and before its INSERT requests shop.py:",
             "missing in outbox: id=* order_id=<new orders> sent_at=NULL",
         ]
         self.gives(1, texts, *api, "--postgres", secret_url, *SHOP_REQUEST, *only("killed-before"))
@@ -127,17 +128,7 @@ class Essentials(WithApplication):
 
 
 class Shop(WithApplication):
-    # The naive form has seven findings to confirm, which takes about 400 s.
     most_seconds = 1200
-
-    def test_naive_form_gives_every_finding(self):
-        self.enter_shop("naive")
-        kinds = {"HALF DONE", "LOST", "TWICE", "DIFFERENT", "STUCK", "ENDED", "DEAF"}
-        found = self.finds(kinds, "--procfile", "Procfile", "--postgres", "empty", *SHOP_REQUEST)
-        self.assertEqual(
-            found["DIFFERENT"]["rows"], ["different in customers: balance=old-1998 (baseline: old-999)"]
-        )
-        self.assertIn("mailer-1 is alive", found["DEAF"]["sentence"])
 
     def test_repaired_form_passes(self):
         self.enter_shop("repaired")

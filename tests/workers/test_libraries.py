@@ -60,9 +60,18 @@ class Libraries(unittest.TestCase):
         self.assertEqual(confirmed, findings, done.stdout)
         return report
 
-    def check_both_forms(self):
+    def check_both_forms(self, line=None):
         self.check("right", set())
-        self.check("wrong", {"TWICE"}, "--first")
+        report = self.check("wrong", {"TWICE"}, "--first")
+        if line:
+            self.assertIn(line, report["findings"][0]["source"][0]["code"])
+
+    def check_without(self, setting, file, fault, advice):
+        """The right form needs the setting that the advice names."""
+        path = self.folder / file
+        path.write_text(path.read_text().replace(setting, ""))
+        findings = self.check("right", {"LOST"}, "--only", fault)["findings"]
+        self.assertIn(advice, findings[0]["advice"])
 
     def test_arq(self):
         self.install_python("arq")
@@ -78,7 +87,12 @@ class Libraries(unittest.TestCase):
 
     def test_bullmq(self):
         self.install("bullmq", "npm ci")
-        self.check_both_forms()
+        self.check_both_forms("connection.incr(key)")
+
+    def test_bullmq_needs_attempts(self):
+        self.install("bullmq", "npm ci")
+        self.check("right", set(), "--only", "memory-full")
+        self.check_without("attempts: 5, ", "publish.mjs", "memory-full", "attempts")
 
     def test_bullmq_6_1_2_goes_deaf(self):
         self.install("bullmq", "npm install --save-exact bullmq@6.1.2")
@@ -86,7 +100,8 @@ class Libraries(unittest.TestCase):
 
     def test_celery(self):
         self.install_python("celery")
-        self.check_both_forms()
+        self.check_both_forms("redis.incr(")
+        self.check_without("task_acks_late=True,", "shop.py", "killed-before", "task_acks_late=True")
 
     def test_celery_with_kombu_5_3_7_goes_deaf(self):
         for requirements, findings in (("requirements-old.txt", {"DEAF"}), ("requirements.txt", set())):
@@ -128,7 +143,8 @@ class Libraries(unittest.TestCase):
 
     def test_rq(self):
         self.install_python("rq")
-        self.check_both_forms()
+        self.check_both_forms("redis.incr(")
+        self.check_without(", retry=rq.Retry(max=5)", "shop.py", "killed-before", "retry=Retry")
 
     def test_rq_1_10_0_strands_a_job(self):
         self.install_python("rq", "requirements-old.txt")
@@ -144,12 +160,12 @@ class Libraries(unittest.TestCase):
 
     def test_sidekiq(self):
         self.install("sidekiq")
-        self.check_both_forms()
+        self.check_both_forms("incr")
 
     def test_spring(self):
         self.install("spring", "mvn --quiet package")
         self.check("right", set())
-        self.check("wrong", {"DEAF"})
+        self.assertIn("cancelOnError", self.check("wrong", {"DEAF"})["findings"][0]["advice"])
 
     def test_taskiq(self):
         self.install_python("taskiq")

@@ -147,3 +147,44 @@ class Jobs(WithApplication):
 
     def test_job_that_always_fails_must_end(self):
         self.gives(0, ["given up"], *self.job("unique_key", "sets_aside", "always-fails"))
+
+    def queue_in_table(self, conflict):
+        worker = f"""import os, time, psycopg
+while True:
+    try:
+        with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as database:
+            while True:
+                for key, tries in database.execute(
+                    "update jobs set tries = tries + 1 where state = 'new' returning key, tries"
+                ).fetchall():
+                    if tries > 3:
+                        database.execute("update jobs set state = 'dead' where key = %s", [key])
+                        continue
+                    database.execute("insert into paid select %s {conflict}", [key])
+                    database.execute("insert into receipts values (%s) on conflict do nothing", [key])
+                    database.execute("update jobs set state = 'done' where key = %s", [key])
+                time.sleep(5)
+    except psycopg.OperationalError:
+        time.sleep(1)"""
+        (self.folder / "worker.py").write_text(worker)
+        tables = (
+            "create table jobs (key text, state text, tries int); create table paid (key text);"
+            "create table receipts (key text primary key)"
+        )
+        request = "psql -c \"insert into jobs values ('{key}', 'new', 0)\""
+        options = ("--postgres", "empty", "--set-up", f"psql -c '{tables}'", "--request", request)
+        return (
+            *options,
+            "--service",
+            "worker: python3 worker.py",
+            "--ignore",
+            "jobs.tries",
+            "--horizon",
+            "3m",
+        )
+
+    def test_statement_that_gives_a_job_up_does_not_fail(self):
+        self.finds(set(), *self.queue_in_table("except select key from paid"), *only("always-fails"))
+
+    def test_job_that_repeats_work_has_not_lost_the_rest(self):
+        self.finds({"TWICE"}, *self.queue_in_table(""), *only("always-fails"))

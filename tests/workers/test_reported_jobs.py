@@ -83,7 +83,10 @@ class Queues(WithReport):
             options = with_database(f"{app} install", app + " {key}", worker=f"{app} work")
             return (*options, "--ignore", "pgqueuer*", "--restart", "--horizon", "5m")
 
-        self.assertIn("payments has no new row", self.gives(1, ["LOST"], "--first", *queue("0.25.0")))
+        self.assertIn(
+            "payments has no new row",
+            self.gives(1, ["STUCK", "left in pgqueuer"], "--first", *queue("0.25.0")),
+        )
         self.is_fixed("killed-before", *queue("0.25.1"))
 
     def test_graphile_worker_185(self):

@@ -52,7 +52,7 @@ class InAFolder(unittest.TestCase):
     def start(self, *arguments, **environment):
         options = [] if "--case" in arguments else os.environ.get("REDELIVER_OPTIONS", "").split()
         process = subprocess.Popen(
-            [os.environ["REDELIVER"], "test", *options, *arguments],
+            [os.environ["REDELIVER"], "test", "--verbose", *options, *arguments],
             cwd=self.folder,
             env=os.environ | environment,
             stdout=subprocess.PIPE,

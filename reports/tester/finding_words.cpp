@@ -1,0 +1,359 @@
+#include "reports/tester/finding_words.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "reports/tester/advice.h"
+#include "reports/tester/application_words.h"
+#include "reports/tester/race_words.h"
+#include "reports/text/words.h"
+#include "scenarios/json/printable.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::reports {
+namespace {
+
+using tester::Event;
+using tester::Promise;
+using tester::Record;
+
+/// ` after 2 hours`: how long redeliver waited before it said that nothing more will happen.
+std::string evidence_of(const Record& record) {
+    using namespace std::chrono_literals;
+    const std::string waited = tester::time_text(record.waited);
+    const std::string on_broker = tester::time_text(record.waited_on_broker);
+    if (record.waited == 0ms) return {};
+    if (record.waited_on_broker <= record.waited + 1min || on_broker == waited)
+        return fmt::format(" after {}{}", waited, record.has_worker_clock ? "" : " of real time");
+    return fmt::format(" after {} on the broker's clock and {} {}", on_broker, waited,
+                       record.has_worker_clock ? "on the workers'" : "of real time");
+}
+
+/// When a fault is injected, in the form that its sentence needs.
+std::string moment_of(const tester::PlannedFault& planned, bool names_service) {
+    tester::Step at = planned.at;
+    if (!names_service) at.service.clear();
+    if (at.command == tester::publish_step) return "right away";
+    if (planned.fault == tester::Fault::request_repeated) return "after it has succeeded";
+    if (planned.fault == tester::Fault::second_replica && !is_request(at))
+        return "before the request";
+    if (!is_request(at))
+        return at.message == 0 ? "while the workers are idle" : "after it has been processed";
+    std::string step = at.message == 0 ? "the first " + at.name()
+                       : at.occurrence > 1
+                           ? fmt::format("the {} {}", ordinal(at.occurrence), at.name())
+                           : at.name();
+    if (at.request > 0) step += fmt::format(" for request {}", at.request + 1);
+    return fires_outside_requests(planned.injected()) ? "at " + step : step;
+}
+
+/// The server that an outage is about, or nothing for the broker.
+std::string server_of(const tester::Step& step, const Record& record) {
+    if (const auto traits = record.traits.find(step); traits != record.traits.end())
+        return traits->second.server == record.broker ? "" : traits->second.server;
+    const auto name = step.command.find('(');
+    return name == std::string::npos
+               ? ""
+               : step.command.substr(name + 1, step.command.size() - name - 2);
+}
+
+/// The sentence for a fault, with `{}` for its step.
+std::string_view pattern_of(const tester::PlannedFault& planned, const tester::Finding& finding) {
+    if (planned.fault.name == "killed late" && finding.breach.promise == Promise::none_lost)
+        return "the committed offset moves past it while {} is under way, and then its worker is "
+               "killed";
+    // No second attempt came.
+    if (planned.fault == tester::Fault::killed_twice && finding.record.fault_positions.size() < 2)
+        return first_row(tester::Fault::killed_before).sentence;
+    for (const Event& event : finding.record.events)
+        if (event.fault == planned.injected() &&
+            (finding.plan.then.empty() || event.what.ends_with(planned.at.command)))
+            return event.sentence;
+    return first_row(planned.injected()).sentence;
+}
+
+/// `, up to queue.declare`: how far a worker that has failed got in its recovery.
+std::string last_break_of(const Record& record) {
+    const std::string worker = !record.deaf.empty() ? record.deaf.front().name : "";
+    const auto last = record.last_breaks.find(worker);
+    return last == record.last_breaks.end() ? "" : ", up to " + last->second;
+}
+
+/// What happens to the message or the worker.
+std::string consequence_of(const tester::Finding& finding) {
+    const Promise promise = finding.breach.promise;
+    const std::uint32_t message = finding.breach.message;
+    const Record& record = finding.record;
+    if (std::string data = data_consequence(finding); !data.empty()) {
+        const bool may_come_later =
+            (promise == Promise::none_lost || promise == Promise::none_half_done) &&
+            !evidence_of(record).empty();
+        return may_come_later ? fmt::format("{} (checked{})", data, evidence_of(record)) : data;
+    }
+    if (record.application && promise == Promise::none_deaf)
+        return fmt::format(
+            "{} is alive{}, but does not do its part of three more requests: {}{}",
+            record.deaf.front().name, record.deaf.front().takes_work ? " and takes work" : "",
+            record.deaf.front().lacked, record.is_deafness_hidden ? ", which a replica hides" : "");
+    if (finding.breach.is_stranded)
+        return fmt::format("the job is still unfinished in '{}'{}; {}",
+                           record.application.value().stranded.front().table, evidence_of(record),
+                           difference_text(record.application.value().differences.back()));
+    std::string text(info_of(promise).consequence);
+    if (const std::string place = place_of(finding.breach, record); !place.empty())
+        text =
+            (promise == Promise::none_lost ? "it is missing from " : "it shows twice in ") + place;
+    if (promise == Promise::all_at_work && !record.ended.empty())
+        text = fmt::format("{} exits with {}",
+                           finding.breach.service.empty() ? "the worker" : finding.breach.service,
+                           record.ended.front().how);
+    if (promise == Promise::none_deaf)
+        return fmt::format("{} is alive, but has taken no message{}{}", record.deaf.front().name,
+                           evidence_of(record),
+                           record.is_deafness_hidden ? ", which another worker hides" : "");
+    if (promise == Promise::none_lost && message == record.poison)
+        return "this poison message is committed, and reaches no dead-letter topic";
+    if (promise == Promise::none_stuck && record.held_up.count() > 0 && message == record.poison)
+        return fmt::format("this poison message holds up its partition for {}",
+                           tester::time_text(record.held_up));
+    if (promise == Promise::none_stuck && record.is_cut_short &&
+        finding.plan.has(tester::Fault::always_fails))
+        return fmt::format("the job neither ends nor rests: it was attempted {} times",
+                           record.fault_positions.size());
+    if (promise == Promise::none_stuck && finding.plan.has(tester::Fault::requests_overlap) &&
+        record.last_seen_in.empty())
+        return "a request has not ended" + evidence_of(record);
+    if (promise == Promise::none_stuck && record.outlasts_heartbeats)
+        return "the work on it blocks the connection, so its worker misses its heartbeats and is "
+               "disconnected at every attempt";
+    if (promise == Promise::none_late)
+        return fmt::format("it takes effect after {}, and --within allows {}",
+                           tester::time_text(finding.delay()),
+                           tester::time_text(record.within.value()));
+    if (resets_offset(finding.plan) &&
+        (promise == Promise::none_lost || promise == Promise::none_twice))
+        return promise == Promise::none_lost
+                   ? "the next owner of the partition starts at its end, and skips it"
+                   : "the next owner of the partition reads it again";
+    if (record.has_new_group && (promise == Promise::none_lost || promise == Promise::none_twice))
+        return fmt::format("a worker starts in another consumer group, which {}",
+                           promise == Promise::none_lost ? "skips it" : "processes it again");
+    if (promise == Promise::none_lost && record.is_of_producer)
+        text = "it never reaches the broker";
+    const auto place = record.last_seen_in.find(message);
+    const bool has_place = place != record.last_seen_in.end();
+    if (promise == Promise::none_lost)
+        return text + (has_place ? fmt::format(", and ends up in '{}'", place->second) : "") +
+               (record.in_unread_topic.contains(message) ? ", which no worker reads" : "") +
+               (evidence_of(record).empty() ? ""
+                                            : fmt::format(" (checked{})", evidence_of(record)));
+    if (promise != Promise::none_stuck || !has_place) return text;
+    return fmt::format("{} is still unfinished in '{}'{}",
+                       message == record.poison ? "this poison message"
+                       : record.application     ? "a message"
+                                                : "it",
+                       place->second, evidence_of(record));
+}
+
+/// `its INSERT payments`, or what a step is for if its name would say nothing.
+std::string role_of(const tester::Step& step, const tester::Finding& finding) {
+    const auto traits = finding.record.traits.find(step);
+    const auto source = finding.sources.find(step);
+    const bool is_library = source != finding.sources.end() && source->second.file.empty();
+    const std::string who = is_library ? source->second.library : "it";
+    if (traits != finding.record.traits.end() && traits->second.is_fetch)
+        return who + " takes the message";
+    if (finding.window.settles && step == finding.window.before)
+        return who + " acknowledges the message";
+    return is_library ? who + " updates its own records" : "its " + step.command;
+}
+
+/// A kill does the same anywhere between two steps, so the two say more than the fault's own step.
+std::string when_of(const tester::Finding& finding) {
+    const tester::Window& window = finding.window;
+    const auto& fault = finding.plan.fault;
+    if (!fault || !kills(fault->injected()) || fault->fault == tester::Fault::renamed ||
+        !window.after || !window.before)
+        return cause_of(finding);
+    return fmt::format("{} is killed after {}{}, and before {}{}",
+                       fault->at.service.empty() ? "its worker" : fault->at.service,
+                       role_of(*window.after, finding), window.is_committed ? " is committed" : "",
+                       role_of(*window.before, finding),
+                       fault->cause ? "; the failed request is then retried" : "");
+}
+
+std::string damage_of(const tester::Finding& finding) {
+    std::string text = consequence_of(finding);
+    if (finding.record.application || finding.breach.message == 0) return text;
+    if (text.starts_with("it "))
+        text.replace(0, 2, "{key}");
+    else
+        text.insert(0, "{key}: ");
+    return finding.breach.service.empty() ? text
+                                          : fmt::format("{}, in {}", text, finding.breach.service);
+}
+
+}  // namespace
+
+std::string cause_of(const tester::Finding& finding) {
+    std::string text;
+    for (const tester::PlannedFault& planned : faults_of(finding.plan)) {
+        std::string happens(pattern_of(planned, finding));
+        const std::string server = server_of(planned.at, finding.record);
+        const bool is_cached = finding.record.cached_servers.contains(server);
+        const bool starts_with_service = finding.record.application &&
+                                         !planned.at.service.empty() &&
+                                         happens.starts_with("its worker");
+        if (starts_with_service)
+            happens = tester::replaced(happens, "its worker", planned.at.service);
+        happens = tester::replaced(happens, "{}",
+                                   is_cached ? "when new workers get their first message"
+                                             : moment_of(planned, !starts_with_service));
+        if (constexpr std::string_view any = "the server"; happens.starts_with(any)) {
+            happens.replace(0, any.size(),
+                            server.empty()     ? "the broker"
+                            : server == "HTTP" ? "the HTTP stub"
+                            : server == "SMTP" ? "the mail server"
+                            : is_cached        ? "the " + server
+                                               : server);
+        }
+        if (planned.fault == tester::Fault::paused && finding.record.paused_for.count() > 0)
+            happens = tester::replaced(
+                happens, " while others",
+                fmt::format(" for {} while others", tester::time_text(finding.record.paused_for)));
+        if (planned.fault == tester::Fault::second_replica && !is_request(planned.at))
+            happens = tester::replaced(happens, "replica", "replica of " + planned.at.service);
+        if (planned.fault == tester::Fault::request_repeated &&
+            finding.record.application.value().calls.size() > 2)
+            happens = fmt::format("request {} is sent again after all have succeeded",
+                                  planned.at.request + 1);
+        if (planned.fault == tester::Fault::requests_overlap)
+            happens =
+                tester::replaced(happens, "another one runs", rival_text(planned, finding.record));
+        if (planned.cause) happens += ", and the failed request is retried";
+        if (planned.fault.name == "break during recovery") happens += last_break_of(finding.record);
+        text += (text.empty() ? "" : "; then ") + happens;
+    }
+    if (text.empty())
+        text = finding.breach.promise == Promise::none_deaf && finding.record.poison > 0
+                   ? "the poison message arrives"
+                   : "without any fault";
+    return text;
+}
+
+ToldFinding in_words(const tester::Finding& finding) {
+    ToldFinding told = {.finding = &finding,
+                        .sentence = sentence(finding),
+                        .damage = damage_of(finding),
+                        .when = when_of(finding),
+                        .is_in_library = finding.is_in_library(),
+                        .holds_all = finding.window.holds_all,
+                        .advice = std::string(advice_for(finding)),
+                        .rows = row_lines(finding),
+                        .race_steps = race_step_lines(finding.record),
+                        .race_endings = race_ending_lines(finding.record),
+                        .questions = doubts_about(finding),
+                        .ignores = suggested_ignores(finding),
+                        .names_place = !place_of(finding.breach, finding.record).empty()};
+    for (const tester::Step& step : finding.window.steps())
+        if (finding.sources.contains(step))
+            told.source.push_back({step.command, finding.sources.at(step)});
+    const auto log =
+        finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
+        : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
+                                                       : nullptr;
+    if (log) told.output = tester::failure_lines(log->text());
+    return told;
+}
+
+std::string damage_text(const ToldFinding& told) {
+    std::string text =
+        told.key.empty() ? told.damage : tester::replaced(told.damage, "{key}", told.key);
+    if (!told.other_keys.empty())
+        text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
+    return text;
+}
+
+std::vector<std::string> source_lines(const ToldFinding& told) {
+    constexpr std::size_t longest_code = 70;
+    const auto place_of = [](const tester::SourceLine& origin) {
+        return origin.file.empty() ? "inside " + origin.library
+                                   : fmt::format("{}:{}", origin.file, origin.line);
+    };
+    std::size_t width = 0;
+    for (const StepSource& each : told.source)
+        width = std::max(width, place_of(each.origin).size());
+    std::vector<std::string> lines;
+    for (const auto& [step, origin] : told.source)
+        if (std::string line = fmt::format(
+                "{:{}}   {}", place_of(origin), width,
+                scenarios::printable(origin.code.empty() ? step : origin.code, longest_code));
+            lines.empty() || lines.back() != line)
+            lines.push_back(std::move(line));
+    if (told.is_in_library)
+        lines.emplace_back(
+            "All of this is inside the library, so only its settings or another version can change "
+            "it.");
+    return lines;
+}
+
+std::string also_text(const ToldFinding& told) {
+    const std::uint32_t extent = told.finding->extent;
+    if (extent < 2) return {};
+    const bool has_two_lines =
+        told.holds_all && told.source.size() == 2 && told.source[0].origin != told.source[1].origin;
+    return fmt::format("under {}{}", counted(extent - 1, "other fault"),
+                       has_two_lines ? " between these two lines" : "");
+}
+
+std::string repeats_text(const tester::Finding& finding) {
+    if (finding.is_race())
+        return fmt::format("a race, which occurred {} of {} times with fresh processes",
+                           finding.hits, finding.tries);
+    if (finding.is_confirmed())
+        return fmt::format("{} of {} times with fresh processes", finding.hits, finding.tries);
+    if (finding.tries == 0) return "not confirmed, because the run stopped first";
+    return fmt::format("not confirmed in {} with fresh processes", counted(finding.tries, "trial"));
+}
+
+std::string finding_text(const ToldFinding& told) {
+    const tester::Finding& finding = *told.finding;
+    std::string text = told.key;
+    if (finding.extent > 0)
+        text += (text.empty() ? "in " : " in ") + counted(finding.extent, "trial");
+    text += (text.empty() ? "" : ": ") + told.sentence;
+    if (!told.other_keys.empty())
+        text += fmt::format(" (the same fault also affects {})", fmt::join(told.other_keys, ", "));
+    text += "; " + repeats_text(finding);
+    return text;
+}
+
+std::string sentence(const tester::Finding& finding) {
+    const std::string service = finding.breach.message == 0 ? "" : finding.breach.service;
+    return fmt::format("{}; {}{}", cause_of(finding),
+                       service.empty() ? "" : fmt::format("in {}, ", service),
+                       consequence_of(finding));
+}
+
+std::string file_name(const tester::Finding& finding, const std::string& key) {
+    std::string name;
+    std::string whole(info_of(finding.breach.promise).breach);
+    if (!key.empty()) whole += "-" + key;
+    if (strikes_at_start(finding.plan)) whole += "-at-start";
+    const tester::Theme theme = theme_of(finding.plan, finding.breach.promise);
+    if (theme != tester::Theme::faults)
+        whole += theme == tester::Theme::races ? "-in-race" : "-on-retry";
+    if (!finding.plan.then.empty()) whole += fmt::format("-by-{}", finding.plan.then.size() + 1);
+    for (const char c : whole) {
+        const bool is_capital = c >= 'A' && c <= 'Z';
+        const bool is_plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+        if (is_capital)
+            name += static_cast<char>(c - 'A' + 'a');
+        else
+            name += is_plain ? c : '-';
+    }
+    return name;
+}
+
+}  // namespace redeliver::reports

@@ -1,0 +1,73 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tester/campaign/campaign.h"
+
+/// What reports say about one finding: its damage, its cause, and where that lies.
+namespace redeliver::reports {
+
+struct StepSource {
+    std::string step = {};
+    tester::SourceLine origin = {};
+};
+
+/// A finding with its files, and with all that reports say about its record.
+struct ToldFinding {
+    const tester::Finding* finding = nullptr;
+    std::string key = {};  ///< Empty if it is about no message.
+    std::vector<std::string> other_keys = {};
+    std::string case_file = {};
+    std::string page = {};
+    std::string replay = {};
+    std::vector<std::string> logs = {};
+    /// The folder with the files that the trial has written, if there are any.
+    std::string files = {};
+
+    std::string sentence = {};
+    /// With `{key}` where it names the message: `{key} is processed again`.
+    std::string damage = {};
+    /// `billing is killed after its INSERT payments, and before it acknowledges the message`
+    std::string when = {};
+    std::vector<StepSource> source = {};
+    bool is_in_library = false;
+    /// All faults of its cause lie between the two lines of `source`.
+    bool holds_all = false;
+    std::string advice = {};
+    std::vector<std::string> rows = {};
+    /// Only for a race between two requests.
+    std::vector<std::string> race_steps = {};
+    std::vector<std::string> race_endings = {};
+    std::vector<std::string> questions = {};
+    std::vector<std::string> ignores = {};
+    /// If a worker has ended or gone deaf, the lines of its output that name the cause.
+    std::optional<std::vector<std::string>> output = {};
+    /// Whether the sentence names one of several places that may show effects.
+    bool names_place = false;
+};
+/// The result has no keys and no files yet.
+ToldFinding in_words(const tester::Finding& finding);
+
+std::string damage_text(const ToldFinding& told);
+/// `billing.py:41  db.execute("insert into payments …`, for each step whose origin is sure.
+std::vector<std::string> source_lines(const ToldFinding& told);
+/// `under 6 other faults between these two lines`. It may be empty.
+std::string also_text(const ToldFinding& told);
+/// `5 of 5 times with fresh processes`
+std::string repeats_text(const tester::Finding& finding);
+/// The faults of a finding.
+std::string cause_of(const tester::Finding& finding);
+
+/// `o-1 in 3 trials: its worker is killed before XACK; it is processed again; 5 of 5 times …`
+std::string finding_text(const ToldFinding& told);
+
+/// The faults of a finding, and what follows from them.
+std::string sentence(const tester::Finding& finding);
+
+/// The name of a finding's files: `twice-o-2`, `twice-o-2-by-2` for two faults, or
+/// `twice-o-2-at-start`.
+std::string file_name(const tester::Finding& finding, const std::string& key);
+
+}  // namespace redeliver::reports

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+
+#include "tester/history/record.h"
+
+/// Finds the user's own line behind each step, from the stacks of a trial.
+namespace redeliver::tester {
+
+struct SourceLine {
+    /// Relative to the project's folder if it lies within. Empty if a library sends the step.
+    std::string file = {};
+    std::uint32_t line = 0;
+    /// The statement that begins there, on one line.
+    std::string code = {};
+    /// The job library that sends the step by itself.
+    std::string library = {};
+    friend bool operator==(const SourceLine&, const SourceLine&) = default;
+};
+
+struct Sources {
+    /// A step whose origin is not sure has no entry.
+    std::map<Step, SourceLine> lines = {};
+    /// The job libraries that each service uses, of those that redeliver knows.
+    std::map<std::string, std::set<std::string>> libraries = {};
+};
+
+Sources sources_of(const Record& record, const std::filesystem::path& project);
+
+}  // namespace redeliver::tester

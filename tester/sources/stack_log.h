@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "tester/process/memory_file.h"
+
+namespace redeliver::tester {
+
+/// The call stacks that one worker's hooks write before each write to a socket.
+///
+/// The first byte of the file is `1` while they are wanted. Each further line has a local port and
+/// the frames, innermost first, with tabs between them. A frame is `PATH:LINE`. The JVM has whole
+/// stacks in their place, each in brackets.
+class StackLog {
+public:
+    StackLog();
+
+    /// Adds the hooks to what the environment preloads already.
+    void install(std::map<std::string, std::string>& environment) const;
+    /// The stacks since the last call for this port. One write may hold several requests, so
+    /// without new ones it returns the same again.
+    std::vector<std::string> take(std::uint16_t port);
+    /// Forgets writes that were no request, such as heartbeats. Call it while the worker sleeps.
+    void drop_unused();
+    void stop();
+
+private:
+    void read();
+
+    MemoryFile file_;
+    std::size_t read_until_ = 2;
+    bool is_on_ = true;
+    std::map<std::uint16_t, std::vector<std::string>> new_;
+    std::map<std::uint16_t, std::vector<std::string>> taken_;
+};
+
+}  // namespace redeliver::tester
