@@ -286,7 +286,7 @@ private:
         if (event.kind != Event::Kind::compared) return;
         std::vector<model::Table> tables = row_tables(record_.application.value());
         std::ranges::move(race_tables(record_), std::back_inserter(tables));
-        add_tables(std::move(tables), step);
+        add_tables(std::move(tables), step, true);
     }
 
     /// If it is an HTTP call, it goes to the service that takes the next step.
@@ -311,12 +311,15 @@ private:
         if (event.fault == tester::Fault::answer_lost) std::swap(step.actor, step.peer);
     }
 
-    void add_tables(std::vector<model::Table> tables, TraceStep& step) {
+    void add_tables(std::vector<model::Table> tables, TraceStep& step, bool keeps_others = false) {
         for (model::Table& table : tables) {
             table.title = shown(table.title);
             for (auto& row : table.rows)
                 for (std::string& cell : row) cell = shown(cell);
         }
+        for (const model::Table& table : tables_)
+            if (keeps_others && std::ranges::count(tables, table.title, &model::Table::title) == 0)
+                tables.push_back(table);
         step.tables = table_changes(tables_, tables);
         tables_ = std::move(tables);
     }

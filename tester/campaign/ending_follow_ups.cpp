@@ -117,7 +117,7 @@ void EndingEvaluator::blame_deaf_service(const Record& probe, Record& record) {
     const std::chrono::microseconds start = record.events.back().at + timing::event_gap;
     for (Event event : probe.events) {
         event.at += start;
-        if (event.kind == Event::Kind::published) event.what += " a later request";
+        if (event.kind == Event::Kind::published) event.what += " again, with a new key";
         if (event.kind != Event::Kind::compared) record.events.push_back(std::move(event));
     }
     for (const Worker& worker : pool_.workers()) {

@@ -54,7 +54,7 @@ class Workers(WithApplication):
         self.assertNotIn("<b>&", (self.folder / "out/report.html").read_text())
 
     def test_worker_that_refuses_the_hooks_keeps_its_verdict(self):
-        self.assertEqual(self.finds({"TWICE"}, *self.options("shy"))["TWICE"]["source"], [])
+        self.assertNotIn("source", self.finds({"TWICE"}, *self.options("shy"))["TWICE"])
 
     def test_pass_fits_in_twelve_lines(self):
         command = [os.environ["REDELIVER"], "test", *self.options("right")]

@@ -126,7 +126,7 @@ class Applications(WithReport):
 
     def test_celery_7009(self):
         self.shows("TWICE", None, *self.celery("remind"))
-        self.is_fixed("request-retried", *self.celery("remind"), "--horizon", "5h")
+        self.is_fixed("second-replica", *self.celery("remind"), "--horizon", "5h")
 
     def test_django_q_183(self):
         app = line(python("django_q_app.py", "django-q2==1.8.0 django==5.2.* psycopg[binary]==3.3.*"))
