@@ -1,8 +1,10 @@
 #include "tester/sources/stack_log.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdlib>
 #include <fstream>
+#include <iterator>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -55,6 +57,10 @@ std::vector<std::string> StackLog::take(std::uint16_t port) {
         taken_[port] = std::move(stacks);
     }
     return taken_[port];
+}
+
+void StackLog::note_subscription(std::uint16_t port) {
+    std::ranges::copy(taken_[port], std::back_inserter(subscriptions_[port]));
 }
 
 void StackLog::drop_unused() {

@@ -23,6 +23,10 @@ public:
     /// The stacks since the last call for this port. One write may hold several requests, so
     /// without new ones it returns the same again.
     std::vector<std::string> take(std::uint16_t port);
+    /// Keeps the stacks that were taken last for this port, as those behind all that is pushed to
+    /// it.
+    void note_subscription(std::uint16_t port);
+    std::vector<std::string> subscriptions(std::uint16_t port) { return subscriptions_[port]; }
     /// Forgets writes that were no request, such as heartbeats. Call it while the worker sleeps.
     void drop_unused();
     void stop();
@@ -35,6 +39,7 @@ private:
     bool is_on_ = true;
     std::map<std::uint16_t, std::vector<std::string>> new_;
     std::map<std::uint16_t, std::vector<std::string>> taken_;
+    std::map<std::uint16_t, std::vector<std::string>> subscriptions_;
 };
 
 }  // namespace redeliver::tester

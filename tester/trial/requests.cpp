@@ -19,10 +19,13 @@ constexpr std::size_t max_shapes = 10'000;
 void Requests::observe(ConnectionId id, Worker& worker, const model::Request& request) {
     const Gate::Connection& connection = *trial_.gate.find(id);
     exchanges_[id] = {.number = connection.number, .shape = shape_of(request)};
-    // A push comes without any write of the worker.
-    if (worker.stack_log && !(trial_.servers.style_of(*connection.server).pushes &&
-                              request.meaning == Meaning::reads)) {
+    if (worker.stack_log && trial_.servers.style_of(*connection.server).pushes &&
+        request.meaning == Meaning::reads) {
+        // A push comes without any write of the worker.
+        exchanges_[id].stacks = worker.stack_log->subscriptions(connection.client_port);
+    } else if (worker.stack_log) {
         const auto& stacks = exchanges_[id].stacks = worker.stack_log->take(connection.client_port);
+        if (request.joins_group) worker.stack_log->note_subscription(connection.client_port);
         if (request.role == RequestRole::waiting)
             trial_.record.poll_stacks.insert(stacks.begin(), stacks.end());
     }

@@ -211,7 +211,7 @@ class FilesWithoutRoot(Files):
 class Systems(InSandbox):
     def test_root_without_the_capabilities_as_in_a_container(self):
         self.launcher = ("setpriv", "--bounding-set=-sys_admin,-net_admin,-sys_ptrace")
-        options = ("--postgres", "empty", "--set-up", "psql -c 'create table paid (cents int)'")
+        options = ("--verbose", "--postgres", "empty", "--set-up", "psql -c 'create table paid (cents int)'")
         output = self.passes(
             *api("touch new; psql -h /run/postgresql -c 'insert into paid values (1)'"), *options
         )
