@@ -323,7 +323,7 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
         text += labelled("note", note, look);
     if (!words.index_page.empty()) text += whole_line("index", words.index_page);
     for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
-    if (!findings.empty() && !(result_text(result, words) + limits_of(words)).empty()) text += "\n";
+    if (!findings.empty() && !(result_text(result, words) + limits_of(words)).empty()) text += '\n';
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);
     else if (!limits_of(words).empty())

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <bit>
 #include <cerrno>
 #include <cstdint>
 #include <cstdio>
@@ -91,12 +90,12 @@ void add_ruby_stack(Line& line) {
 /// A thread's JNI environment. The numbers are positions in its table, which the specification
 /// fixes.
 struct Jni {
-    void** const* table = nullptr;
+    void*** table = nullptr;
 
     template <class Result, class... Arguments>
     Result at(int position, Arguments... arguments) const {
         return reinterpret_cast<Result (*)(void*, Arguments...)>((*table)[position])(
-            std::bit_cast<void*>(table), arguments...);
+            static_cast<void*>(table), arguments...);
     }
     void* find_class(const char* name) const { return at<void*>(6, name); }
     void* invoke(void* object, const char* type, const char* name, const char* signature) const {
@@ -123,7 +122,7 @@ struct Jni {
 /// Many clients write from a thread of their own, while their caller waits for a future. So the
 /// stacks of such threads follow that of the writer.
 void add_java_stacks(Line& line) {
-    void** const* machine = nullptr;
+    void*** machine = nullptr;
     int count = 0;
     if (!has_symbol("JNI_GetCreatedJavaVMs") ||
         call<int>("JNI_GetCreatedJavaVMs", &machine, 1, &count) != 0 || count == 0)

@@ -48,7 +48,7 @@ void StackLog::read() {
 std::vector<std::string> StackLog::take(std::uint16_t port) {
     if (!is_on_) return {};
     read();
-    if (auto found = new_.extract(port)) {
+    if (const auto found = new_.extract(port)) {
         std::vector<std::string>& stacks = found.mapped();
         // The handshake of a new connection comes from another line than its first request.
         if (const std::string first = stacks.front();

@@ -97,7 +97,8 @@ done
 mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
 mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{judges,lint,released,speed}/'*.py' ':!tests/released/*/*')
 mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
-mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart')
+mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart' \
+    ':!tester/sources')
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
 mapfile -t shell < <(new_shell_scripts)
 
