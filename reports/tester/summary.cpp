@@ -262,8 +262,11 @@ std::string labelled(std::string_view label, const std::string& text, const Look
 
 std::string baseline_line(const Record& first, const tester::Summary& words, bool is_verbose,
                           const Look& look) {
-    constexpr std::size_t most_rows = 3;
     std::vector<std::string> lines = change_lines(first);
+    // A passing run should fit in twelve lines, so a long heading leaves room for fewer rows.
+    constexpr std::size_t two_lines = 170;
+    const std::size_t most_rows =
+        !lines.empty() && application_baseline(first).size() > two_lines ? 2 : 3;
     if (!is_verbose && lines.size() > most_rows) {
         // A wrong amount is the likeliest mistake of a baseline.
         std::ranges::stable_partition(

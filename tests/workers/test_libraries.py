@@ -71,7 +71,7 @@ class Libraries(unittest.TestCase):
         path = self.folder / file
         path.write_text(path.read_text().replace(setting, ""))
         findings = self.check("right", {"LOST"}, "--only", fault)["findings"]
-        self.assertIn(advice, findings[0]["advice"])
+        self.assertIn(advice, findings[0]["untested_advice"])
 
     def test_arq(self):
         self.install_python("arq")
@@ -165,7 +165,7 @@ class Libraries(unittest.TestCase):
     def test_spring(self):
         self.install("spring", "mvn --quiet package")
         self.check("right", set())
-        self.assertIn("cancelOnError", self.check("wrong", {"DEAF"})["findings"][0]["advice"])
+        self.assertIn("cancelOnError", self.check("wrong", {"DEAF"})["findings"][0]["untested_advice"])
 
     def test_taskiq(self):
         self.install_python("taskiq")
