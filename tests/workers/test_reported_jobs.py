@@ -126,7 +126,10 @@ class Applications(WithReport):
 
     def test_celery_7009(self):
         self.shows("TWICE", None, *self.celery("remind"))
-        self.is_fixed("second-replica", *self.celery("remind"), "--horizon", "5h")
+        # The report needs no fault, and this kind has no injection point here.
+        with mock.patch.dict(os.environ, FIXED="1"):
+            options = (*only("call-never-answered"), *self.celery("remind"), "--horizon", "5h")
+            self.gives(0, ["adds 1 row to reminders"], *options)
 
     def test_django_q_183(self):
         app = line(python("django_q_app.py", "django-q2==1.8.0 django==5.2.* psycopg[binary]==3.3.*"))
