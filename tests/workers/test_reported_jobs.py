@@ -128,7 +128,7 @@ class Applications(WithReport):
         self.shows("TWICE", None, *self.celery("remind"))
         # The report needs no fault, and this kind has no injection point here.
         with mock.patch.dict(os.environ, FIXED="1"):
-            options = (*only("call-never-answered"), *self.celery("remind"), "--horizon", "5h")
+            options = (*only("failed"), *self.celery("remind"), "--horizon", "5h")
             self.gives(0, ["adds 1 row to reminders"], *options)
 
     def test_django_q_183(self):
