@@ -72,7 +72,7 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t
     return lines;
 }
 
-/// A single wrong value is named.
+/// Shows the value if only one is wrong.
 std::string table_text(const TableDifference& difference) {
     if (difference.details.size() != 1 || difference.details.front().baseline.size() != 1)
         return difference_text(difference);

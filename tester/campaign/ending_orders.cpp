@@ -32,7 +32,7 @@ std::vector<SerialOrder> EndingEvaluator::known_orders(const ApplicationResult& 
     return orders;
 }
 
-/// Two calls with one key are the same work, so it does not matter which of them is told so.
+/// Two calls with one key are the same work, so it does not matter which of them succeeds.
 bool EndingEvaluator::compares_outcomes(const ApplicationResult& result) const {
     const SentCall& last = result.calls.back();
     return last.is_rival() &&
