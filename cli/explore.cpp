@@ -191,7 +191,8 @@ private:
         const scenarios::Scope scope = strategy_->scope();
         const bool is_counted = options_.strategy == Way::enumerate && scope.faults == 1;
         if (!is_counted) return trials().value_or(0);
-        return std::min(scope.singles, trials().value_or(scope.singles));
+        const std::uint64_t all = scope.singles + scope.overlaps.value_or(0);
+        return std::min(all, trials().value_or(all));
     }
 
     Exploration explore(scenarios::Journal* journal) {

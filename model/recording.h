@@ -29,8 +29,10 @@ struct Recording {
     /// What a system says about a step in the user's words. It is no part of the fingerprint.
     struct Remark {
         std::string text;  ///< Follows the sentence of the step.
-        bool is_trouble =
-            false;  ///< A failure or a cancellation, from which a violation may follow.
+        /// A failure or a cancellation, from which a violation may follow.
+        bool is_trouble = false;
+        /// It reads or changes a row that other messages use too.
+        bool is_shared = false;
     };
     std::map<sim::StepNumber, Remark> remarks = {};
     /// Columns such as `due`, and values such as `status=new`, that the user has not written.

@@ -159,7 +159,7 @@ private:
         const auto strategy =
             scenarios::enumerate(repaired, {.seed = lesson_seed, .variants = prove.only});
         const scenarios::Exploration all = scenarios::explore(repaired, *strategy, {.jobs = jobs_});
-        result_.proof.faults = all.tried;
+        result_.proof.faults = all.scope.singles_tried;
         if (all.inconclusive > 0)
             contradict(fmt::format("{} single faults end inconclusively", all.inconclusive));
         for (const std::string& promise : prove.holds) {

@@ -327,7 +327,10 @@ private:
     }
 
     std::optional<Kept> kept(const TrialResult& result) const {
-        if (verdict_of(result, breakage_.promise).holds != Holds::holds) return {};
+        // A named repair may prevent the effect that the promise is about, as a barrier does.
+        const Holds holds = verdict_of(result, breakage_.promise).holds;
+        const bool is_named = system_of(whole_story_).redesigns(breakage_.promise).has_value();
+        if (holds != Holds::holds && !(holds == Holds::vacuous && is_named)) return {};
         Kept how{are_struck_as_before(result) ? Variation::Faults::strike : Variation::Faults::miss,
                  {}};
         for (const PromiseVerdict& each : result.verdicts) {

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "explore/search/enumeration.h"
+#include "explore/search/overlaps.h"
 #include "explore/search/variants.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/bad_input.h"
@@ -50,11 +51,12 @@ std::set<FaultClass> classes_in(const Scenario& story) {
 }
 
 /// Two messages of one session can overtake each other. Those of the case keep their content.
-std::vector<Message> few_messages(const Plan& plan) {
+std::vector<Message> few_messages(const Plan& plan, bool share_rows) {
     std::vector<Message> few = plan.messages;
     std::ranges::stable_partition(
         few, [](const Message& each) { return each.content != model::Content::healthy; });
-    few.resize(2);
+    // It can take all messages of the case to bring a counter to its limit.
+    few.resize(std::max<std::size_t>(2, share_rows ? few.size() : 0));
     if (few.back().content != model::Content::healthy) few.emplace_back();
     for (std::uint32_t index = 0; index < few.size(); ++index) {
         few[index].number = index + 1;
@@ -80,7 +82,8 @@ Scenario small_story(Scenario story, const Plan& plan, const std::string& settin
     }
     if (!setting.empty()) apply_setting(story, setting);
     // A system without such settings names its messages itself.
-    if (!smaller.empty()) story.workload = {.runs = 0, .messages = few_messages(plan)};
+    const bool share_rows = !system_of(story).shared_operations().empty();
+    if (!smaller.empty()) story.workload = {.runs = 0, .messages = few_messages(plan, share_rows)};
     return story;
 }
 
@@ -104,6 +107,7 @@ ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case&
     const TrialResult base = runner.run(small, trial_.plan, trial_.seed, Level::everything);
     events_ = base.events;
     const Recording& recording = *base.recording;
+    overlaps_ = overlaps_of(small, trial_.plan.messages, recording, trial_.seed);
     const std::vector<Member> members = system_of(small).members(small);
 
     std::set<FaultClass> of_case;
@@ -139,6 +143,13 @@ ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case&
     }
     std::ranges::stable_partition(entries_,
                                   [&](const Entry& each) { return of_case.contains(each.kind); });
+}
+
+Case ProofTrials::with(const Attempt& overlap) const {
+    Case trial = trial_;
+    trial.plan = overlap.plan;
+    trial.seed = overlap.seed;
+    return trial;
 }
 
 const Case& ProofTrials::with(const Entry& entry) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "explore/search/strategy.h"
 #include "explore/trial/trial.h"
 #include "explore/trial/trial_budget.h"
 
@@ -41,11 +42,15 @@ public:
     const std::vector<Entry>& entries() const { return entries_; }
     /// The result stays valid until the next call.
     const Case& with(const Entry& entry);
+    /// See overlaps_of.
+    const std::vector<Attempt>& overlaps() const { return overlaps_; }
+    Case with(const Attempt& overlap) const;
     std::uint64_t events_without_faults() const { return events_; }
 
 private:
     Case trial_;
     std::vector<Entry> entries_;
+    std::vector<Attempt> overlaps_;
     std::uint64_t events_ = 0;
 };
 

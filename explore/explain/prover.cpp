@@ -124,6 +124,15 @@ std::vector<Prover::Violation> Prover::violations_in(const TrialResult& result) 
 bool Prover::try_single_faults(Variation& change) {
     ProofTrials trials(runner_, story_, broken_, change.setting);
     Proof& proof = change.proof;
+    for (const Attempt& overlap : trials.overlaps()) {
+        const Case trial = trials.with(overlap);
+        const auto result = run(trial, ample_events + 20 * trials.events_without_faults());
+        if (!result) break;
+        const properties::Verdict& verdict = verdict_of(*result, breakage_.promise);
+        if (verdict.holds != Holds::violated) continue;
+        counterexample_ = {trial, breakage_.promise, verdict.breach};
+        return false;
+    }
     for (const ProofTrials::Entry& entry : trials.entries()) {
         const Case& trial = trials.with(entry);
         const auto result = run(trial, ample_events + 20 * trials.events_without_faults());

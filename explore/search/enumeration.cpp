@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "explore/search/overlaps.h"
 #include "sim/ensure.h"
 
 namespace redeliver::scenarios {
@@ -69,13 +70,15 @@ public:
           variants_(options.variants.empty() ? variants_of(scenario) : options.variants),
           base_(scenario, options.seed),
           sites_(sites_of(base_.recording())),
-          singles_(singles_at(sites_, variants_)) {
+          singles_(singles_at(sites_, variants_)),
+          overlaps_(overlaps_of(scenario, base_.messages(), base_.recording(), options.seed)) {
         sim::ensure(options.faults == 1 || options.faults == 2, "one or two faults are enumerated");
         scope_ = {.end = Scope::End::ahead,
                   .faults = options.faults,
                   .kinds = variants_,
                   .singles = singles_.size()};
         scope_.strikes = Scope::Strikes::of_strategy;
+        if (!system_of(scenario).shared_operations().empty()) scope_.overlaps = overlaps_.size();
         for (const Site& site : sites_) {
             scope_.operations += site.stands_for;
             scope_.folded_polls += site.stands_for - 1;
@@ -92,6 +95,8 @@ public:
     }
 
     std::optional<Attempt> next() override {
+        // They come first, so that a race is shown without a fault that it does not need.
+        if (next_overlap_ < overlaps_.size()) return std::move(overlaps_[next_overlap_++]);
         if (next_single_ < singles_.size()) return attempt(singles_[next_single_++]);
         if (scope_.singles_tried < singles_.size()) return {};  // To be learnt from first.
         if (options_.faults == 2)
@@ -101,6 +106,10 @@ public:
     }
 
     void learn(const Attempt&, const TrialResult& result) override {
+        if (scope_.overlaps_tried < overlaps_.size()) {
+            ++scope_.overlaps_tried;
+            return;
+        }
         if (scope_.singles_tried == singles_.size()) {
             ++scope_.pairs_tried;
             return;
@@ -182,6 +191,8 @@ private:
     std::vector<Site> sites_;
     std::vector<Single> singles_;
     std::size_t next_single_ = 0;
+    std::vector<Attempt> overlaps_;
+    std::size_t next_overlap_ = 0;
     std::vector<First> firsts_;
     std::size_t next_first_ = 0;
     std::optional<Followed> followed_;

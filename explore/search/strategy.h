@@ -81,6 +81,9 @@ struct Scope {
     std::vector<FaultVariant> kinds = {};  ///< That singles and seconds are of, in their order.
     std::uint64_t singles = 0;
     std::uint64_t singles_tried = 0;
+    /// Trials without a fault in which two messages overlap. Nothing if messages share no rows.
+    std::optional<std::uint64_t> overlaps = {};
+    std::uint64_t overlaps_tried = 0;
     /// Second faults that were tried with a first.
     std::uint64_t pairs_tried = 0;
     /// Seconds that were left out because they could not have struck where they are.

@@ -201,12 +201,19 @@ private:
 
     /// The candidate is the best from here on if it is as broken and there was a trial for it.
     bool adopt(MoveKind kind, Case candidate) {
+        if (needs_whole_load() && candidate.plan.messages != whole_.plan.messages) return false;
         if (!budget_.take()) return false;
         if (!is_as_broken(candidate) || !is_readable(standing_alone(candidate))) return false;
         shrunk_.best = std::move(candidate);
         ++shrunk_.helped[static_cast<std::size_t>(kind)];
         if (options_.improved) options_.improved(recorded(shrunk_.best));
         return true;
+    }
+
+    bool needs_whole_load() const {
+        const auto& all = system_of(whole_.scenario).promises();
+        return std::ranges::find(all, shrunk_.breakage.promise, &properties::PromiseInfo::name)
+            ->needs_whole_load;
     }
 
     bool is_as_broken(const Case& candidate) {

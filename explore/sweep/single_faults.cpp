@@ -44,7 +44,8 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
         }
     }
     const std::unique_ptr<Strategy> strategy = enumerate(small, {.variants = variants});
-    const std::vector<Attempt> attempts = attempts_of(*strategy);
+    std::vector<Attempt> attempts = attempts_of(*strategy);
+    std::erase_if(attempts, [](const Attempt& each) { return each.plan.faults.empty(); });
     std::vector<std::uint8_t> broke(attempts.size(), 0);  // Bytes, which threads write apart.
     std::vector<std::optional<std::string>> promises(attempts.size());
     const bool is_complete =

@@ -76,6 +76,8 @@ struct PromiseInfo {
     bool may_be_vacuous = false;
     /// The time within which a message must be done. Zero if there is none.
     sim::Duration deadline = {};
+    /// It is about a share of the load, so a case with fewer messages would show something else.
+    bool needs_whole_load = false;
 };
 const std::vector<PromiseInfo>& promises();
 

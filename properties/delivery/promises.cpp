@@ -19,7 +19,8 @@ void DeliveryPromise::violate(const Occurrence& when, std::string evidence) {
 }
 
 void DeliveryPromise::owe(sim::Subject message, std::string evidence) {
-    if (++owed_ > 1) return;
+    // A violation at a step says more than what is missing in the end.
+    if ((violation_ && owed_ == 0) || ++owed_ > 1) return;
     violation_ = Verdict{.holds = Holds::violated,
                          .breach = Breach::owed,
                          .subject = message,
@@ -92,15 +93,6 @@ void DoneBetween::on_effect(const Occurrence& when, int change) {
 void DoneBetween::at_end(sim::Instant) {
     states().for_each([&](sim::Subject message, const State& state) {
         if (state.is_owed() && !state.is_done()) owe(message, "has no " + event());
-    });
-}
-
-void OnlyIf::at_end(sim::Instant) {
-    counts_.for_each([&](sim::Subject message, const Counts& counts) {
-        if (counts.effects <= 0) return;
-        matters();
-        if (counts.conditions <= 0)
-            owe(message, fmt::format("has a {}, but no {}", event_, condition_));
     });
 }
 

@@ -102,30 +102,6 @@ private:
     sim::Duration latest_;
 };
 
-/// In the end, a message has the effect only if it also has another one.
-class OnlyIf final : public DeliveryPromise {
-public:
-    OnlyIf(std::string event, std::string condition)
-        : event_(std::move(event)), condition_(std::move(condition)) {}
-    void on_effect(const Occurrence& when, int change) override {
-        counts_[when.message].effects += change;
-    }
-    void on_condition(const Occurrence& when, int change) {
-        counts_[when.message].conditions += change;
-    }
-
-private:
-    struct Counts {
-        std::int32_t effects = 0;
-        std::int32_t conditions = 0;
-    };
-    void at_end(sim::Instant now) override;
-
-    std::string event_;
-    std::string condition_;
-    MessageTable<Counts> counts_;
-};
-
 /// The last copy of a message is not settled before the message has its effect or is dead-lettered.
 class SettledAfterEffect final : public Completion {
 public:

@@ -27,6 +27,7 @@ Json scope_json(const Scope& scope) {
             {"kinds", json_list(scope.kinds, kind_json)},
             {"singles", scope.singles},
             {"singles_tried", scope.singles_tried},
+            {"overlaps_tried", scope.overlaps_tried},
             {"pairs_tried", scope.pairs_tried},
             {"pairs_inert", scope.pairs_inert},
             {"firsts_followed", scope.firsts_followed},

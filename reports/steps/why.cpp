@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <ranges>
 #include <set>
 #include <string_view>
@@ -196,6 +197,7 @@ public:
         if (verdict_.breach != properties::Breach::owed || is_shown(recording_, breach))
             tell(verdict_.step);
         for (const std::uint32_t fault : clues_.faults) tell(first_effect(recording_, fault));
+        tell_shared_rows();
         tell_first_trouble();
         tell_other_runs();
         tell_decision();
@@ -216,6 +218,18 @@ private:
             if (step.subject == message && is_wanted(info_of(recording_, step))) return number;
         }
         return sim::no_step;
+    }
+
+    /// What the messages of a race last read from their shared row, and wrote to it.
+    void tell_shared_rows() {
+        constexpr int read_and_write = 2;
+        std::map<sim::Subject, int> told;
+        for (const auto& [number, remark] : recording_.remarks | std::views::reverse) {
+            const Step* const step = find_step(recording_, number);
+            if (remark.is_shared && number <= verdict_.step && !is_about_another_message(*step) &&
+                ++told[step->subject] <= read_and_write)
+                tell(number);
+        }
     }
 
     // Which came first, and which had its effect first.

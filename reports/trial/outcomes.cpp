@@ -31,6 +31,10 @@ std::string outcomes_text(const properties::Outcomes& outcomes) {
 }
 
 std::string price_text(const scenarios::Price& price) {
+    // Without a promise that needs an effect for each message, nothing counts as lost or late.
+    if (price.before.unawaited > 0 && price.before.unawaited == price.before.messages)
+        return fmt::format("answered twice {} -> {}", grouped(price.before.answered_twice),
+                           grouped(price.after.answered_twice));
     return fmt::format("lost {} -> {}, answered twice {} -> {}, longest wait {} -> {}",
                        grouped(price.before.lost), grouped(price.after.lost),
                        grouped(price.before.answered_twice), grouped(price.after.answered_twice),

@@ -35,6 +35,8 @@ Vocabulary system_pointers(const SystemKind& system) {
             if (system.nests_settings()) std::ranges::replace(path, '.', '/');
             pointers.push_back("/system/" + path);
         }
+        // A repair of a pipeline may add a handler, or change two that work together.
+        if (!system.handler_steps().empty()) pointers.emplace_back("/system/handlers");
         return {"value of the system", std::move(pointers)};
     }
     Writer writer;

@@ -144,6 +144,7 @@ public:
     void note_patience(Duration patience) { claim_thresholds_.insert(patience); }
     void add_promise(const PromiseTerms& terms);
     PromiseBook& promises() { return promises_; }
+    const properties::Inputs& inputs() const { return inputs_; }
 
     /// Records a step of the process that runs. The moment has no step if that process is dying.
     Moment note(std::string_view event, const std::optional<std::string>& about,

@@ -89,6 +89,8 @@ public:
     /// All rows that are committed: for promises, not for actors.
     SqlAnswer committed(std::string_view table) const;
 
+    own::DatabaseServer& server() { return *server_; }
+
 private:
     std::unique_ptr<own::DatabaseServer> server_;
 };

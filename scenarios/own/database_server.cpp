@@ -113,6 +113,7 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
         step ? world().record(node(), about, *step)
              : world().record(node(), about, as_text(change, index(id), row));
     backstage_.note_row(index(id), change, {number, world().now(), about});
+    if (watcher_) watcher_(index(id), change, row, {number, world().now(), about});
 }
 
 sim::Name DatabaseServer::title(RowChange change, std::size_t table) {

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "model/database/part/service.h"
@@ -19,11 +21,17 @@ namespace redeliver::own {
 /// counts for promises about rows.
 class DatabaseServer final : public model::DatabaseService {
 public:
+    /// Sees each committed change after its step. The row is as the change has left it, or the one
+    /// that is gone.
+    using Watcher = std::function<void(std::size_t table, RowChange change,
+                                       model::database::RowView row, const Moment& moment)>;
+
     DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql, std::size_t max_connections,
                    Replica replica);
 
     const Tables& tables() const { return sql_->tables(); }
     SqlCache& sql() { return *sql_; }
+    void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
     /// `INSERT payments`, `COMMIT`
     sim::OperationKind operation_of(const model::database::Statement& statement) const;
@@ -52,6 +60,7 @@ private:
     Backstage& backstage_;
     std::shared_ptr<SqlCache> sql_;
     std::vector<TableNames> names_;
+    Watcher watcher_;
     std::vector<sim::OperationKind> operations_;  ///< Of each table as many as there are verbs.
 };
 

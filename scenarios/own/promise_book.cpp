@@ -37,11 +37,11 @@ std::string noun_of(const PromiseTerms& terms) {
     return terms.event + " event";
 }
 
+}  // namespace
+
 std::string with_article(const std::string& noun) {
     return (noun.find_first_of("aeiouAEIOU") == 0 ? "an " : "a ") + noun;
 }
-
-}  // namespace
 
 std::string_view forever(std::string text) {
     static std::mutex mutex;
@@ -64,13 +64,19 @@ PromiseBook::Entry& PromiseBook::add(std::string name, std::string sentence,
 }
 
 void PromiseBook::add(const PromiseTerms& terms) {
+    add(terms, terms.table.empty() ? terms.event : "row in " + terms.table, {});
+}
+
+void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
+                      const std::string& of_child) {
     using enum PromiseTerms::Wants;
-    const std::string event = noun_of(terms);
-    const std::string one = with_article(event);
+    const std::string event = of_child.empty() ? noun_of(terms) : of_child;
+    const std::string one = with_article(noun_of(terms));
     const std::string stem = snake_case(terms.table.empty() ? terms.event : terms.table);
-    const Channel effect = channel(terms.table.empty() ? terms.event : "row in " + terms.table);
+    const Channel effect = channel(counted);
     const auto promise = [&](std::string_view ending, std::string sentence,
                              std::unique_ptr<DeliveryPromise> fold) {
+        if (!of_child.empty()) sentence += " Each child counts as a message.";
         add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).effect =
             effect;
         entries_.back().info.deadline = terms.limit;
@@ -97,7 +103,7 @@ void PromiseBook::add(const PromiseTerms& terms) {
     };
     switch (terms.wants) {
     case at_most_one:
-        return count("at_most_once", fmt::format("Nothing has more than one {}.", event),
+        return count("at_most_once", fmt::format("Nothing has more than one {}.", noun_of(terms)),
                      EffectCount::Wants::at_most_one);
     case at_least_one:
         return count("at_least_once", fmt::format("Every message has {} in the end.", one),
@@ -140,18 +146,21 @@ void PromiseBook::add(const PromiseTerms& terms) {
                         "dead-lettered.",
                         one, sim::length(terms.earliest), sim::length(terms.limit)),
             std::make_unique<properties::DoneBetween>(inputs_, terms.earliest, terms.limit, event));
-    case only_if:
-        promise("only_if",
-                fmt::format("A message has {} only if it has {} in the end.", one,
-                            with_article(terms.condition_noun)),
-                std::make_unique<properties::OnlyIf>(event, terms.condition_noun));
-        entries_.back().condition = channel(terms.condition);
-        audiences_[channel(terms.condition)].entries.insert(entries_.size() - 1);
-        return;
     case deserved_dead_letters:
         add("dead_letters_are_deserved", "Only messages that can never succeed are dead-lettered.",
-            std::make_unique<properties::DeadLettersDeserved>(inputs_));
+            std::make_unique<properties::DeadLettersDeserved>(inputs_))
+            .is_excused = terms.is_excused;
     }
+}
+
+void PromiseBook::add(properties::PromiseInfo info, std::unique_ptr<DeliveryPromise> fold,
+                      std::string_view event, std::function<bool(sim::Subject)> is_excused) {
+    Entry& entry = entries_.emplace_back(Entry{info, std::move(fold)});
+
+    entry.is_excused = std::move(is_excused);
+    if (event.empty()) return;
+    entry.effect = channel(event);
+    audiences_[*entry.effect].entries.insert(entries_.size() - 1);
 }
 
 void PromiseBook::add(std::string name, std::string sentence, EndCheck found) {
@@ -225,8 +234,6 @@ void PromiseBook::on_event(Channel channel, const Moment& moment, int change, co
             entry.fold->matters();
             if (auto evidence = found(value)) entry.fold->violate(when, *std::move(evidence));
         }
-        if (entry.condition == channel)
-            static_cast<properties::OnlyIf&>(*entry.fold).on_condition(when, change);
         if (entry.effect != channel) continue;
         if (is_usable(moment)) {
             if (entry.count != nullptr) entry.fold->matters();

@@ -29,6 +29,13 @@ public:
     PromiseBook(const sim::World& world, const properties::Inputs& inputs);
 
     void add(const PromiseTerms& terms);
+    /// The same for the events of another name. If each child of a message must keep the promise,
+    /// `of_child` is what the evidence calls the event.
+    void add(const PromiseTerms& terms, std::string_view counted, const std::string& of_child);
+    /// A promise with a fold of its own, which sees the events of this name, if it is not empty.
+    /// `is_excused` is as in PromiseTerms.
+    void add(properties::PromiseInfo info, std::unique_ptr<properties::DeliveryPromise> fold,
+             std::string_view event, std::function<bool(sim::Subject)> is_excused);
     void add(std::string name, std::string sentence, EndCheck found);
     void add(std::string name, std::string sentence, MessageCheck found);
     /// Checks with the same name make up one promise.
@@ -62,8 +69,6 @@ private:
         EndCheck at_end = {};
         MessageCheck each_at_end = {};
         std::function<bool()> was_tested = {};
-        /// For `only_if`: the other event.
-        std::optional<Channel> condition = {};
         std::function<bool(sim::Subject)> is_excused = {};
         /// Why some of its events could not count.
         std::string why_untested = {};
@@ -88,6 +93,9 @@ private:
     std::vector<Entry> entries_;
     std::deque<Audience> audiences_;  // By channel.
 };
+
+/// `a row`, `an update`
+std::string with_article(const std::string& noun);
 
 /// The text, kept as long as the program.
 std::string_view forever(std::string text);

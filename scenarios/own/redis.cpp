@@ -508,6 +508,24 @@ Outcome<bool> RedisClient::zclaim(const std::string& key, const std::string& mem
     return outcome_of<bool>(connection_->run("EVAL claim", member, script), is_positive);
 }
 
+Outcome<bool> RedisClient::zmove(const std::string& key, const std::string& member,
+                                 const std::string& stream, const Fields& fields) {
+    const redis::Xadd add{.key = stream,
+                          .body = body_of(fields),
+                          .label = connection_->label_of(fields.at(0).second)};
+    const auto script = [=](ScriptContext& server) -> Reply {
+        if (!std::holds_alternative<redis::ScoreReply>(server.call(redis::Zscore{key, member})))
+            return std::int64_t{0};
+        server.show("EVAL move", "to " + stream,
+                    fmt::format("moves {} from the sorted set {} to {}", member, key, stream));
+        // A script is not rolled back, so the command that can be refused comes first.
+        if (Reply added = server.call(add); is_refused(server, "EVAL move", stream, added))
+            return added;
+        return server.call(redis::Zrem{key, {member}});
+    };
+    return outcome_of<bool>(connection_->run("EVAL move", member, script), is_positive);
+}
+
 Outcome<std::vector<std::int64_t>> RedisClient::hold_leases(const std::vector<std::string>& keys,
                                                             const std::string& owner,
                                                             Duration expiry) {

@@ -123,6 +123,11 @@ public:
     Outcome<bool> zclaim(const std::string& key, const std::string& member, std::int64_t due,
                          std::int64_t lease_until);
 
+    /// Removes a member and adds an entry to a stream, as one atomic script (`EVAL move`). False if
+    /// the member was gone. The system's constructor must call `world().operation("EVAL move")`.
+    Outcome<bool> zmove(const std::string& key, const std::string& member,
+                        const std::string& stream, const Fields& fields);
+
     /// Takes each lease that is free and renews each that `owner` holds, as one atomic script
     /// (`EVAL lease`). Returns the fencing token of each, or 0 if another owner holds it. A lease
     /// keeps its token when it is renewed, and gets a higher one whenever it is taken.

@@ -99,8 +99,7 @@ struct PromiseTerms {
         // These count only the messages that were accepted.
         accepted_at_least_one,
         accepted_exactly_one,
-        between,
-        only_if
+        between
     };
     Wants wants{};
     std::string event = {};  ///< `Charged`
@@ -108,9 +107,6 @@ struct PromiseTerms {
     Duration limit = {};
     std::string noun = {};  ///< What sentences call the event: `charge`.
     Duration earliest = {};
-    /// For `only_if`: the other event, and its noun.
-    std::string condition = {};
-    std::string condition_noun = {};
     /// For the promises of order: a repeated effect must keep it too.
     bool orders_repeats = false;
     /// Whether the message's dead letter stands in for this effect. By default, any does.

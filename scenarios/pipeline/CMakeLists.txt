@@ -1,18 +1,28 @@
 add_folder_library(pipeline
     SOURCES
         dead_letters.cpp
+        end_state.cpp
+        history.cpp
         interpreter.cpp
         kafka_transport.cpp
         pinned_steps.cpp
         pipeline.cpp
+        promises.cpp
+        redis_transport.cpp
+        statements.cpp
         transport.cpp
         triggers.cpp
     COLD
+        children.cpp
+        design.cpp
         kind.cpp
         read_design.cpp
+        read_promises.cpp
         read_steps.cpp
         repairs.cpp
         section.cpp
+        state_repairs.cpp
+        step_edits.cpp
         step_repairs.cpp
     USES system)
 
@@ -50,4 +60,26 @@ embed_files(redeliver_pipeline FUNCTION embedded_pipeline_stories FOLDER stories
     inbox-is-cleaned-too-soon.json
     inbox-outlives-redelivery.json
     two-services-share-a-group.json
-    second-group-on-a-stream.json)
+    second-group-on-a-stream.json
+    lost-update.json
+    locked-update.json
+    last-item-is-sold-twice.json
+    last-item-is-sold-once.json
+    old-webhook-overwrites.json
+    old-webhook-is-skipped.json
+    recharge-repeats.json
+    recharge-is-credited-first.json
+    relay-skips-a-failure.json
+    relay-stops-at-a-failure.json
+    cancel-overtakes-booking.json
+    barrier-stops-late-booking.json
+    retries-keep-up-overload.json
+    one-try-lets-it-recover.json
+    outage-fills-dead-letters.json
+    dead-letters-are-redriven.json
+    fan-in-never-fires.json
+    fan-in-through-an-outbox.json
+    failed-run-has-a-reply.json
+    failed-only-while-pending.json
+    key-expires-before-retry.json
+    key-outlives-retry-topics.json)

@@ -1,9 +1,13 @@
 #pragma once
 
+#include <algorithm>
+#include <concepts>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "scenarios/json/value.h"
@@ -46,11 +50,24 @@ struct Queue {
     std::optional<Duration> retry_delay = {};
     /// The consumer groups that read it.
     std::vector<std::string> groups = {};
+    /// The delays with which steps publish to it.
+    std::set<Duration> delays = {};
+    /// If it carries the children of messages, how many each message has.
+    std::uint32_t children = 0;
+    /// It says so itself, or another queue names it under `dead`.
+    bool is_dead_letter_queue = false;
+    /// It is a dead-letter queue, and no handler tries its messages again.
+    bool is_final = false;
 };
 
 struct Table {
     std::string name;
     bool is_unique = false;
+    /// It has one row for each session from the start, whose counter has this value.
+    bool is_keyed = false;
+    std::int64_t counter = 0;
+    /// As in Queue.
+    std::uint32_t children = 0;
 };
 
 /// How a service or the database responds to load.
@@ -65,6 +82,12 @@ struct Service {
     std::string name;
     Performance performance = {};
     bool honours_keys = false;
+    /// Zero means for ever.
+    Duration key_lifetime{};
+    /// The service whose call it takes back.
+    std::string undoes = {};
+    /// As in Queue.
+    std::uint32_t children = 0;
 };
 
 enum class Verb : std::uint8_t {
@@ -83,10 +106,18 @@ enum class Verb : std::uint8_t {
     ack,
     nack,
     reply,
-    pause
+    pause,
+    write,
+    join
 };
 
 enum class Key : std::uint8_t { none, message, fresh };
+
+/// What a step demands of the row of a key.
+struct Condition {
+    enum class Kind : std::uint8_t { none, newer, unchanged, at_least, below } kind = Kind::none;
+    std::int64_t amount = 0;
+};
 
 struct Step;
 using Steps = std::vector<Step>;
@@ -99,16 +130,29 @@ struct ErrorBranches {
 
 struct Step {
     Verb verb = Verb::work;
-    /// The table, mark, service or queue, and the index of the last two.
+    /// The table, mark, service or queue, and the index of all but a mark.
     std::string name = {};
     std::size_t target = 0;
     Distribution time = {};
     /// The delay of a message or a row, or the expiry of a mark.
     Duration after{};
-    /// A statement takes the message as $1, and the due time as $2 if it inserts.
+    /// The status that it gives a row, and the one that the row must have. Both may be empty.
+    std::string status = {};
+    std::string where = {};
+    Condition condition = {};
+    /// What it adds to the counter.
+    std::int64_t add = 0;
+    bool locks = false;
+    /// A `delete` takes the effect of its row back, and does not only clean up.
+    bool undoes = false;
+    /// It is done once for each of so many children, which it creates.
+    std::uint32_t children = 0;
+    /// It is about one child, and not about the whole message.
+    bool is_for_child = false;
+    /// Poison and flaky messages fail here, as they do in `work`.
+    bool can_reject = false;
+    /// statements.h lists its parameters.
     std::string sql = {};
-    /// It changes only the row that was polled, whose due time is $2.
-    bool is_for_polled_row = false;
     /// A publish without one uses the session of the message.
     Key key = Key::none;
     bool waits = true;
@@ -117,12 +161,25 @@ struct Step {
     std::uint32_t tries = 1;
     Duration backoff{};
     std::optional<Steps> if_exists = {};
+    /// On a keyed table and in a `join`, the story calls it `else`.
     std::optional<Steps> if_missing = {};
     ErrorBranches errors = {};
 };
 
 /// `ack`, `insert orders`
 std::string words_of(const Step& step);
+
+inline bool is_statement(const Step& step) {
+    using enum Verb;
+    const Verb verb = step.verb;
+    return verb == read || verb == insert || verb == update || verb == remove || verb == write ||
+           verb == join;
+}
+
+/// Whether it can change a table.
+inline bool is_write(const Step& step) {
+    return is_statement(step) && step.verb != Verb::read && step.verb != Verb::join;
+}
 
 /// The back-off doubles up to this.
 inline Duration longest_backoff(const Step& step) {
@@ -137,9 +194,11 @@ struct Poll {
     std::string table;
     Duration every{};
     Duration older_than{};
+    std::string where = {};
+    bool locks = false;
     /// It takes the latest due time as $1.
     std::string select = {};
-    /// Locks the row of the message $1 that is due at $2. Empty if rows are not locked.
+    /// Locks the polled row, with the parameters of a step.
     std::string lock = {};
 };
 
@@ -158,7 +217,64 @@ struct Handler {
     Duration between_messages{};
     Steps steps = {};
     ErrorBranches errors = {};
+    /// From this attempt on, `on_give_up` takes the place of `errors`. 0 means never.
+    std::uint32_t gives_up_after = 0;
+    std::optional<Steps> on_give_up = {};
 };
+
+/// A message, or one of its children.
+struct Item {
+    MessageId message = MessageId::none;
+    /// From 1, or 0 for the message itself.
+    std::uint32_t child = 0;
+    auto operator<=>(const Item&) const = default;
+};
+
+/// A table or a service. With a status, only the rows that have it count.
+struct Effect {
+    std::string name = {};
+    std::string status = {};
+};
+
+struct Promise {
+    enum class Kind : std::uint8_t {
+        at_most_once,
+        at_least_once,
+        exactly_once,
+        in_order,
+        newest_wins,
+        never_negative,
+        between,
+        only_if,
+        only_after,
+        never_with,
+        ends_as,
+        adds,
+        recovers
+    } kind = Kind::exactly_once;
+    /// `card_exactly_once`
+    std::string name = {};
+    Effect effect = {};
+    /// For the promises that relate two effects. Optional for `adds`.
+    Effect other = {};
+    std::vector<std::string> statuses = {};
+    std::int64_t amount = 0;
+    /// The limits of `between`. For `recovers`, the time to recover and the latency after it.
+    Duration earliest{};
+    Duration latest{};
+    /// For `recovers`: when the overload ends, if that is later than the last fault.
+    Duration from{};
+    /// For `recovers`: how many of the later messages must succeed, in millionths.
+    std::uint32_t share = 1'000'000;
+};
+
+/// Whether it is about more than the number, the order and the times of one kind of effect.
+inline bool is_about_state(const Promise& promise) {
+    using enum Promise::Kind;
+    const Promise::Kind kind = promise.kind;
+    return kind != at_most_once && kind != at_least_once && kind != exactly_once &&
+           kind != in_order && kind != between && kind != recovers;
+}
 
 /// What an operator does during a trial.
 struct Operation {
@@ -174,6 +290,8 @@ struct Operation {
 struct Design {
     Broker broker;
     std::vector<Queue> queues;
+    /// The dead-letter queues that no handler reads or publishes to. The others are in `queues`.
+    std::vector<Queue> unused_queues;
     std::vector<Table> tables;
     Performance database;
     Duration database_timeout{};
@@ -181,7 +299,7 @@ struct Design {
     std::vector<Service> services;
     std::vector<Handler> handlers;
     std::vector<Operation> operations;
-    std::vector<own::PromiseTerms> promises;
+    std::vector<Promise> promises;
     Duration user_timeout{};
     std::uint32_t user_tries = 0;
     bool has_marks = false;
@@ -197,21 +315,37 @@ struct Design {
 /// How many processes of this handler run at some time in a trial.
 std::uint32_t most_processes(const Design& design, std::size_t handler);
 
+/// The queue, table, service or handler with this name, or null.
+template <class Named>
+auto* find_named(Named& all, std::string_view name) {
+    const auto found =
+        std::ranges::find_if(all, [&](const auto& each) { return each.name == name; });
+    return found == all.end() ? nullptr : &*found;
+}
+
+/// How many children of a message have an effect on this table or service. 0 if the message has.
+std::uint32_t children_at(const Design& design, std::string_view effect);
+/// `row in orders`, `update of stock`, `call to card`
+std::string noun_of(const Design& design, const Effect& effect);
+
 /// Calls `visit` for each step, also in branches.
-template <class Visit>
-void for_each_step(const Steps& steps, const Visit& visit) {
-    for (const Step& step : steps) {
+template <class List, class Visit>
+requires std::same_as<std::remove_const_t<List>, Steps>
+void for_each_step(List& steps, const Visit& visit) {
+    for (auto& step : steps) {
         visit(step);
-        for (const auto* const branch :
+        for (auto* const branch :
              {&step.if_exists, &step.if_missing, &step.errors.on_error, &step.errors.on_no_answer})
             if (*branch) for_each_step(**branch, visit);
     }
 }
 
-template <class Visit>
-void for_each_step(const Handler& handler, const Visit& visit) {
+template <class Owner, class Visit>
+requires std::same_as<std::remove_const_t<Owner>, Handler>
+void for_each_step(Owner& handler, const Visit& visit) {
     for_each_step(handler.steps, visit);
-    for (const auto* const branch : {&handler.errors.on_error, &handler.errors.on_no_answer})
+    for (auto* const branch :
+         {&handler.errors.on_error, &handler.errors.on_no_answer, &handler.on_give_up})
         if (*branch) for_each_step(**branch, visit);
 }
 

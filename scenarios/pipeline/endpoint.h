@@ -16,6 +16,7 @@ struct Request {
     MessageId message = MessageId::none;
     /// The idempotency key, or 0.
     std::uint64_t key = 0;
+    std::uint32_t child = 0;
 };
 
 /// After `rejected`, it is no use to ask again.

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace redeliver::pipeline {
 
 namespace {
@@ -31,28 +33,29 @@ struct StatementTimedOut {
 struct HandlerPaused {
     static constexpr std::string_view sentence = "{who} pauses at {message}";
 };
+struct RowRead {
+    static constexpr std::string_view sentence = "{who} reads, for {message},";
+};
+struct ConditionFailed {
+    static constexpr std::string_view sentence = "{who} changes nothing for {message}";
+};
+struct ChildrenCounted {
+    static constexpr std::string_view sentence = "{who} counts the children of {message}";
+};
+struct PublishRejected {
+    static constexpr std::string_view sentence =
+        "{who} cannot publish {message}, which is rejected";
+};
 
 Result result_of(const sim::Outcome<SqlAnswer>& answer) {
     if (!answer.arrived()) return Result::no_answer;
     return answer->ok() ? Result::done : Result::failed;
 }
 
-sim::Outcome<SqlAnswer> send_statement(DatabaseClient& client, const Step& step,
-                                       const std::string& message, std::int64_t polled_due) {
-    if (step.verb == Verb::insert)
-        return client.query(step.sql,
-                            {message, (System::now() - sim::wall_start + step.after).count()});
-    return step.is_for_polled_row ? client.query(step.sql, {message, polled_due})
-                                  : client.query(step.sql, {message});
-}
-
-/// Null if neither the step nor the handler says what follows this failure.
-const Steps* branch_after(Result failure, const Step& step, const Handler& handler) {
-    for (const ErrorBranches* const branches : {&step.errors, &handler.errors}) {
-        if (failure == Result::no_answer && branches->on_no_answer) return &*branches->on_no_answer;
-        if (branches->on_error) return &*branches->on_error;
-    }
-    return nullptr;
+/// Null if these branches do not say what follows this failure.
+const Steps* branch_in(const ErrorBranches& branches, Result failure) {
+    if (failure == Result::no_answer && branches.on_no_answer) return &*branches.on_no_answer;
+    return branches.on_error ? &*branches.on_error : nullptr;
 }
 
 }  // namespace
@@ -69,49 +72,49 @@ DatabaseClient& Interpreter::database() {
     return *database_;
 }
 
-void Interpreter::wait_for_rate_limit() {
+void Interpreter::start(Item item, Source& source) {
+    message_ = item.message;
+    child_ = item.child;
+    source_ = &source;
+    has_answered_ = false;
+    works_done_ = 0;
+    seen_.clear();
     if (handler_.between_messages == 0s) return;
     const Duration start = std::max(shared_->next_start, system_.elapsed());
     shared_->next_start = start + handler_.between_messages;
     System::sleep_for(start - system_.elapsed());
 }
 
-Result Interpreter::handle(MessageId message, Source& source) {
-    wait_for_rate_limit();
-    message_ = message;
-    source_ = &source;
-    has_answered_ = false;
-    works_done_ = 0;
+Result Interpreter::handle(Item item, Source& source) {
+    start(item, source);
     // For a consumer without a `work` step, all its steps together are the work.
     const bool is_work = handler_.trigger == Trigger::queue &&
                          std::ranges::count(handler_.steps, Verb::work, &Step::verb) == 0;
-    if (is_work) system_.note_work(handler_, works_done_++, message);
+    if (is_work) system_.note_work(handler_, works_done_++, item);
     const Result result = run(handler_.steps, false);
-    if (is_work && result != Result::done) system_.note_failed_work(handler_, 0, message);
+    if (is_work && result != Result::done) system_.note_failed_work(handler_, 0, item);
     roll_back();
     return result;
 }
 
-Result Interpreter::handle_row(MessageId message, std::int64_t due, Source& source) {
+Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
     polled_due_ = due;
-    if (system_.backstage().annotated() != nullptr && handler_.poll.lock.empty() &&
-        !system_.polled_rows.emplace(&handler_, message, due).second)
+    if (system_.backstage().annotated() != nullptr && !handler_.poll.locks &&
+        !system_.polled_rows.emplace(&handler_, item, due).second)
         system_.remark(
-            message,
+            item.message,
             [&] {
                 return "; then " + std::string(sim::Process::current()->name()) +
                        " takes the same row of " + handler_.poll.table + " again";
             },
             true);
-    if (handler_.poll.lock.empty()) return handle(message, source);
-    works_done_ = 0;
-    wait_for_rate_limit();
-    message_ = message;
-    source_ = &source;
+    if (!handler_.poll.locks) return handle(item, source);
+    start(item, source);
     is_in_transaction_ = true;
     Result result = send("BEGIN");
     if (result == Result::done) {
-        const auto row = database().query(handler_.poll.lock, {system_.name_of(message), due});
+        const auto row = database().query(handler_.poll.lock,
+                                          {system_.name_of(message_), due, std::int64_t{child_}});
         result = result_of(row);
         // The poll must not spin on a row that another thread holds.
         if (result == Result::done)
@@ -135,13 +138,11 @@ Result Interpreter::run(const Steps& steps, bool is_error_branch) {
         }
         if (outcome.result != Result::done) {
             system_.failed_steps.add();
-            const bool has_own = step.errors.on_error ||
-                                 (step.errors.on_no_answer && outcome.result == Result::no_answer);
-            const Steps* const branch = branch_after(outcome.result, step, handler_);
-            const bool branches = branch != nullptr && (has_own || !is_error_branch);
-            remark_on_failure(step, branches ? branch : nullptr);
+            const bool has_own = branch_in(step.errors, outcome.result) != nullptr;
+            const Steps* const branch = branch_after(outcome.result, step, is_error_branch);
+            remark_on_failure(step, branch);
             roll_back();
-            if (branches) run(*branch, true);
+            if (branch != nullptr) run(*branch, true);
             // The message must not stay with this handler because its own clean-up has failed.
             if (is_error_branch && !has_own && handler_.trigger == Trigger::queue)
                 execute({.verb = Verb::nack});
@@ -153,11 +154,23 @@ Result Interpreter::run(const Steps& steps, bool is_error_branch) {
     return Result::done;
 }
 
+const Steps* Interpreter::branch_after(Result failure, const Step& step, bool is_error_branch) {
+    if (const Steps* const own = branch_in(step.errors, failure)) return own;
+    if (is_error_branch) return nullptr;
+    if (handler_.on_give_up && !has_answered_ && source_->attempt() >= handler_.gives_up_after)
+        return &*handler_.on_give_up;
+    return branch_in(handler_.errors, failure);
+}
+
 void Interpreter::remark_on_failure(const Step& step, const Steps* branch) {
+    const bool gives_up = handler_.on_give_up && branch == &*handler_.on_give_up;
     const auto text = [&] {
         std::string words = "; '" + words_of(step) + "' fails in " + handler_.name;
         for (std::size_t at = 0; branch != nullptr && at < branch->size(); ++at)
-            words += (at == 0 ? ", and on_error runs: " : ", ") + words_of((*branch)[at]);
+            words += (at > 0     ? ", "
+                      : gives_up ? ", and on_give_up runs: "
+                                 : ", and on_error runs: ") +
+                     words_of((*branch)[at]);
         return words;
     };
     system_.remark(message_, text, true);
@@ -172,18 +185,22 @@ void Interpreter::note_duplicate(const Step& step) {
 
 Interpreter::Outcome Interpreter::execute(const Step& step) {
     const std::optional<sim::Address> pinned = system_.pinned_steps.before(step, message_);
-    const Outcome outcome = perform(step);
+    Outcome outcome = perform(step, step.children > 0 ? 1 : step.is_for_child ? child_ : 0);
+    for (std::uint32_t child = 2; child <= step.children; ++child) {
+        if (outcome.result != Result::done || (outcome.branch != nullptr && *outcome.branch)) break;
+        outcome = perform(step, child);
+    }
     if (pinned) PinnedSteps::after(*pinned);
     return outcome;
 }
 
-Interpreter::Outcome Interpreter::perform(const Step& step) {
+Interpreter::Outcome Interpreter::perform(const Step& step, std::uint32_t child) {
     using enum Verb;
     switch (step.verb) {
     case work:
-        system_.note_work(handler_, works_done_, message_);
+        system_.note_work(handler_, works_done_, {message_, child});
         if (!system_.work_or_fail(message_, step.time)) {
-            system_.note_failed_work(handler_, works_done_, message_);
+            system_.note_failed_work(handler_, works_done_, {message_, child});
             return {Result::bad_message};
         }
         ++works_done_;
@@ -194,17 +211,13 @@ Interpreter::Outcome Interpreter::perform(const Step& step) {
     case read:
     case insert:
     case update:
-    case remove: return run_statement(step);
+    case remove:
+    case write:
+    case join: return run_statement(step, child);
     case mark:
-    case unmark: return run_mark(step);
-    case Verb::call: return {this->call(step)};
-    case publish:
-        if (!shared_->publisher) shared_->publisher = system_.transport->publisher();
-        return {shared_->publisher->publish(
-                    step, message_,
-                    step.key == Key::message ? sim::number_of(message_) : system_.key_of(message_))
-                    ? Result::done
-                    : Result::no_answer};
+    case unmark: return run_mark(step, child);
+    case Verb::call: return {this->call(step, child)};
+    case Verb::publish: return {this->publish(step, child)};
     case ack:
     case nack:
     case reply:
@@ -219,7 +232,20 @@ Interpreter::Outcome Interpreter::perform(const Step& step) {
     return {};
 }
 
-Interpreter::Outcome Interpreter::run_statement(const Step& step) {
+Parameters Interpreter::parameters_of(const Step& step, std::uint32_t child) {
+    Parameters parameters{.message = system_.name_of(message_), .due = polled_due_, .child = child};
+    if (step.verb == Verb::remove) system_.history.will_delete(step, message_);
+    if (!system_.design.tables[step.target].is_keyed) return parameters;
+    parameters.key = system_.key_of(message_);
+    parameters.version = system_.version_of(message_);
+    parameters.seen = seen_[step.target];
+    if (is_write(step))
+        system_.history.will_update(step.name, message_,
+                                    step.verb == Verb::write ? &parameters.seen : nullptr);
+    return parameters;
+}
+
+Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t child) {
     const auto served = system_.database_load.admit();
     if (!served) {
         system_.overload_refusals.add();
@@ -231,12 +257,12 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step) {
     if (served->takes > timeout) {
         system_.record(message_, StatementTimedOut{});
         // PostgreSQL finishes a statement whose client has gone, and commits it if it stands alone.
-        if (!served->fails && !is_in_transaction_ && step.verb != Verb::read)
-            System::spawn([&system = system_, &step, message = message_, due = polled_due_,
+        if (!served->fails && !is_in_transaction_ && is_write(step))
+            System::spawn([&system = system_, &step, parameters = parameters_of(step, child),
                            rest = served->takes - timeout] {
                 System::sleep_for(rest);
                 DatabaseClient abandoned = system.database->client(system.design.database_timeout);
-                send_statement(abandoned, step, system.name_of(message), due);
+                send_statement(abandoned, step, parameters);
             });
         return {Result::no_answer};
     }
@@ -244,8 +270,10 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step) {
         system_.record(message_, StatementFailed{});
         return {Result::failed};
     }
-    const auto answer = send_statement(database(), step, system_.name_of(message_), polled_due_);
+    const auto answer = send_statement(database(), step, parameters_of(step, child));
     if (const Result result = result_of(answer); result != Result::done) return {result};
+    if (step.verb == Verb::join) return after_join(step, answer.value());
+    if (system_.design.tables[step.target].is_keyed) return after_keyed(step, answer.value());
     const bool has_row = answer->affected > 0;
     if (step.verb == Verb::insert ? !has_row : has_row && step.if_exists) {
         note_duplicate(step);
@@ -261,9 +289,45 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step) {
     return {.branch = &step.if_missing};
 }
 
-Interpreter::Outcome Interpreter::run_mark(const Step& step) {
+Interpreter::Outcome Interpreter::after_keyed(const Step& step, const SqlAnswer& answer) {
+    if (step.verb != Verb::read) {
+        if (answer.affected > 0) return {};
+        system_.record(message_, ConditionFailed{});
+        system_.remark(message_, [&] {
+            return ", because the condition of '" + words_of(step) + "' is not met";
+        });
+        return {.branch = &step.if_missing};
+    }
+    const std::vector<SqlValue>& fields = answer.rows.at(0);
+    const KeyedRow& row = seen_[step.target] = {std::string(fields[0].text()), fields[1].integer(),
+                                                fields[2].integer()};
+    const bool is_met = meets_conditions(step, row, system_.version_of(message_));
+    system_.record(message_, RowRead{});
+    if (model::Recording* const recording = system_.backstage().annotated())
+        recording->remarks[system_.world().recorder().last_about(message_).number] = {
+            .text = fmt::format(" the row in {} (key={}{} version={} counter={}){}", step.name,
+                                system_.key_of(message_),
+                                row.status == "new" ? "" : " status=" + row.status, row.version,
+                                row.counter, is_met ? "" : ", which does not meet the condition"),
+            .is_shared = true};
+    return {.branch = is_met ? nullptr : &step.if_missing};
+}
+
+Interpreter::Outcome Interpreter::after_join(const Step& step, const SqlAnswer& answer) {
+    const std::uint32_t children = system_.design.tables[step.target].children;
+    system_.record(message_, ChildrenCounted{});
+    system_.remark(message_, [&] {
+        return fmt::format(
+            " in {}, and finds {} of {}{}", step.name, answer.affected, children,
+            is_in_transaction_ ? "; it cannot see what others have not committed yet" : "");
+    });
+    return {.branch = answer.affected >= children ? nullptr : &step.if_missing};
+}
+
+Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child) {
     if (!redis_) redis_.emplace(system_.redis->client());
-    const std::string key = step.name + ':' + system_.name_of(message_);
+    std::string key = step.name + ':' + system_.name_of(message_);
+    if (child > 0) key += ':' + std::to_string(child);
     if (step.verb == Verb::unmark) system_.held_marks.erase(key);
     const auto answer =
         step.verb == Verb::mark ? redis_->set_if_absent(key, "1", step.after) : redis_->del(key);
@@ -278,17 +342,36 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step) {
     return {.branch = &step.if_exists};
 }
 
-Result Interpreter::call(const Step& step) {
+Result Interpreter::call(const Step& step, std::uint32_t child) {
     Pipeline::RunningService& service = system_.services[step.target];
     std::optional<sim::ConnectionId>& connection = services_[step.target];
     if (!connection) connection = service.endpoint->connect();
     const std::uint64_t key = step.key == Key::fresh     ? system_.fresh_key()
                               : step.key == Key::message ? 1
                                                          : 0;
-    const auto answer =
-        service.endpoint->call(*connection, service.operation, {message_, key}, step.timeout);
+    const auto answer = service.endpoint->call(*connection, service.operation,
+                                               {message_, key, child}, step.timeout);
     if (!answer) return Result::no_answer;
     return answer == Answer::ok ? Result::done : Result::failed;
+}
+
+Result Interpreter::publish(const Step& step, std::uint32_t child) {
+    own::ArrivalFeed::Special* const special =
+        step.can_reject ? system_.backstage().arrivals().special(message_) : nullptr;
+    const bool is_poison = special != nullptr && special->content == model::Content::poison;
+    if (is_poison || (special != nullptr && special->content == model::Content::flaky &&
+                      special->failures_left > 0)) {
+        if (!is_poison) --special->failures_left;
+        system_.record(message_, PublishRejected{});
+        return is_poison ? Result::bad_message : Result::failed;
+    }
+    if (system_.design.queues[step.target].is_final)
+        system_.transport->dead_letter_owners.emplace(message_, owner_name(handler_));
+    if (!shared_->publisher) shared_->publisher = system_.transport->publisher();
+    const std::uint32_t key =
+        step.key == Key::message ? sim::number_of(message_) + child : system_.key_of(message_);
+    return shared_->publisher->publish(step, {message_, child}, key) ? Result::done
+                                                                     : Result::no_answer;
 }
 
 Result Interpreter::send(std::string_view sql) { return result_of(database().query(sql)); }

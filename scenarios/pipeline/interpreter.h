@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
 
 #include "scenarios/pipeline/pipeline.h"
+#include "scenarios/pipeline/statements.h"
 
 namespace redeliver::pipeline {
 
@@ -30,6 +32,8 @@ public:
         /// Carries out `ack`, `nack` or `reply`.
         virtual void answer(const Step& /*step*/) {}
         virtual void pause(Duration time) { System::sleep_for(time); }
+        /// See Consumer::attempt.
+        virtual std::uint32_t attempt() { return 0; }
     };
 
     enum class Result : std::uint8_t {
@@ -43,9 +47,9 @@ public:
     Interpreter(Pipeline& system, const Handler& handler, std::shared_ptr<SharedMemory> shared);
 
     /// Returns the first failure, if there was one. No transaction is open afterwards.
-    Result handle(MessageId message, Source& source);
+    Result handle(Item item, Source& source);
     /// The same for a polled row. If rows are locked, it does nothing while another poller has it.
-    Result handle_row(MessageId message, std::int64_t due, Source& source);
+    Result handle_row(Item item, std::int64_t due, Source& source);
     DatabaseClient& database();
 
 private:
@@ -55,17 +59,26 @@ private:
         const std::optional<Steps>* branch = nullptr;
     };
 
-    void wait_for_rate_limit();
+    /// Waits for the rate limit, and forgets the last message.
+    void start(Item item, Source& source);
+
     /// `is_error_branch` says that a further failure only ends the steps.
     Result run(const Steps& steps, bool is_error_branch);
+    /// Null if neither the step nor the handler says what follows this failure.
+    const Steps* branch_after(Result failure, const Step& step, bool is_error_branch);
     /// Fires the faults that are pinned before and after it.
     Outcome execute(const Step& step);
-    Outcome perform(const Step& step);
+    /// `child` is 0 if the step is about the whole message.
+    Outcome perform(const Step& step, std::uint32_t child);
     void remark_on_failure(const Step& step, const Steps* branch);
     void note_duplicate(const Step& step);
-    Outcome run_statement(const Step& step);
-    Outcome run_mark(const Step& step);
-    Result call(const Step& step);
+    Outcome run_statement(const Step& step, std::uint32_t child);
+    Parameters parameters_of(const Step& step, std::uint32_t child);
+    Outcome after_keyed(const Step& step, const SqlAnswer& answer);
+    Outcome after_join(const Step& step, const SqlAnswer& answer);
+    Outcome run_mark(const Step& step, std::uint32_t child);
+    Result call(const Step& step, std::uint32_t child);
+    Result publish(const Step& step, std::uint32_t child);
     Result send(std::string_view sql);
     void roll_back();
 
@@ -78,6 +91,9 @@ private:
     std::vector<std::optional<sim::ConnectionId>> services_;
 
     MessageId message_ = MessageId::none;
+    std::uint32_t child_ = 0;
+    /// What it has read for this message, by keyed table.
+    std::map<std::size_t, KeyedRow> seen_;
     std::int64_t polled_due_ = 0;
     std::size_t works_done_ = 0;
     Source* source_ = nullptr;

@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <map>
+#include <string>
 #include <utility>
 
 #include "scenarios/own/kafka.h"
@@ -39,16 +40,19 @@ public:
     KafkaPublisher(System& system, Kafka& cluster, const Design& design)
         : system_(system), design_(design), producer_(cluster, producer_config(design.broker)) {}
 
-    bool publish(const Step& step, MessageId message, std::uint32_t key) override {
+    bool publish(const Step& step, Item item, std::uint32_t key) override {
         const sim::Instant deadline = sim::at(elapsed() + design_.broker.max_block);
         while (buffer_->records >= design_.broker.buffer)
             if (!buffer_->waiting.wait_until(deadline)) {
-                system_.record(message, BufferFull{});
+                system_.record(item.message, BufferFull{});
                 return false;
             }
         ++buffer_->records;
-        const auto result = producer_.send(design_.queues[step.target].name,
-                                           {.key = std::to_string(key), .message = message},
+        kafka::Record record{
+            .key = std::to_string(key), .value = body_of(item), .message = item.message};
+        if (step.after > 0s)
+            record.headers = {{"due", std::to_string((elapsed() + step.after).count())}};
+        const auto result = producer_.send(design_.queues[step.target].name, std::move(record),
                                            [buffer = buffer_](const kafka::SendResult&) {
                                                --buffer->records;
                                                buffer->waiting.wake_one();
@@ -77,6 +81,7 @@ public:
           owners_(owners),
           group_(handler.group),
           queue_(design.queues[handler.queue]),
+          gives_up_(gives_up(design, queue_)),
           client_(cluster, {.group = handler.group,
                             .client_id = name,
                             .protocol = static_cast<kafka::GroupProtocol>(design.broker.protocol),
@@ -89,7 +94,7 @@ public:
         client_.subscribe({queue_.name});
     }
 
-    void fetch(std::vector<MessageId>& batch) override {
+    void fetch(std::vector<Item>& batch) override {
         Duration timeout = 1s;
         std::erase_if(paused_until_, [&](const auto& paused) {
             const Duration left = paused.second - elapsed();
@@ -99,7 +104,9 @@ public:
         });
         rewound_.clear();
         records_ = client_.poll(timeout);
-        for (const kafka::ConsumerRecord& record : records_) batch.push_back(record->message);
+        if (!queue_.delays.empty()) hold_back_early_records();
+        for (const kafka::ConsumerRecord& record : records_)
+            batch.push_back(item_in(record->message, record->value));
     }
 
     void ack(std::span<const std::size_t> positions) override {
@@ -119,13 +126,19 @@ public:
         if (std::exchange(offset, record.offset) != record.offset) failures = 0;
         if (++failures >= queue_.attempts && queue_.attempts > 0) {
             if (!dead_letters_) dead_letters_.emplace(cluster_, kafka::ProducerConfig{});
-            const kafka::Record copy{.key = record->key, .message = record->message};
-            owners_.emplace(record->message, group_);
+            const kafka::Record copy{
+                .key = record->key, .value = record->value, .message = record->message};
+            if (gives_up_) owners_.emplace(record->message, group_);
             if (dead_letters_->send(queue_.dead, copy).get().ok()) return ack({&position, 1});
         }
         rewind(record);
         client_.pause(record.partition);
         paused_until_[record.partition] = elapsed() + queue_.retry_delay.value_or(0s);
+    }
+
+    std::uint32_t attempt(std::size_t position) override {
+        const auto& [offset, failures] = failures_[records_[position].partition];
+        return offset == records_[position].offset ? failures + 1 : 1;
     }
 
     void give_back(std::size_t first) override {
@@ -151,6 +164,27 @@ public:
     void close() override { client_.close(); }
 
 private:
+    /// Kafka has no delay. The consumer of a retry topic pauses a partition until its next record
+    /// is due, so the later ones wait too.
+    void hold_back_early_records() {
+        std::vector<kafka::ConsumerRecord> due;
+        for (kafka::ConsumerRecord& record : records_) {
+            if (std::ranges::count(rewound_, record.partition) > 0) continue;
+            const std::string header(record.header("due"));
+            const Duration due_at{header.empty() ? 0 : std::stoll(header)};
+            if (due_at <= elapsed()) {
+                due.push_back(std::move(record));
+                continue;
+            }
+            rewind(record);
+            client_.pause(record.partition);
+            paused_until_[record.partition] = due_at;
+        }
+        records_ = std::move(due);
+        // A failure in this batch seeks to an earlier record.
+        rewound_.clear();
+    }
+
     /// Only the first record of a partition counts, because it is the earliest.
     void rewind(const kafka::ConsumerRecord& record) {
         if (std::ranges::count(rewound_, record.partition) > 0) return;
@@ -162,6 +196,7 @@ private:
     DeadLetterOwners& owners_;
     const std::string& group_;
     const Queue& queue_;
+    bool gives_up_;
     kafka::Consumer client_;
     std::optional<kafka::Producer> dead_letters_;
     std::vector<kafka::ConsumerRecord> records_;
@@ -182,7 +217,9 @@ kafka::ClusterOptions cluster_options(const Design& design) {
     for (const Queue& queue : design.queues) {
         topic.name = queue.name;
         topic.partitions = static_cast<std::int32_t>(queue.partitions);
-        topic.holds = queue.groups.empty() ? kafka::Holds::results : kafka::Holds::messages;
+        topic.holds = queue.is_final         ? kafka::Holds::dead_letters
+                      : queue.groups.empty() ? kafka::Holds::results
+                                             : kafka::Holds::messages;
         topic.group = queue.groups.empty() ? "" : queue.groups.front();
         options.topics.push_back(topic);
     }
@@ -222,7 +259,11 @@ public:
         const bool adds_partitions =
             std::ranges::count(design_.operations, Operation::Kind::partitions, &Operation::kind) >
             0;
-        return std::max(broker.session_timeout, adds_partitions ? broker.metadata_age : 0s);
+        Duration wait =
+            std::max(broker.session_timeout, adds_partitions ? broker.metadata_age : 0s);
+        for (const Queue& queue : design_.queues)
+            if (!queue.delays.empty()) wait = std::max(wait, *queue.delays.rbegin());
+        return wait;
     }
 
 private:

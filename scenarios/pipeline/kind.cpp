@@ -31,14 +31,15 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
     "broker": "sqs",
     // A handler may hold a message for "timeout". After "attempts", it is dead-lettered.
     "queues": {"orders": {"timeout": "30s", "attempts": 10}},
-    // A unique table takes one row for each message, and a plain table any number.
+    // A unique table takes one row for each message, and a plain table any number. A "keyed" table
+    // has one row for each session, with a status, a version and a counter.
     "tables": {"orders": "unique", "outbox": "plain", "receipts": "unique"},
     // With "asynchronous", a failover forgets the newest commits, and `explore` finds a lost order.
     "database": {"replication": "synchronous"},
     // A service also takes "fails": "1%", and a "capacity".
     "services": {"card": {"time": {"from": "100ms", "to": "800ms"}, "honours_keys": true}},
-    // Steps: work, begin, commit, rollback, read, insert, update, delete, mark, unmark, call,
-    // publish, ack, nack, reply and pause. A fault can come before or after each.
+    // Steps: work, begin, commit, rollback, read, insert, update, write, delete, join, mark, unmark,
+    // call, publish, ack, nack, reply and pause. A fault can come before or after each.
     "handlers": {
       // Users send each message here, and try again until they get the reply.
       "api": {
@@ -58,7 +59,7 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
       }
     },
     // For a table or a service: at_most_once, at_least_once, exactly_once, in_order,
-    // {"between": ["0s", "5s"]} or {"only_if": "orders"}.
+    // {"between": ["0s", "5s"]}, {"only_if": "orders"}, {"ends_as": ["done"]} and more.
     "promises": {"card": ["exactly_once", {"only_if": "orders"}], "receipts": "exactly_once"}
   },
   // For a rate, write "arrivals": {"rate": "10/s", "lasts": "1m"}. "poison", "flaky" and
@@ -159,6 +160,14 @@ public:
     }
     std::vector<scenarios::HandlerStep> handler_steps() const override {
         return steps_to_pin(*design_);
+    }
+    std::vector<std::string> shared_operations() const override {
+        std::vector<std::string> operations;
+        for (const Table& table : design_->tables)
+            if (table.is_keyed)
+                for (const char* const verb : {"SELECT ", "UPDATE "})
+                    operations.push_back(verb + table.name);
+        return operations;
     }
     std::span<const model::FaultInfo> faults() const override { return service_faults; }
     std::vector<std::string> ignored_keys(const Scenario& scenario) const override {

@@ -19,8 +19,10 @@ std::string request_of(const Step& step, BrokerKind broker) {
     case Verb::publish: return publishes[static_cast<std::size_t>(broker)];
     case Verb::ack: return acks[static_cast<std::size_t>(broker)];
     case Verb::call: return "call " + step.name;
+    case Verb::join:
     case Verb::read: return "SELECT " + step.name;
     case Verb::insert: return "INSERT " + step.name;
+    case Verb::write:
     case Verb::update: return "UPDATE " + step.name;
     case Verb::remove: return "DELETE " + step.name;
     case Verb::commit: return "COMMIT";

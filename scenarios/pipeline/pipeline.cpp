@@ -9,6 +9,10 @@
 #include <map>
 #include <mutex>
 
+#include "scenarios/own/database_server.h"
+#include "scenarios/pipeline/promises.h"
+#include "scenarios/pipeline/statements.h"
+
 namespace redeliver::pipeline {
 
 namespace {
@@ -55,17 +59,23 @@ const own::EventKind& effect_of(const std::string& name) {
 
 std::uint64_t bit_of(std::size_t piece) { return std::uint64_t{1} << (piece % 64); }
 
-std::string schema_of(const Design& design) {
-    std::string sql;
-    for (const Table& table : design.tables) {
-        const bool is_inbox = table.name == inbox_table;
-        sql += fmt::format("CREATE TABLE \"{}\" (message text, status text, due bigint{});",
-                           table.name,
-                           is_inbox          ? ", PRIMARY KEY (message, status)"
-                           : table.is_unique ? ", PRIMARY KEY (message)"
-                                             : "");
-    }
-    return sql;
+/// On Redis, a delayed message waits in a sorted set, which is no backlog of any stream.
+Duration longest_redis_delay(const Design& design) {
+    Duration longest{};
+    for (const Queue& queue : design.queues)
+        if (design.broker.kind == BrokerKind::redis && !queue.delays.empty())
+            longest = std::max(longest, *queue.delays.rbegin());
+    return longest;
+}
+
+/// Whether every message gets to this handler, or only one that has failed.
+bool gets_all_messages(const Design& design, const Handler& handler) {
+    return handler.trigger != Trigger::queue ||
+           std::ranges::any_of(design.handlers, [&](const Handler& sender) {
+               return std::ranges::any_of(sender.steps, [&](const Step& step) {
+                   return step.verb == Verb::publish && step.target == handler.queue;
+               });
+           });
 }
 
 }  // namespace
@@ -91,28 +101,29 @@ Pipeline::Pipeline(const Design& of) : design(of) {
     backstage().hide_fields({"message", "due", "status=new"});
 }
 
-std::uint64_t& Pipeline::pieces_of(const Handler& handler, MessageId message) {
-    return work_[handler.group.empty() ? handler.name : handler.group][message].pieces;
+std::uint64_t& Pipeline::pieces_of(const Handler& handler, Item item) {
+    return work_[{owner_name(handler), item.child}][item.message].pieces;
 }
 
-void Pipeline::note_work(const Handler& handler, std::size_t piece, MessageId message) {
+void Pipeline::note_work(const Handler& handler, std::size_t piece, Item item) {
     // The work on a killer fails too, but never returns.
-    const auto* const special = backstage().arrivals().special(message);
+    const auto* const special = backstage().arrivals().special(item.message);
     if (special != nullptr && special->content == model::Content::killer) return;
-    std::uint64_t& pieces = pieces_of(handler, message);
-    if ((pieces & bit_of(piece)) != 0) worked_twice_.insert(message);
+    std::uint64_t& pieces = pieces_of(handler, item);
+    if ((pieces & bit_of(piece)) != 0) worked_twice_.insert(item.message);
     pieces |= bit_of(piece);
 }
 
-void Pipeline::note_failed_work(const Handler& handler, std::size_t piece, MessageId message) {
-    pieces_of(handler, message) &= ~bit_of(piece);
+void Pipeline::note_failed_work(const Handler& handler, std::size_t piece, Item item) {
+    pieces_of(handler, item) &= ~bit_of(piece);
 }
 
 void Pipeline::add_stores() {
     const bool has_queues = !design.queues.empty();
     if (design.has_marks || (has_queues && design.broker.kind == BrokerKind::redis))
-        redis = std::make_unique<Redis>(
-            *this, design.has_marks ? Redis::Commands::all : Redis::Commands::streams);
+        redis = std::make_unique<Redis>(*this, design.has_marks || longest_redis_delay(design) > 0s
+                                                   ? Redis::Commands::all
+                                                   : Redis::Commands::streams);
     if (has_queues) transport = make_transport(*this, design, redis.get());
     bool has_transactions = false;
     for (const Handler& handler : design.handlers)
@@ -120,40 +131,75 @@ void Pipeline::add_stores() {
                       [&](const Step& step) { has_transactions |= step.verb == Verb::begin; });
     // No design runs out of connections: `capacity` is how a story limits the database.
     constexpr int connections = 100'000;
-    if (!design.tables.empty() || has_transactions)
-        database = std::make_unique<Database>(
-            *this, schema_of(design),
-            DatabaseOptions{connections, design.replicates_synchronously});
+    if (design.tables.empty() && !has_transactions) return;
+    database = std::make_unique<Database>(
+        *this, schema_of(design), DatabaseOptions{connections, design.replicates_synchronously});
+    database->server().watch(
+        [this](std::size_t table, own::RowChange change, model::database::RowView row,
+               const own::Moment& moment) { history.on_row(table, change, row, moment); });
+    if (std::ranges::any_of(design.tables, &Table::is_keyed)) load_keyed_rows();
+}
+
+void Pipeline::load_keyed_rows() {
+    versions_.emplace();
+    for (const scenarios::Message& message : backstage().plan().messages)
+        versions_->emplace(message.session, 0);
+    own::DatabaseServer& server = database->server();
+    for (const Table& table : design.tables) {
+        if (!table.is_keyed) continue;
+        const std::string sql = initial_row(table);
+        for (const auto& [session, version] : *versions_) {
+            const SqlValue key(std::to_string(session));
+            server.load(server.sql().query(sql, {&key, 1}).statement);
+        }
+    }
+}
+
+Answer Pipeline::carry_out(const Service& service, RunningService& running,
+                           const Request& request) {
+    const MessageId message = request.message;
+    const auto served = running.load.admit(sim::Process::current()->node());
+    if (!served) {
+        overload_refusals.add();
+        record(message, CallRefused{});
+        return Answer::failed;
+    }
+    sleep_for(served->takes);
+    if (served->fails) {
+        record(message, CallFailed{});
+        return Answer::failed;
+    }
+    bool has_forgotten = false;
+    if (service.honours_keys && request.key != 0) {
+        const auto [seen, is_new] =
+            running.keys.try_emplace({{message, request.child}, request.key}, elapsed());
+        has_forgotten =
+            service.key_lifetime > 0s && elapsed() >= seen->second + service.key_lifetime;
+        if (!is_new && !has_forgotten) {
+            duplicate_absorbed.add();
+            record(message, KeyKnown{});
+            return Answer::ok;
+        }
+        seen->second = elapsed();
+    }
+    backstage().store(running.effect, message, {}, nullptr);
+    if (request.child > 0)
+        remark(message, [&] { return fmt::format(" (child={})", request.child); });
+    if (has_forgotten)
+        remark(
+            message, [] { return "; its idempotency key has expired"; }, true);
+    history.on_call(service, request.child, {world().recorder().last(), world().now(), message});
+    return Answer::ok;
 }
 
 void Pipeline::add_service(const Service& service) {
-    RunningService& running = services.emplace_back(
-        RunningService{.load = {world(), service.performance, service.name},
-                       .operation = world().operation("call " + service.name)});
-    const own::EventKind& effect = effect_of(service.name);
-    const auto carry_out = [this, &service, &running, &effect](const Request& request) {
-        const auto served = running.load.admit(sim::Process::current()->node());
-        if (!served) {
-            overload_refusals.add();
-            record(request.message, CallRefused{});
-            return Answer::failed;
-        }
-        sleep_for(served->takes);
-        if (served->fails) {
-            record(request.message, CallFailed{});
-            return Answer::failed;
-        }
-        if (service.honours_keys && request.key != 0 &&
-            !running.keys.emplace(request.message, request.key).second) {
-            duplicate_absorbed.add();
-            record(request.message, KeyKnown{});
-        } else {
-            backstage().store(effect, request.message, {}, nullptr);
-        }
-        return Answer::ok;
-    };
-    const Endpoint::Serve serve = [&running, carry_out](const Endpoint::Inbox::Received& call) {
-        running.endpoint->answer(call, carry_out(call.request));
+    RunningService& running =
+        services.emplace_back(RunningService{.load = {world(), service.performance, service.name},
+                                             .operation = world().operation("call " + service.name),
+                                             .effect = effect_of(service.name)});
+    const Endpoint::Serve serve = [this, &service,
+                                   &running](const Endpoint::Inbox::Received& call) {
+        running.endpoint->answer(call, carry_out(service, running, call.request));
     };
     running.endpoint =
         std::make_unique<Endpoint>(*this, service.name, scenarios::Role::service, most_calls,
@@ -178,26 +224,31 @@ void Pipeline::add_handler(std::size_t index) {
 void Pipeline::add_promises() {
     for (const Table& table : design.tables)
         backstage().count_rows(table.name, effect_of(table.name), nullptr);
-    if (transport) dead_letters_.emplace(design, transport->dead_letter_owners, world());
-    for (own::PromiseTerms terms : design.promises) {
-        terms.orders_repeats = true;
-        if (dead_letters_)
-            terms.is_excused = [letters = &*dead_letters_, effect = terms.event](
-                                   MessageId message) { return letters->excuse(message, effect); };
-        backstage().add_promise(terms);
-        if (terms.wants == own::PromiseTerms::Wants::in_sent_order) turns_.emplace();
+    if (transport) dead_letters_.emplace(design, transport->dead_letter_owners, backstage());
+    const Evidence evidence{design, backstage(), history,
+                            [this](MessageId message) { return version_of(message); }};
+    for (const Promise& promise : design.promises) {
+        add_promise(promise, evidence, [this, &promise](MessageId message) {
+            return dead_letters_ && dead_letters_->excuse(message, promise.effect.name);
+        });
+        if (promise.kind == Promise::Kind::in_order) turns_.emplace();
     }
     // A dead letter satisfies the other promises, so it must not hide a healthy message.
     if (std::ranges::count(design.handlers, Trigger::queue, &Handler::trigger) > 0)
-        dead_letters_are_deserved();
+        backstage().add_promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters,
+                                 .is_excused = [this](MessageId message) {
+                                     return dead_letters_->is_given_up(message);
+                                 }});
 }
 
 void Pipeline::declare_times() {
     // Without a limit in the design, a message that gets this many attempts is retried without end.
     std::uint32_t attempts = 30;
+    std::uint32_t children = 1;
     Duration wait = transport ? transport->longest_wait() : 0s;
     for (const Queue& queue : design.queues) {
         attempts += queue.attempts;
+
         wait = std::max(wait, queue.retry_delay.value_or(0s));
         if (backstage().is_declaring())
             setting("timeout of " + queue.name, queue.timeout, {.timer = About::Timer::threshold});
@@ -210,10 +261,12 @@ void Pipeline::declare_times() {
     Duration delay{};
     Duration poll{};
     for (const Handler& handler : design.handlers) {
+        attempts += handler.gives_up_after;
         Duration longest = handler.between_messages;
         std::uint32_t works = 0;
         for_each_step(handler, [&](const Step& step) {
             if (step.verb == Verb::work) works += step.tries;
+            children = std::max(children, step.children);
             if (step.verb == Verb::call)
                 is_unreliable |= fails_at_times(design.services[step.target].performance);
             if (step.verb == Verb::insert || step.verb == Verb::publish)
@@ -229,12 +282,16 @@ void Pipeline::declare_times() {
     }
     // No broker knows of a row that is due later, so a trial waits for it in any case.
     if (poll > 0s && backstage().is_declaring()) setting("poll", poll + delay);
+    if (const Duration longest = longest_redis_delay(design);
+        longest > 0s && backstage().is_declaring())
+        setting("delay", longest);
     if (!design.operations.empty()) wait += design.operations.back().at;
     wait_for(wait + design.user_timeout);
     delays_work_by(delay);
     constexpr std::uint32_t patience_with_errors = 10;
     limits_attempts_to(
-        static_cast<int>(attempts * executions * (is_unreliable ? patience_with_errors : 1)));
+        static_cast<int>(attempts * executions * (is_unreliable ? patience_with_errors : 1) +
+                         attempts * (children - 1)));
 }
 
 void Pipeline::declare_capacity() {
@@ -250,7 +307,9 @@ void Pipeline::declare_capacity() {
         const auto shares = [&](const Handler& other) {
             return handler.trigger == Trigger::queue && other.group == handler.group;
         };
-        if (std::ranges::count_if(design.handlers, shares) > 1) continue;
+        if (std::ranges::count_if(design.handlers, shares) > 1 ||
+            !gets_all_messages(design, handler))
+            continue;
         Duration time{};
         for (const Step& step : handler.steps) {
             time += step.time.mean() + (step.sql.empty() ? 0s : design.database.time.mean());
@@ -271,7 +330,9 @@ void Pipeline::declare_capacity() {
 
 /// Users do not wait for each other. If order is promised, each waits for its own last reply.
 void Pipeline::send(const Arrival& arrival) {
-    if (arrivals_.get(arrival.id).key == 0) arrivals_[arrival.id] = {arrival.key, elapsed()};
+    if (arrivals_.get(arrival.id).key == 0)
+        arrivals_[arrival.id] = {arrival.key, versions_ ? ++(*versions_)[arrival.key] : 0,
+                                 elapsed()};
     while (active_users_ == most_users) user_finished_.wait();
     if (turns_) {
         std::deque<MessageId>& waiting = (*turns_)[arrival.key];

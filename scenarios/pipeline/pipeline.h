@@ -14,6 +14,7 @@
 #include "scenarios/own/waiting_line.h"
 #include "scenarios/pipeline/design.h"
 #include "scenarios/pipeline/endpoint.h"
+#include "scenarios/pipeline/history.h"
 #include "scenarios/pipeline/pinned_steps.h"
 #include "scenarios/pipeline/server_load.h"
 #include "scenarios/pipeline/transport.h"
@@ -27,8 +28,9 @@ public:
     struct RunningService {
         ServerLoad load;
         sim::OperationKind operation = 0;
-        /// The idempotency keys that it has carried out, with their messages.
-        std::set<std::pair<MessageId, std::uint64_t>> keys = {};
+        const own::EventKind& effect;
+        /// When it has carried out each idempotency key of each message.
+        std::map<std::pair<Item, std::uint64_t>, Duration> keys = {};
         std::unique_ptr<Endpoint> endpoint = {};
     };
 
@@ -39,6 +41,8 @@ public:
     Duration elapsed() { return world().now().time_since_epoch(); }
     std::uint32_t key_of(MessageId message) const { return arrivals_.get(message).key; }
     Duration arrival_of(MessageId message) const { return arrivals_.get(message).at; }
+    /// The place of the message among those of its session, from 1.
+    std::uint32_t version_of(MessageId message) const { return arrivals_.get(message).version; }
     /// An idempotency key that nobody has used. The key 1 stands for a message's own.
     std::uint64_t fresh_key() { return ++last_key_; }
 
@@ -53,13 +57,14 @@ public:
         added.is_trouble |= is_trouble;
     }
     /// Call these around each piece of work. Handlers of one group share their pieces.
-    void note_work(const Handler& handler, std::size_t piece, MessageId message);
-    void note_failed_work(const Handler& handler, std::size_t piece, MessageId message);
+    void note_work(const Handler& handler, std::size_t piece, Item item);
+    void note_failed_work(const Handler& handler, std::size_t piece, Item item);
 
     const Design& design;
     PinnedSteps pinned_steps;
+    History history{design, backstage()};
     // For remarks, so both stay empty unless the trial is recorded.
-    std::set<std::tuple<const Handler*, MessageId, std::int64_t>> polled_rows;
+    std::set<std::tuple<const Handler*, Item, std::int64_t>> polled_rows;
     std::set<std::string> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;
@@ -77,18 +82,21 @@ public:
 private:
     struct Arrived {
         std::uint32_t key = 0;
+        std::uint32_t version = 0;
         Duration at{};
     };
 
     void add_stores();
+    void load_keyed_rows();
     void add_service(const Service& service);
+    Answer carry_out(const Service& service, RunningService& running, const Request& request);
     void add_handler(std::size_t index);
     void add_promises();
     /// Tells the referee and the fault planner how long the design can wait.
     void declare_times();
     void declare_capacity();
 
-    std::uint64_t& pieces_of(const Handler& handler, MessageId message);
+    std::uint64_t& pieces_of(const Handler& handler, Item item);
     void send(const Arrival& arrival);
     void run_user(MessageId message);
 
@@ -97,6 +105,8 @@ private:
     std::vector<std::vector<sim::ConnectionId>> api_connections_;
     sim::OperationKind request_ = world().operation("request");
     properties::MessageTable<Arrived> arrivals_;
+    /// The last version of each session, if the design has keyed tables.
+    std::optional<std::map<std::uint32_t, std::uint32_t>> versions_;
     std::uint32_t active_users_ = 0;
     own::WaitingLine user_finished_;
     /// If order is promised, the messages of each key that wait for an earlier one's reply.
@@ -106,8 +116,8 @@ private:
         /// A bit for each piece that was started and has not failed.
         std::uint64_t pieces = 0;
     };
-    /// By group, or by handler if it has none.
-    std::map<std::string_view, properties::MessageTable<Work>> work_;
+    /// By group, or by handler if it has none, and by child.
+    std::map<std::pair<std::string_view, std::uint32_t>, properties::MessageTable<Work>> work_;
     std::set<MessageId> worked_twice_;
     std::uint64_t last_key_ = 1;
     const Counter accepted_ = total("accepted");

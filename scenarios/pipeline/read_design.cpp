@@ -1,4 +1,4 @@
-// Reads everything of a pipeline but its steps.
+// Reads everything of a pipeline but its steps and its promises.
 
 #include <fmt/format.h>
 
@@ -7,9 +7,10 @@
 #include <chrono>
 #include <utility>
 
-#include "scenarios/json/nearest.h"
-#include "scenarios/json/units.h"
+#include "scenarios/pipeline/children.h"
+#include "scenarios/pipeline/dead_letters.h"
 #include "scenarios/pipeline/reading.h"
+#include "scenarios/pipeline/statements.h"
 
 namespace redeliver::pipeline {
 
@@ -92,6 +93,9 @@ Queue read_queue(Section& in, const std::string& name, BrokerKind broker) {
         in.reject("attempts", "found 1, but Pulsar dead-letters after 2 attempts at the earliest");
     queue.dead = in.name("dead");
     if (queue.dead.empty()) queue.dead = name + "-dead";
+    in.set_role(Role::load);
+    queue.is_dead_letter_queue = in.flag("dead_letters", false, "whether it holds dead letters");
+    in.set_role(Role::choice);
     in.set_applies(is_one_of(broker, {kafka, rocketmq}));
     queue.partitions = in.number("partitions", 3, {1, 1000}, "Kafka, RocketMQ: its partitions");
     in.set_applies(broker != redis);
@@ -117,28 +121,21 @@ Performance read_performance(Section& in, Duration usual_time) {
                                "what happens to a request beyond the capacity") == 1};
 }
 
-void read_poll(Section& in, Design& design, Handler& handler) {
-    Poll& poll = handler.poll;
+void read_poll(Section& in, Design& design, Poll& poll) {
     poll.table = in.name("rows");
     if (poll.table.empty())
         in.reject("", "found an object without \"rows\", which names the table to poll");
-    table_named(in, "rows", poll.table, design);
+    if (design.tables[table_named(in, "rows", poll.table, design)].is_keyed)
+        in.reject("rows", "found a keyed table, whose rows are no messages; poll another table");
     poll.every = in.duration("every", 1s, 10ms, "the time between two polls");
     poll.older_than = in.duration("older_than", {}, {}, "how old a row must be");
-    const std::string status = in.name("where");
-    const std::string filter = status.empty() ? "" : fmt::format(" AND status = '{}'", status);
-    poll.select =
-        fmt::format("SELECT message, due FROM \"{}\" WHERE due <= $1{} ORDER BY due LIMIT {}",
-                    poll.table, filter, handler.batch);
-    if (in.flag("lock", false, "whether each row is handled under FOR UPDATE SKIP LOCKED"))
-        poll.lock = fmt::format(
-            "SELECT message FROM \"{}\" WHERE message = $1 AND due = $2{} FOR UPDATE SKIP LOCKED",
-            poll.table, filter);
+    poll.where = in.name("where");
+    poll.locks = in.flag("lock", false, "whether each row is handled under FOR UPDATE SKIP LOCKED");
 }
 
 void subscribe(Section& in, Design& design, Handler& handler, const std::string& name) {
     const BrokerKind broker = design.broker.kind;
-    handler.queue = index_named(in, "on", name, design.queues, "queue");
+    handler.queue = queue_named(in, "on", name, design);
     Queue& queue = design.queues[handler.queue];
     handler.group = in.name("group");
     if (handler.group.empty()) handler.group = queue.name + "_workers";
@@ -184,7 +181,7 @@ Handler read_handler(Section& in, Design& design, const std::string& name) {
     handler.batch =
         in.number("batch", polls ? 10 : 1, {1, 10'000}, "the messages that it fetches at once");
     in.set_applies(true);
-    if (polls) in.object("on", [&](Section& inner) { read_poll(inner, design, handler); });
+    if (polls) in.object("on", [&](Section& inner) { read_poll(inner, design, handler.poll); });
     if (handler.trigger == Trigger::queue) subscribe(in, design, handler, on->text);
     const bool keeps_order = !polls && !serves && design.queues[handler.queue].is_ordered;
     in.set_applies(polls || (!serves && is_one_of(broker, {redis, kafka, sqs})));
@@ -252,87 +249,79 @@ void read_operations(Section& in, Design& design) {
     std::ranges::stable_sort(design.operations, {}, &Operation::at);
 }
 
-/// What promises call the effects of a table or a service.
-std::string noun_of(Section& in, std::string_view key, const std::string& name, Design& design) {
-    if (std::ranges::count(design.services, name, &Service::name) > 0) return "call to " + name;
-    std::vector<Table> all = design.tables;
-    for (const Service& service : design.services) all.push_back({service.name});
-    index_named(in, key, name, all, "table or service");
-    return "row in " + name;
-}
-
-void read_terms(Section& in, Design& design, own::PromiseTerms& terms) {
-    using enum own::PromiseTerms::Wants;
-    static constexpr auto keys = std::to_array<std::string_view>({"between", "only_if"});
-    if (in.reader().alternative(keys, 0) == 1) {
-        terms.wants = only_if;
-        terms.condition = in.name("only_if");
-        terms.condition_noun = noun_of(in, "only_if", terms.condition, design);
-        return;
-    }
-    const std::vector<std::string> times = in.reader().text_list("between");
-    const auto earliest = times.size() == 2 ? json::parse_duration(times[0]) : std::nullopt;
-    const auto latest = times.size() == 2 ? json::parse_duration(times[1]) : std::nullopt;
-    if (!earliest || !latest || *earliest > *latest)
-        in.reject("between",
-                  "wanted are two durations, the shorter first, such as [\"0s\", \"2s\"]");
-    terms.wants = between;
-    terms.earliest = *earliest;
-    terms.limit = *latest;
-}
-
-void read_promises(Section& in, Design& design, const std::string& name) {
-    using enum own::PromiseTerms::Wants;
-    static constexpr auto words = std::to_array<std::string_view>(
-        {"at_most_once", "at_least_once", "exactly_once", "in_order"});
-    static constexpr std::array wants = {at_most_one, accepted_at_least_one, accepted_exactly_one,
-                                         in_sent_order};
-    const json::Value& written = *in.take(name);
-    const bool is_list = written.kind == Kind::list;
-    const std::string noun = noun_of(in, name, name, design);
-    const std::size_t first = design.promises.size();
-    for (const json::Value& item : is_list ? written.children : std::vector{written}) {
-        own::PromiseTerms terms{.event = name, .noun = noun};
-        const auto* const word = std::ranges::find(words, item.text);
-        if (item.kind == Kind::object)
-            in.stand_in(is_list ? fmt::format("{}/{}", name, design.promises.size() - first) : name,
-                        item, false, [&](Section& inner) { read_terms(inner, design, terms); });
-        else if (word != words.end())
-            terms.wants = wants[static_cast<std::size_t>(word - words.begin())];
-        else
-            in.reject(name,
-                      fmt::format("found {}{}, {{\"between\": [...]}} and {{\"only_if\": ...}}",
-                                  json::describe(item), json::advice(item.text, words)));
-        for (std::size_t earlier = first; earlier < design.promises.size(); ++earlier)
-            if (design.promises[earlier].wants == terms.wants)
-                in.reject(name, "found the same kind of promise twice");
-        design.promises.push_back(std::move(terms));
-    }
-}
-
-/// A queue that is named under `dead` is made by the broker's adapter, and needs no entry.
-bool is_dead_letter_queue(const json::Value* queues, const std::string& name) {
-    return std::ranges::any_of(queues->children, [&](const json::Value& queue) {
-        const json::Value* const dead = queue.find("dead");
-        return dead != nullptr && dead->text == name;
+void read_queues(Section& in, Design& design) {
+    const BrokerKind broker = design.broker.kind;
+    std::vector<Queue> all;
+    in.each_named("queues", [&](Section& queues, const std::string& name) {
+        if (name == "request") queues.reject(name, "found \"request\", which is a trigger's name");
+        queues.object(name, [&](Section& inner) {
+            all.push_back(read_queue(inner, name, broker));
+            if (all.back().dead == name)
+                inner.reject("dead", "found the queue itself; name another one");
+        });
     });
+    // A queue that is named under `dead` needs no entry.
+    for (std::size_t written = all.size(), each = 0; each < written; ++each) {
+        const Queue source = all[each];
+        if (source.dead == source.name + "-dead") continue;
+        if (find_named(all, source.dead) == nullptr)
+            in.stand_in("queues/" + source.dead, json::object_value(), false, [&](Section& inner) {
+                all.push_back(read_queue(inner, source.dead, broker));
+            });
+        Queue& dead = *find_named(all, source.dead);
+        dead.is_dead_letter_queue = true;
+        // SQS wants the same type of queue, and RocketMQ gives dead letters a single one.
+        if (broker == sqs) dead.is_ordered = source.is_ordered;
+        if (broker == rocketmq) dead.partitions = 1;
+    }
+    for (Queue& queue : all)
+        (queue.is_dead_letter_queue ? design.unused_queues : design.queues)
+            .push_back(std::move(queue));
+}
+
+Table read_table(Section& all, const std::string& name) {
+    if (name == inbox_table)
+        all.reject(name, "found a table that every pipeline has already; remove this entry");
+    Table table{name};
+    const auto read_kind = [&](Section& in, std::string_view key) {
+        const std::size_t kind = in.word(
+            key, 0, {"plain", "unique", "keyed"},
+            "unique takes one row for each message, and keyed has one for each session", {"plain"});
+        table.is_unique = kind == 1;
+        table.is_keyed = kind == 2;
+    };
+    if (all.take(name)->kind != Kind::object) {
+        read_kind(all, name);
+        return table;
+    }
+    all.object(name, [&](Section& in) {
+        in.reader().require({"kind"});
+        read_kind(in, "kind");
+        in.set_role(Role::load);
+        if (table.is_keyed) table.counter = in.amount("counter", "each counter at the start");
+    });
+    return table;
+}
+
+Service read_service(Section& in, const std::string& name, const json::Value& all) {
+    Service service{name, read_performance(in, 10ms)};
+    service.honours_keys =
+        in.flag("honours_keys", false, "whether it ignores a key that it has seen");
+    in.set_applies(service.honours_keys);
+    service.key_lifetime =
+        in.duration("key_lifetime", {}, {}, "how long it remembers a key; 0s means for ever");
+    service.undoes = in.name("undoes");
+    std::vector<Service> others;
+    for (const json::Value& each : all.children)
+        if (each.key != name) others.push_back({each.key});
+    if (!service.undoes.empty()) index_named(in, "undoes", service.undoes, others, "other service");
+    return service;
 }
 
 void read_stores(Section& in, Design& design) {
-    in.each_named("queues", [&](Section& all, const std::string& name) {
-        if (name == "request") all.reject(name, "found \"request\", which is a trigger's name");
-        all.object(name, [&](Section& inner) {
-            if (!is_dead_letter_queue(in.take("queues"), name))
-                design.queues.push_back(read_queue(inner, name, design.broker.kind));
-        });
-    });
+    read_queues(in, design);
     in.each_named("tables", [&](Section& all, const std::string& name) {
-        if (name == inbox_table)
-            all.reject(name, "found a table that every pipeline has already; remove this entry");
-        design.tables.push_back(
-            {name,
-             all.word(name, 0, {"plain", "unique"},
-                      "whether the table takes only one row for each message", {"plain"}) == 1});
+        design.tables.push_back(read_table(all, name));
     });
     in.object("database", [&](Section& inner) {
         design.database_timeout =
@@ -352,9 +341,7 @@ void read_stores(Section& in, Design& design) {
             0)
             all.reject(name, "found a name that a table or a server has; choose another");
         all.object(name, [&](Section& inner) {
-            design.services.push_back(
-                {name, read_performance(inner, 10ms),
-                 inner.flag("honours_keys", false, "whether it ignores a key that it has seen")});
+            design.services.push_back(read_service(inner, name, *in.take("services")));
         });
     });
 }
@@ -375,7 +362,8 @@ void read_handlers(Section& in, Design& design) {
     if (design.handlers.empty())
         in.reject("handlers", "found no \"handlers\"; 'init pipeline' writes an example");
     if (has_api()) return;
-    if (design.queues.empty() || std::ranges::count(design.handlers, "api", &Handler::name) > 0)
+    if (design.queues.empty() || design.queues.front().is_dead_letter_queue ||
+        std::ranges::count(design.handlers, "api", &Handler::name) > 0)
         in.reject("handlers",
                   "found no handler with \"on\": \"request\", so no message would come");
     design.handlers.push_back(default_api(design.queues.front()));
@@ -393,27 +381,27 @@ void check_whole(Section& in, const Design& design) {
         threads += std::uint64_t{most_processes(design, index)} * handler.concurrency;
     }
     for (std::size_t queue = 0; queue < design.queues.size(); ++queue)
-        if (!is_published[queue])
+        if (!is_published[queue] && !design.queues[queue].is_dead_letter_queue)
             in.reject("queues", fmt::format("found the queue {}, to which no step publishes",
                                             design.queues[queue].name));
     if (threads > most_threads)
         in.reject("handlers",
                   fmt::format("found {} threads in all, allowed are {}", threads, most_threads));
-    if (design.promises.empty())
-        in.reject("promises",
-                  "found no \"promises\"; write, for example, \"promises\": "
-                  "{\"payments\": \"exactly_once\"}");
+    for (const Queue& queue : design.unused_queues)
+        if (const json::Value* const entry = design.written.find("queues")->find(queue.name);
+            entry != nullptr && entry->children.size() > (entry->find("dead_letters") ? 1U : 0U))
+            in.reject("queues", fmt::format("found settings for the dead-letter queue {}, which no "
+                                            "handler reads; remove them",
+                                            queue.name));
+    for (const Queue& queue : design.queues)
+        if (design.broker.kind == rocketmq && queue.is_dead_letter_queue &&
+            groups_that_feed(design, queue).size() > 1)
+            in.reject("queues", fmt::format("found several groups with the dead-letter queue {}, "
+                                            "but on RocketMQ each group has its own",
+                                            queue.name));
 }
 
 }  // namespace
-
-std::uint32_t most_processes(const Design& design, std::size_t handler) {
-    std::uint32_t most = design.handlers[handler].count;
-    for (const Operation& each : design.operations)
-        if (each.kind == Operation::Kind::scale && each.target == handler)
-            most = std::max(most, each.to);
-    return most;
-}
 
 Design read_design(json::Reader& system) {
     Design design;
@@ -440,9 +428,11 @@ Design read_design(json::Reader& system) {
     });
     read_handlers(in, design);
     read_operations(in, design);
-    in.each_named("promises",
-                  [&](Section& all, const std::string& name) { read_promises(all, design, name); });
     check_whole(in, design);
+    trace_children(in, design);
+    write_statements(design);
+    find_final_queues(design);
+    read_promises(in, design);
     return design;
 }
 

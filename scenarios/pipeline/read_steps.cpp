@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "scenarios/json/nearest.h"
@@ -19,8 +20,9 @@ using namespace std::chrono_literals;
 /// In the order of Verb.
 constexpr auto verbs = std::to_array<std::string_view>(
     {"work", "begin", "commit", "rollback", "read", "insert", "update", "delete", "mark", "unmark",
-     "call", "publish", "ack", "nack", "reply", "pause"});
+     "call", "publish", "ack", "nack", "reply", "pause", "write", "join"});
 constexpr std::size_t most_steps = 50;
+constexpr std::uint32_t most_children = 100;
 
 /// What the earlier steps have done on the way to a step.
 struct Path {
@@ -28,12 +30,14 @@ struct Path {
     enum class Transaction : std::uint8_t { none, open, failed, of_poll };
     Transaction transaction = Transaction::none;
     bool has_answered = false;
+    /// The keyed tables that were read.
+    std::set<std::string> read_tables = {};
 
     bool is_in_transaction() const {
         return transaction == Transaction::open || transaction == Transaction::of_poll;
     }
     Path after_failure() const {
-        return {is_in_transaction() ? Transaction::failed : transaction, has_answered};
+        return {is_in_transaction() ? Transaction::failed : transaction, has_answered, read_tables};
     }
 };
 
@@ -108,7 +112,9 @@ private:
         case read:
         case insert:
         case update:
-        case remove: read_statement(in, word, step, path); break;
+        case remove:
+        case write:
+        case join: read_statement(in, word, step, path); break;
         case mark:
         case unmark: read_mark(in, word, step, path); break;
         case call: read_call(in, step); break;
@@ -153,36 +159,56 @@ private:
                       fmt::format("found '{}', but an earlier step has answered already", word));
     }
 
-    void read_statement(Section& in, std::string_view word, Step& step, const Path& path) {
+    void read_statement(Section& in, std::string_view word, Step& step, Path& path) {
         step.name = in.name(word);
-        const std::size_t table = table_named(in, word, step.name, design_);
-        const bool is_unique = design_.tables[table].is_unique;
-        const bool is_inbox = step.name == inbox_table;
-        const auto with_status = [&](std::string_view key) {
-            const std::string status =
-                is_inbox && step.verb == Verb::read ? handler_.name : in.name(key);
-            return status.empty() ? "" : fmt::format(" AND status = '{}'", status);
-        };
-        if (step.verb == Verb::insert) {
-            const std::string status = is_inbox ? handler_.name : in.name("status");
-            step.after = in.duration("after", {}, {}, "how long the row is hidden from polls");
-            step.sql = fmt::format("INSERT INTO \"{}\" VALUES ($1, '{}', $2){}", step.name,
-                                   status.empty() ? "new" : status,
-                                   is_unique ? " ON CONFLICT DO NOTHING" : "");
-        } else if (step.verb == Verb::update) {
-            const std::string to = in.name("to");
-            if (to.empty()) in.reject("", "found 'update' without \"to\", the new status");
-            if (is_inbox) in.reject("", "found 'update', but this table has no status");
-            step.sql = fmt::format("UPDATE \"{}\" SET status = '{}' WHERE message = $1{}",
-                                   step.name, to, with_status("from"));
-        } else {
-            step.sql = fmt::format("{} FROM \"{}\" WHERE message = $1{}",
-                                   step.verb == Verb::read ? "SELECT message" : "DELETE", step.name,
-                                   with_status("where"));
+        step.target = table_named(in, word, step.name, design_);
+        if (step.verb == Verb::read) {
+            step.locks = in.flag("lock", false, "whether it locks the row with FOR UPDATE");
+            if (step.locks && !path.is_in_transaction())
+                in.reject("lock",
+                          "found a lock outside a transaction, which would end at once; "
+                          "put 'begin' before it");
         }
-        step.is_for_polled_row = !is_unique && step.name == handler_.poll.table &&
-                                 (step.verb == Verb::update || step.verb == Verb::remove);
-        if (step.is_for_polled_row) step.sql += " AND due = $2";
+        if (design_.tables[step.target].is_keyed) return read_keyed(in, word, step, path);
+        if (step.verb == Verb::write)
+            in.reject("", fmt::format("found 'write', which needs a keyed table, and {} has a row "
+                                      "for each message; use 'update'",
+                                      step.name));
+        if (step.verb == Verb::join) {
+            step.if_missing = branch(in, "else", path);
+            if (!step.if_missing)
+                in.reject("", R"(found 'join' without "else", the steps of a child that is not )"
+                              R"(the last; write, for example, "else": ["ack"])");
+            return;
+        }
+        read_for_message(in, step, path);
+    }
+
+    void read_for_message(Section& in, Step& step, const Path& path) {
+        const bool is_unique = design_.tables[step.target].is_unique;
+        const bool is_inbox = step.name == inbox_table;
+        if (step.verb == Verb::insert) {
+            step.status = is_inbox ? handler_.name : in.name("status");
+            if (step.status.empty()) step.status = "new";
+            step.after = in.duration("after", {}, {}, "how long the row is hidden from polls");
+            step.children = read_children(in);
+        } else if (step.verb == Verb::update) {
+            step.status = in.name("to");
+            if (step.status.empty())
+                in.reject("",
+                          "found 'update' without \"to\", the new status; for a counter or a "
+                          "version, make the table \"keyed\"");
+            if (is_inbox) in.reject("", "found 'update', but this table has no status");
+            step.where = in.name("from");
+        } else {
+            step.where = is_inbox && step.verb == Verb::read ? handler_.name : in.name("where");
+        }
+        if (step.verb == Verb::remove) {
+            in.set_role(Section::Role::load);
+            step.undoes = in.flag("undo", step.name != handler_.poll.table,
+                                  "whether it takes the row's effect back, or only cleans up");
+            in.set_role(Section::Role::choice);
+        }
         if (step.verb == Verb::read || step.verb == Verb::insert)
             step.if_exists = branch(in, "if_exists", path);
         if (step.verb != Verb::insert) step.if_missing = branch(in, "if_missing", path);
@@ -190,6 +216,58 @@ private:
             in.reject("if_exists", fmt::format("found \"if_exists\", but only a unique table "
                                                "notices a second row, and {} is plain",
                                                step.name));
+    }
+
+    void read_keyed(Section& in, std::string_view word, Step& step, Path& path) {
+        if (step.verb != Verb::read && step.verb != Verb::update && step.verb != Verb::write)
+            in.reject("", fmt::format("found '{}', but the rows of the keyed table {} always "
+                                      "exist; allowed are read, update and write",
+                                      word, step.name));
+        if (step.verb == Verb::write && !path.read_tables.contains(step.name))
+            in.reject("", fmt::format("found 'write' without 'read {}' before it; use 'update' to "
+                                      "change the row in one statement",
+                                      step.name));
+        if (step.verb == Verb::read) {
+            path.read_tables.insert(step.name);
+        } else {
+            step.status = in.name("to");
+            step.add = in.amount("add", "what it adds to the counter");
+        }
+        step.where = in.name(step.verb == Verb::read ? "where" : "from");
+        step.condition = read_condition(in, step.verb);
+        step.if_missing = branch(in, "else", path);
+        const bool checks = step.condition.kind != Condition::Kind::none || !step.where.empty();
+        if (step.if_missing && !checks)
+            in.reject("else", R"(found "else" without a condition, such as "if": "at least 1")");
+        if (checks && !step.if_missing && step.verb == Verb::read)
+            in.reject("", R"(found a condition without "else", so it would change nothing)");
+    }
+
+    static Condition read_condition(Section& in, Verb verb) {
+        using enum Condition::Kind;
+        const std::optional<std::string> text = in.reader().text("if");
+        if (!text) return {};
+        if (text == "newer") return {newer};
+        if (text == "unchanged" && verb != Verb::write)
+            in.reject("if", R"(found "unchanged", which needs a 'write' after a 'read')");
+        if (text == "unchanged") return {unchanged};
+        for (const auto& [start, kind] :
+             {std::pair{std::string_view("at least "), at_least}, {"below ", below}})
+            if (const auto amount = text->starts_with(start)
+                                        ? amount_in(std::string_view(*text).substr(start.size()))
+                                        : std::nullopt)
+                return {kind, *amount};
+        in.reject("if", fmt::format(R"(found {}, allowed are "newer", "at least N", "below N", )"
+                                    R"(and "unchanged" in a 'write')",
+                                    json::describe(json::text_value(*text))));
+    }
+
+    static std::uint32_t read_children(Section& in) {
+        in.set_role(Section::Role::load);
+        const std::uint32_t children =
+            in.number("children", 0, {0, most_children}, "the children that it fans out to");
+        in.set_role(Section::Role::choice);
+        return children;
     }
 
     void read_mark(Section& in, std::string_view word, Step& step, const Path& path) {
@@ -208,9 +286,10 @@ private:
         step.timeout = in.duration("timeout", 30s, 1ms, "how long the handler waits for an answer");
     }
 
-    void read_publish(Section& in, Step& step) const {
+    void read_publish(Section& in, Step& step) {
         step.name = in.name("publish");
-        step.target = index_named(in, "publish", step.name, design_.queues, "queue");
+        step.target = queue_named(in, "publish", step.name, design_);
+        step.children = read_children(in);
         const BrokerKind broker = design_.broker.kind;
         in.set_applies(broker != BrokerKind::redis && broker != BrokerKind::rabbitmq);
         if (in.word("key", 0, {"session", "message"}, "what chooses its partition or group") == 1)
@@ -218,11 +297,17 @@ private:
         in.set_applies(true);
         in.set_role(Section::Role::load);
         step.after = in.duration("after", {}, {}, "how long the broker holds the message back");
+        step.can_reject =
+            in.flag("can_reject", false, "whether poison and flaky messages fail here");
         in.set_role(Section::Role::choice);
-        if (step.after > 0s && broker != BrokerKind::rocketmq && broker != BrokerKind::pulsar)
+        Queue& queue = design_.queues[step.target];
+        if (step.after > 0s) queue.delays.insert(step.after);
+        if (step.after > 0s && queue.is_dead_letter_queue)
+            in.reject("after", "found a delay, but a dead-letter queue takes its messages at once");
+        if (broker == BrokerKind::sqs && step.after > (queue.is_ordered ? 0min : 15min))
             in.reject("after",
-                      "found a delay, which only rocketmq and pulsar have; on other "
-                      "brokers, insert a row with \"after\" and poll its table");
+                      "found a delay that SQS refuses; allowed are up to 15m, and none on a FIFO "
+                      "queue; insert a row with \"after\" and poll its table");
         in.set_applies(broker == BrokerKind::kafka);
         step.waits =
             in.word("wait", 1, {"false", "true"},
@@ -233,7 +318,7 @@ private:
     static void read_tries(Section& in, Step& step, const Path& path) {
         step.tries = in.number("tries", 1, {1, 100}, "how often the step is tried");
         step.backoff = in.duration("backoff", 1s, {}, "the wait before a second try; it doubles");
-        if (step.tries > 1 && !step.sql.empty() && path.is_in_transaction())
+        if (step.tries > 1 && is_statement(step) && path.is_in_transaction())
             in.reject("tries",
                       "found a statement that is tried again in a transaction, which its "
                       "first failure ends");
@@ -269,10 +354,19 @@ std::size_t table_named(Section& in, std::string_view key, const std::string& na
     return index_named(in, key, name, design.tables, "table");
 }
 
+std::size_t queue_named(Section& in, std::string_view key, const std::string& name,
+                        Design& design) {
+    if (const Queue* const unused = find_named(design.unused_queues, name)) {
+        design.queues.push_back(*unused);
+        std::erase_if(design.unused_queues, [&](const Queue& each) { return each.name == name; });
+    }
+    return index_named(in, key, name, design.queues, "queue");
+}
+
 void read_steps(Section& in, Design& design, Handler& handler) {
     StepReader reader(design, handler);
     Path path;
-    if (!handler.poll.lock.empty()) path.transaction = Path::Transaction::of_poll;
+    if (handler.poll.locks) path.transaction = Path::Transaction::of_poll;
     in.list_setting("steps", "a list of steps", "what the handler does with each message");
     handler.steps = reader.list(in, "steps", path).value_or(Steps{});
     if (handler.steps.empty()) in.reject("steps", "found no steps; a handler needs at least one");
@@ -286,6 +380,16 @@ void read_steps(Section& in, Design& design, Handler& handler) {
     handler.errors = reader.error_branches(in, {.transaction = Path::Transaction::open});
     if (!handler.errors.on_error && handler.trigger == Trigger::queue)
         handler.errors.on_error = Steps{{.verb = Verb::nack}};
+    if (handler.trigger != Trigger::queue) return;
+    handler.gives_up_after = in.number("give_up_after", 0, {0, 1000},
+                                       "the attempt whose failure runs on_give_up; 0 means none");
+    in.list_setting("on_give_up", "a list of steps", "what follows the last failure");
+    Path failed{.transaction = Path::Transaction::failed};
+    handler.on_give_up = reader.list(in, "on_give_up", failed);
+    if (handler.gives_up_after > 0 && !handler.on_give_up)
+        in.reject("give_up_after", R"(found no "on_give_up", the steps after the last failure)");
+    if (handler.gives_up_after == 0 && handler.on_give_up)
+        in.reject("on_give_up", R"(found no "give_up_after", the number of attempts)");
 }
 
 }  // namespace redeliver::pipeline

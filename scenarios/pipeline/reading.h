@@ -17,6 +17,12 @@ void read_steps(Section& in, Design& design, Handler& handler);
 /// The index of a table, which is added if it is the inbox.
 std::size_t table_named(Section& in, std::string_view key, const std::string& name, Design& design);
 
+/// The index of a queue, which is added if it is a dead-letter queue.
+std::size_t queue_named(Section& in, std::string_view key, const std::string& name, Design& design);
+
+/// Reads `promises`, once the rest of the design is complete.
+void read_promises(Section& in, Design& design);
+
 /// `"insert orders"` as `{"insert": "orders"}`. Anything but a text stays as it is.
 json::Value as_object(const json::Value& step);
 

@@ -7,9 +7,11 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 
 #include "scenarios/json/units.h"
 #include "scenarios/pipeline/reading.h"
+#include "scenarios/pipeline/step_edits.h"
 
 namespace redeliver::pipeline {
 
@@ -36,10 +38,21 @@ public:
                     },
                     "key", json::text_value("message"),
                     "send the message's id to " + service.name + " as an idempotency key");
-        using enum own::PromiseTerms::Wants;
+        for (const Service& service : design_.services)
+            if (service.honours_keys && service.key_lifetime > 0s)
+                add("services." + service.name + ".key_lifetime=" +
+                        whole_seconds(std::clamp<Duration>(10 * service.key_lifetime, 24h, 720h)),
+                    "let " + service.name + " keep its idempotency keys for longer than any retry");
+        using enum Promise::Kind;
+        std::set<std::string> joined;
+        for (const Handler& handler : design_.handlers)
+            for_each_step(handler, [&](const Step& step) {
+                if (step.verb == Verb::join) joined.insert(step.name);
+            });
         for (const Table& table : design_.tables)
-            if (!table.is_unique &&
-                promises(design_, table.name, {at_most_one, accepted_exactly_one}))
+            if (!table.is_unique && !table.is_keyed &&
+                (promises(design_, table.name, {at_most_once, exactly_once}) ||
+                 joined.contains(table.name)))
                 add("tables." + table.name + "=unique",
                     "give " + table.name + " a unique key on the message's id");
     }
@@ -67,7 +80,7 @@ public:
             if (handler.batch > 1 && !handler.gives_rest_back)
                 add("handlers." + handler.name + ".rest_of_batch=give_back",
                     "give back the rest of the batch after a failure in " + handler.name);
-            if (handler.trigger == Trigger::rows && handler.poll.lock.empty() &&
+            if (handler.trigger == Trigger::rows && !handler.poll.locks &&
                 handler.count * handler.concurrency > 1)
                 add("handlers." + handler.name + ".on.lock=true",
                     "lock each row that " + handler.name + " handles");
@@ -84,6 +97,9 @@ public:
                     return step.verb == Verb::publish && step.key == Key::message;
                 },
                 "key", json::text_value("session"), "publish with the session as the key");
+    }
+
+    void add_pauses() {
         for (const Duration pause : {5s, 30s, 120s, 600s}) add_pause(pause);
     }
 
@@ -121,6 +137,28 @@ public:
             }
     }
 
+    void add_redrive() {
+        const std::string redriver = free_name(design_, "redriver");
+        for (const Queue& queue : design_.queues) {
+            // A redrive would give the message to all groups again, or to the wrong queue.
+            if (queue.groups.size() != 1 || queue.is_dead_letter_queue ||
+                std::ranges::count(design_.queues, queue.dead, &Queue::dead) > 1 ||
+                find_named(design_.queues, queue.dead) != nullptr)
+                continue;
+            const bool is_named = find_named(design_.unused_queues, queue.dead) != nullptr;
+            const std::string dead = is_named ? queue.dead : "dead_letters";
+            scenarios::Redesign repair{
+                {},
+                "redrive the dead letters of " + queue.name +
+                    " after 5 minutes; a poison message then goes round until you remove it"};
+            if (!is_named) repair.settings.push_back("queues." + queue.name + ".dead=" + dead);
+            repair.settings.push_back(fmt::format(
+                R"(handlers.{}={{"on":"{}","steps":[{{"publish":"{}","after":"5m"}},"ack"]}})",
+                redriver, dead, queue.name));
+            all_.push_back(std::move(repair));
+        }
+    }
+
     void add_longer_retries() {
         const std::size_t first = all_.size();
         for (const std::uint32_t many_tries : {5U, 8U})
@@ -154,6 +192,7 @@ private:
             for (json::Value& member : written[at].children)
                 for (const auto& [name, branch] : {std::pair{"if_exists", &step.if_exists},
                                                    {"if_missing", &step.if_missing},
+                                                   {"else", &step.if_missing},
                                                    {"on_error", &step.errors.on_error},
                                                    {"on_no_answer", &step.errors.on_no_answer}})
                     if (member.key == name && *branch)
@@ -168,10 +207,17 @@ private:
     void add_option(const Wanted& is_wanted, const std::string& key, const json::Value& value,
                     std::string says) {
         scenarios::Redesign repair{{}, std::move(says)};
-        for (const Handler& handler : design_.handlers)
-            if (WrittenSteps steps = written_steps(design_, handler);
-                set_in(steps, handler.steps, is_wanted, key, value))
-                repair.settings.push_back(steps_setting(handler, steps));
+        for (const Handler& handler : design_.handlers) {
+            const auto set = [&](std::string_view list, const Steps& steps) {
+                if (WrittenSteps written = written_steps(design_, handler, list);
+                    set_in(written, steps, is_wanted, key, value))
+                    repair.settings.push_back(steps_setting(handler, written, list));
+            };
+            set("steps", handler.steps);
+            if (handler.errors.on_error) set("on_error", *handler.errors.on_error);
+            if (handler.errors.on_no_answer) set("on_no_answer", *handler.errors.on_no_answer);
+            if (handler.on_give_up) set("on_give_up", *handler.on_give_up);
+        }
         if (!repair.settings.empty()) all_.push_back(std::move(repair));
     }
 
@@ -225,40 +271,24 @@ private:
 
 }  // namespace
 
-bool promises(const Design& design, std::string_view effect,
-              std::initializer_list<own::PromiseTerms::Wants> wants) {
-    return std::ranges::any_of(design.promises, [&](const own::PromiseTerms& terms) {
-        return terms.event == effect && std::ranges::count(wants, terms.wants) > 0;
-    });
-}
-
-WrittenSteps written_steps(const Design& design, const Handler& handler, std::string_view key) {
-    const json::Value* const written = design.written.find("handlers")->find(handler.name);
-    const json::Value* const steps = written == nullptr ? nullptr : written->find(key);
-    return steps == nullptr ? WrittenSteps{} : steps->children;
-}
-
-std::string steps_setting(const Handler& handler, const WrittenSteps& steps, std::string_view key) {
-    return fmt::format("handlers.{}.{}={}", handler.name, key,
-                       setting_text(json::list_value(steps)));
-}
-
-void set_option(json::Value& step, const std::string& key, json::Value value) {
-    step = as_object(step);
-    value.key = key;
-    const auto found = std::ranges::find(step.children, key, &json::Value::key);
-    (found == step.children.end() ? step.children.emplace_back() : *found) = std::move(value);
-}
-
 std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_view promise) {
     std::vector<scenarios::Redesign> all;
     OptionRepairs options(design, all);
     options.add_keys();
     options.add_durability();
+    for (scenarios::Redesign& each : state_repairs(design)) all.push_back(std::move(each));
     for (scenarios::Redesign& each : step_repairs(design)) all.push_back(std::move(each));
     options.add_for_handlers(promise.ends_with("_in_order"));
+    // Unless the broker limits the attempts, a pause only shifts a half-done change to another
+    // time.
+    const Promise* const broken = find_named(design.promises, promise);
+    const bool limits_attempts =
+        design.broker.kind == BrokerKind::rabbitmq || design.broker.kind == BrokerKind::rocketmq ||
+        std::ranges::any_of(design.queues, [](const Queue& each) { return each.attempts > 0; });
+    if (broken == nullptr || !is_about_state(*broken) || limits_attempts) options.add_pauses();
     options.add_for_calls();
-    if (promise.ends_with("_between")) options.add_capacity();
+    if (promise.ends_with("_between") || promise.ends_with("_recovers")) options.add_capacity();
+    if (promise == "dead_letters_are_deserved") options.add_redrive();
     options.add_longer_retries();
     return all;
 }

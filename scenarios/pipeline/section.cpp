@@ -17,6 +17,8 @@ namespace {
 
 /// Each costs a node, a table or a topic in every trial.
 constexpr std::size_t most_names = 50;
+/// No sum of so much for each message can overflow.
+constexpr std::int64_t largest_amount = 1'000'000'000;
 
 bool is_identifier(std::string_view text) {
     const auto is_letter = [](char each) { return each >= 'a' && each <= 'z'; };
@@ -41,6 +43,13 @@ std::optional<std::uint32_t> digits_in(std::string_view text) {
 }
 
 }  // namespace
+
+std::optional<std::int64_t> amount_in(std::string_view text) {
+    const bool is_negative = text.starts_with('-');
+    const auto size = digits_in(text.substr(is_negative ? 1 : 0));
+    if (!size || *size > largest_amount) return {};
+    return is_negative ? -std::int64_t{*size} : std::int64_t{*size};
+}
 
 void Section::reject(std::string_view key, const std::string& message) {
     throw scenarios::BadInput(in_.place(key), message);
@@ -120,6 +129,16 @@ std::uint32_t Section::number(std::string_view key, std::uint32_t usual, json::N
     add_setting(key, std::to_string(usual),
                 fmt::format("a number from {} to {}", range.least, range.most), says);
     return usual;
+}
+
+std::int64_t Section::amount(std::string_view key, std::string_view says) {
+    const json::Value* const found = take(key);
+    const auto value = amount_in(found == nullptr ? "0" : found->text);
+    const std::string allowed = fmt::format("a whole number from -{0} to {0}", largest_amount);
+    if (!value)
+        reject(key, fmt::format("found {}, allowed is {}", json::describe(*found), allowed));
+    add_setting(key, std::to_string(*value), allowed, says);
+    return *value;
 }
 
 std::size_t Section::word(std::string_view key, std::size_t usual,

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,8 @@ public:
     Distribution distribution(std::string_view key, Distribution usual, std::string_view says);
     std::uint32_t number(std::string_view key, std::uint32_t usual, json::NumberRange range,
                          std::string_view says);
+    /// A whole number that may be negative.
+    std::int64_t amount(std::string_view key, std::string_view says);
     /// Returns the index of the word. `mistakes` are never suggested.
     std::size_t word(std::string_view key, std::size_t usual,
                      std::initializer_list<std::string_view> words, std::string_view says,
@@ -73,6 +76,9 @@ private:
     Role role_ = Role::choice;
     bool applies_ = true;
 };
+
+/// The same range as Section::amount has. Nothing if the text is no such number.
+std::optional<std::int64_t> amount_in(std::string_view text);
 
 /// The index of the element with this name. `noun` and `key` are for the error if there is none.
 template <class Named>

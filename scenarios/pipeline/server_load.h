@@ -39,8 +39,10 @@ public:
         const sim::Choices& choices = world_.choices();
         const Duration time =
             performance_.time.sample(choices.bits(sim::Label{"service time"}, key_, requests_));
-        const sim::Instant end =
-            start + (node == sim::NodeId::none ? time : world_.slowed(node, time));
+        // A request that is still waiting when a slow spell ends takes the usual time.
+        const bool is_over =
+            node == sim::NodeId::none || (start > now && start >= world_.node(node).slow_until);
+        const sim::Instant end = start + (is_over ? time : world_.slowed(node, time));
         if (performance_.capacity > 0) free_at_.push(end);
         return Served{end - now,
                       sim::chance(performance_.failures_per_million,

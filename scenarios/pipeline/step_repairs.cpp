@@ -1,41 +1,25 @@
 // The repairs that rewrite the steps of handlers.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "scenarios/json/parse.h"
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/repairs.h"
+#include "scenarios/pipeline/step_edits.h"
 
 namespace redeliver::pipeline {
 
 namespace {
 
 using json::text_value;
-using Wants = own::PromiseTerms::Wants;
-
-bool is_write(const Step& step) { return !step.sql.empty() && step.verb != Verb::read; }
-bool is_answer(const Step& step) { return step.verb == Verb::ack || step.verb == Verb::reply; }
-bool has_branch(const Step& step) { return step.if_exists || step.if_missing; }
-bool has_error_branch(const Step& step) { return step.errors.on_error || step.errors.on_no_answer; }
 
 /// Whether the branch does nothing but report success.
 bool only_answers(const std::optional<Steps>& branch) {
     return branch && !branch->empty() && is_answer(branch->back()) &&
            (branch->size() == 1 || (branch->size() == 2 && branch->front().verb == Verb::rollback));
-}
-
-WrittenSteps operator+(WrittenSteps some, const WrittenSteps& more) {
-    some.insert(some.end(), more.begin(), more.end());
-    return some;
-}
-
-WrittenSteps one_step(std::string text) { return {text_value(std::move(text))}; }
-
-WrittenSteps guarded(json::Value step, WrittenSteps if_exists) {
-    set_option(step, "if_exists", json::list_value(std::move(if_exists)));
-    return {std::move(step)};
 }
 
 WrittenSteps inbox_guard(WrittenSteps if_exists) {
@@ -56,18 +40,6 @@ std::size_t count_steps(const Design& design, const Wanted& is_wanted) {
     for (const Handler& handler : design.handlers)
         for_each_step(handler, [&](const Step& step) { count += is_wanted(step) ? 1 : 0; });
     return count;
-}
-
-/// A name that nothing in the design has.
-std::string free_name(const Design& design, const std::string& wanted) {
-    std::string name = wanted;
-    for (int number = 2; std::ranges::count(design.tables, name, &Table::name) +
-                             std::ranges::count(design.services, name, &Service::name) +
-                             std::ranges::count(design.handlers, name, &Handler::name) >
-                         0;
-         ++number)
-        name = wanted + std::to_string(number);
-    return name;
 }
 
 /// The repairs of one handler. A position equal to the number of steps means that there is none.
@@ -137,10 +109,18 @@ public:
         const std::size_t first = find(is_write);
         if (first == end_ || find(Verb::begin) < end_) return;
         const std::size_t last = end_of_transaction(first + 1, has_branch(steps_[first]));
-        if (last > first + 1)
+        std::vector<std::string> inside;
+        bool leaves_some = false;
+        for (std::size_t at = first; at < end_; ++at) {
+            if (is_write(steps_[at]) && at < last)
+                inside.push_back("'" + words_of(steps_[at]) + "'");
+            leaves_some |= is_write(steps_[at]) && at >= last;
+        }
+        if (last > first + 1 && (inside.size() > 1 || !leaves_some))
             add(part(0, first) + begun_at(first) + part(first + 1, last) + one_step("commit") +
                     part(last, end_),
-                "make the writes one transaction");
+                leaves_some ? fmt::format("make {} one transaction", fmt::join(inside, " and "))
+                            : "make the writes one transaction");
     }
 
     void inbox() {
@@ -152,9 +132,15 @@ public:
         const std::size_t first = begin < end_  ? begin + 1
                                   : mark < end_ ? mark + 1
                                                 : find(is_write);
+        // An update whose condition fails has changed nothing, so its branch can roll back.
+        const bool is_conditional = begin == end_ && first < end_ && is_write(steps_[first]) &&
+                                    design_.tables[steps_[first].target].is_keyed;
         const std::size_t last =
-            begin < end_ ? find(Verb::commit) : end_of_transaction(first, mark < end_);
+            begin < end_ ? find(Verb::commit)
+                         : end_of_transaction(is_conditional ? first + 1 : first, mark < end_);
         if (last <= first) return;
+        WrittenSteps writes = part(first, last);
+        if (is_conditional) writes.front() = rolling_back(writes.front());
         // A duplicate still runs the later steps, because a crash may have come before them.
         const WrittenSteps rest = part(begin < end_ ? last + 1 : last, end_);
         const std::size_t start = begin < end_ ? begin : first;
@@ -163,7 +149,7 @@ public:
         if (mark < end_ && !replaces) return;
         add(part(0, replaces ? mark : start) +
                 (begin < end_ ? part(begin, first) : one_step("begin")) +
-                inbox_guard(one_step("rollback") + rest) + part(first, last) +
+                inbox_guard(one_step("rollback") + rest) + writes +
                 (begin < end_ ? part(last, last + 1) : one_step("commit")) + rest,
             replaces ? says + ", in place of the mark" : says);
     }
@@ -176,9 +162,16 @@ public:
                 (has_error_branch(publish) && !only_answers(publish.errors.on_error)))
                 continue;
             const std::string table = free_name(design_, "outbox");
-            const WrittenSteps changed = with_row_for(at, one_step("insert " + table));
+            WrittenSteps row = one_step("insert " + table);
+            json::Value sent = without_error_branches(written_[at]);
+            if (publish.children > 0) {
+                set_option(row.front(), "children", json::number_value(publish.children));
+                std::erase_if(sent.children,
+                              [](const json::Value& each) { return each.key == "children"; });
+            }
+            const WrittenSteps changed = with_row_for(at, row);
             if (changed.empty()) continue;
-            const WrittenSteps relay = {without_error_branches(written_[at]),
+            const WrittenSteps relay = {without_error_branches(sent),
                                         text_value("delete " + table)};
             all_.push_back(
                 {{"tables." + table + "=plain",
@@ -195,11 +188,12 @@ public:
     void record_before_acting() {
         const std::size_t at = find([&](const Step& step) {
             // The later steps must not run for a call that the service has turned down.
-            return step.verb == Verb::call && promises(design_, step.name, {Wants::at_most_one}) &&
+            return step.verb == Verb::call &&
+                   promises(design_, step.name, {Promise::Kind::at_most_once}) &&
                    !has_error_branch(step) &&
                    design_.services[step.target].performance.failures_per_million == 0;
         });
-        if (at + 1 >= end_ || find(Verb::begin) < at || !handler_.poll.lock.empty()) return;
+        if (at + 1 >= end_ || find(Verb::begin) < at || handler_.poll.locks) return;
         const std::string says = fmt::format(
             "record before acting, so that a failure can skip the call to {} but never repeats it",
             steps_[at].name);
@@ -226,8 +220,7 @@ private:
     bool uses_inbox() const { return std::ranges::count(steps_, inbox_table, &Step::name) > 0; }
 
     WrittenSteps part(std::size_t first, std::size_t last) const {
-        return {written_.begin() + static_cast<std::ptrdiff_t>(first),
-                written_.begin() + static_cast<std::ptrdiff_t>(last)};
+        return slice(written_, first, last);
     }
 
     void add(const WrittenSteps& changed, const std::string& says) {
@@ -273,11 +266,7 @@ private:
 
     /// `begin`, and the step with a `rollback` at the start of its branches.
     WrittenSteps begun_at(std::size_t at) const {
-        json::Value step = written_[at];
-        for (json::Value& member : step.children)
-            if (member.key.starts_with("if_"))
-                member.children = one_step("rollback") + member.children;
-        return {text_value("begin"), step};
+        return {text_value("begin"), rolling_back(written_[at])};
     }
 
     /// The steps with the row in place of the publish, in one transaction with the writes beside

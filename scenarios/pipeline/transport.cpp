@@ -1,19 +1,20 @@
-// A pipeline's queues on Redis, RabbitMQ, SQS, RocketMQ and Pulsar.
+// A pipeline's queues on RabbitMQ, SQS, RocketMQ and Pulsar.
 
 #include "scenarios/pipeline/transport.h"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
-#include <functional>
-#include <map>
 #include <optional>
 #include <utility>
 
 #include "scenarios/own/pulsar.h"
 #include "scenarios/own/rabbitmq.h"
-#include "scenarios/own/redis.h"
 #include "scenarios/own/rocketmq.h"
 #include "scenarios/own/sqs.h"
+#include "scenarios/pipeline/pooled_publisher.h"
+
+#include <fmt/format.h>
 
 namespace redeliver::pipeline {
 
@@ -21,120 +22,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Gives each publish a client to itself, because these clients serve one request at a time.
-template <class Client>
-class PooledPublisher final : public Publisher {
-public:
-    using Connect = std::function<Client(const Queue&)>;
-    using Send = std::function<bool(Client&, const Step&, MessageId, std::uint32_t key)>;
+constexpr std::string_view child_prefix = "child ";
 
-    PooledPublisher(const Design& design, Connect connect, Send send)
-        : design_(design), connect_(std::move(connect)), send_(std::move(send)) {}
-
-    bool publish(const Step& step, MessageId message, std::uint32_t key) override {
-        std::vector<std::unique_ptr<Client>>& idle = idle_[step.target];
-        std::unique_ptr<Client> client;
-        if (idle.empty()) {
-            client = std::make_unique<Client>(connect_(design_.queues[step.target]));
-        } else {
-            client = std::move(idle.back());
-            idle.pop_back();
-        }
-        const bool is_sent = send_(*client, step, message, key);
-        idle.push_back(std::move(client));
-        return is_sent;
-    }
-
-private:
-    const Design& design_;
-    Connect connect_;
-    Send send_;
-    std::map<std::size_t, std::vector<std::unique_ptr<Client>>> idle_;  // By queue.
-};
-
-/// A message that gets a nack stays pending, until a handler claims it after the timeout.
-class OnRedis final : public Transport {
-public:
-    OnRedis(System& system, const Design& design, Redis& redis)
-        : system_(system), design_(design), redis_(redis) {}
-
-    std::unique_ptr<Publisher> publisher() override {
-        return std::make_unique<PooledPublisher<RedisClient>>(
-            design_, [this](const Queue&) { return redis_.client(); },
-            [this](RedisClient& client, const Step& step, MessageId message, std::uint32_t) {
-                const auto id = client.add(design_.queues[step.target].name,
-                                           {{"message", system_.name_of(message)}});
-                return id.arrived() && !id->empty();
-            });
-    }
-    std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string& name) override {
-        return std::make_unique<Member>(*this, handler, name);
-    }
-
-private:
-    class Member final : public Consumer {
-    public:
-        Member(OnRedis& broker, const Handler& handler, std::string name)
-            : broker_(broker),
-              queue_(broker.design_.queues[handler.queue]),
-              group_{queue_.name, handler.group},
-              name_(std::move(name)),
-              count_(static_cast<int>(handler.batch)) {
-            while (!client_.create(group_).arrived()) System::sleep_for(1s);
-        }
-
-        void fetch(std::vector<MessageId>& batch) override {
-            entries_.clear();
-            auto found = client_.claim(group_, name_, queue_.timeout, count_);
-            const bool is_claimed = found.arrived() && !found->empty();
-            if (found.arrived() && !is_claimed) found = client_.read(group_, name_, count_);
-            if (!found.arrived()) return System::sleep_for(1s);
-            // A failover can lose the group, and the client does not report NOGROUP.
-            if (found->empty()) client_.create(group_);
-            for (Entry& entry : found.value()) {
-                if (entry.fields.empty() || (is_claimed && gives_up(entry))) continue;
-                batch.push_back(broker_.system_.message_named(entry.about()).value());
-                entries_.push_back(std::move(entry));
-            }
-        }
-        void ack(std::span<const std::size_t> positions) override {
-            for (const std::size_t each : positions) client_.acknowledge(group_, entries_[each]);
-        }
-        void nack(std::size_t) override {}
-        void extend(std::size_t position) override {
-            if (!extender_) extender_.emplace(broker_.redis_.client());
-            extender_->claim_entry(group_, name_, std::string(entries_[position].id), 0s);
-        }
-
-    private:
-        /// Dead-letters an entry that has had its attempts.
-        bool gives_up(const Entry& entry) {
-            if (queue_.attempts == 0 ||
-                ++broker_.claims_[group_.name + ' ' + entry.id] < queue_.attempts)
-                return false;
-            broker_.dead_letter_owners.emplace(broker_.system_.message_named(entry.about()).value(),
-                                               group_.name);
-            const auto added = client_.dead_letter(queue_.dead, entry);
-            if (added.arrived() && added.value()) client_.acknowledge(group_, entry);
-            return true;
-        }
-
-        OnRedis& broker_;
-        const Queue& queue_;
-        Group group_;
-        std::string name_;
-        int count_;
-        RedisClient client_ = broker_.redis_.client();
-        std::optional<RedisClient> extender_;
-        std::vector<Entry> entries_;
-    };
-
-    System& system_;
-    const Design& design_;
-    Redis& redis_;
-    /// Stands for the delivery count of XPENDING, without the claims that only extend a lease.
-    std::map<std::string, std::uint32_t> claims_;
-};
+/// A delayed message waits in a queue of its own until its TTL ends, and is then dead-lettered to
+/// the real one. One queue for each delay keeps a long delay from holding up a short one.
+std::string waiting_queue(const Queue& queue, Duration delay) {
+    return fmt::format("{}.wait.{}ms", queue.name,
+                       std::chrono::ceil<std::chrono::milliseconds>(delay).count());
+}
 
 /// Every queue is a quorum queue with a dead-letter exchange.
 class OnRabbitMq final : public Transport {
@@ -145,9 +40,12 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<rabbitmq::Channel>>(
             design_, [this](const Queue&) { return rabbit_.channel(); },
-            [this](rabbitmq::Channel& channel, const Step& step, MessageId message, std::uint32_t) {
+            [this](rabbitmq::Channel& channel, const Step& step, Item item, std::uint32_t) {
                 if (!channel.is_open()) channel = rabbit_.channel();
-                return channel.publish(message, {.routing_key = design_.queues[step.target].name},
+                const Queue& queue = design_.queues[step.target];
+                const std::string target =
+                    step.after > 0s ? waiting_queue(queue, step.after) : queue.name;
+                return channel.publish(item.message, {.routing_key = target, .body = body_of(item)},
                                        {.confirms = design_.broker.confirms}) ==
                        rabbitmq::Published::sent;
             });
@@ -165,10 +63,10 @@ private:
             channel_.consume(how_);
         }
 
-        void fetch(std::vector<MessageId>& batch) override {
+        void fetch(std::vector<Item>& batch) override {
             if (auto next = channel_.next()) {
                 message_ = *std::move(next);
-                return batch.push_back(message_.message);
+                return batch.push_back(item_in(message_.message, message_.body));
             }
             System::sleep_for(1s);
             channel_ = rabbit_.channel();
@@ -176,6 +74,7 @@ private:
         }
         void ack(std::span<const std::size_t>) override { channel_.ack(message_); }
         void nack(std::size_t) override { channel_.nack(message_, rabbitmq::Settlement::requeue); }
+        std::uint32_t attempt(std::size_t) override { return message_.deliveries; }
 
     private:
         RabbitMq& rabbit_;
@@ -193,8 +92,17 @@ private:
                                                            .dead_letter_routing_key = queue.dead,
                                                            .consumer_timeout = queue.timeout}};
             if (queue.attempts > 0) settings.arguments.delivery_limit = queue.attempts - 1;
-            all.queues.push_back({queue.name, settings});
-            if (std::ranges::count(all.queues, queue.dead, &rabbitmq::Definitions::Queue::name) > 0)
+            all.queues.push_back({queue.name, settings, queue.is_final && queue.groups.empty()});
+            if (queue.is_dead_letter_queue)
+                all.bindings.push_back({"dead", queue.name, queue.name});
+            for (const Duration delay : queue.delays)
+                all.queues.push_back({waiting_queue(queue, delay),
+                                      {.type = rabbitmq::QueueType::quorum,
+                                       .arguments = {.message_ttl = delay,
+                                                     .dead_letter_exchange = "",
+                                                     .dead_letter_routing_key = queue.name}}});
+            if (find_named(design_.queues, queue.dead) != nullptr ||
+                find_named(all.queues, queue.dead) != nullptr)
                 continue;
             all.queues.push_back({.name = queue.dead, .holds_dead_letters = true});
             all.bindings.push_back({"dead", queue.dead, queue.dead});
@@ -214,11 +122,14 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<sqs::Client>>(
             design_, [this](const Queue& queue) { return client_of(queue); },
-            [this](sqs::Client& client, const Step&, MessageId message, std::uint32_t key) {
+            [this](sqs::Client& client, const Step& step, Item item, std::uint32_t key) {
                 const std::string group = std::to_string(key);
                 return client.send(
-                    message,
-                    {.body = group, .group = group, .deduplication_id = system_.name_of(message)});
+                    item.message,
+                    {.body = body_of(item, group),
+                     .group = group,
+                     .deduplication_id = system_.name_of(item.message) + body_of(item)},
+                    step.after > 0s ? std::optional(step.after) : std::nullopt);
             });
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string&) override {
@@ -231,9 +142,10 @@ private:
         Member(OnSqs& broker, const Queue& queue, std::size_t count)
             : broker_(broker), queue_(queue), count_(count) {}
 
-        void fetch(std::vector<MessageId>& batch) override {
+        void fetch(std::vector<Item>& batch) override {
             messages_ = client_.receive(count_);
-            for (const sqs::Received& each : messages_) batch.push_back(each.message);
+            for (const sqs::Received& each : messages_)
+                batch.push_back(item_in(each.message, each.body));
         }
         void ack(std::span<const std::size_t> positions) override {
             for (const std::size_t each : positions) client_.delete_message(messages_[each]);
@@ -241,6 +153,9 @@ private:
         void nack(std::size_t position) override {
             if (queue_.retry_delay)
                 client_.change_visibility(messages_[position], *queue_.retry_delay);
+        }
+        std::uint32_t attempt(std::size_t position) override {
+            return messages_[position].deliveries;
         }
         void give_back(std::size_t first) override {
             for (; first < messages_.size(); ++first)
@@ -274,7 +189,8 @@ private:
                  {.is_fifo = queue.is_ordered,
                   .visibility_timeout = queue.timeout,
                   .dead_letter_queue = queue.attempts == 0 ? "" : named(queue, queue.dead),
-                  .max_receive_count = queue.attempts}});
+                  .max_receive_count = queue.attempts},
+                 !queue.is_dead_letter_queue || !queue.groups.empty()});
         return all;
     }
 
@@ -291,12 +207,12 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<rocketmq::Producer>>(
             design_, [this](const Queue&) { return rocket_.producer(); },
-            [this](rocketmq::Producer& producer, const Step& step, MessageId message,
-                   std::uint32_t key) {
-                rocketmq::Message sent{.topic = design_.queues[step.target].name,
+            [this](rocketmq::Producer& producer, const Step& step, Item item, std::uint32_t key) {
+                rocketmq::Message sent{.topic = topic_of(design_, design_.queues[step.target]),
+                                       .body = body_of(item),
                                        .sharding_key = key};
                 if (step.after > 0s) sent.deliver_at = System::now() + step.after;
-                return producer.send(message, sent) == rocketmq::SendStatus::ok;
+                return producer.send(item.message, sent) == rocketmq::SendStatus::ok;
             });
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string&) override {
@@ -313,14 +229,15 @@ private:
     public:
         explicit Member(rocketmq::Consumer client) : client_(std::move(client)) {}
 
-        void fetch(std::vector<MessageId>& batch) override {
+        void fetch(std::vector<Item>& batch) override {
             if (auto next = client_.take()) {
                 message_ = *std::move(next);
-                batch.push_back(message_.message);
+                batch.push_back(item_in(message_.message, message_.body));
             }
         }
         void ack(std::span<const std::size_t>) override { client_.succeed(message_); }
         void nack(std::size_t) override { client_.fail(message_); }
+        std::uint32_t attempt(std::size_t) override { return message_.reconsume_times + 1; }
 
     private:
         rocketmq::Consumer client_;
@@ -331,8 +248,9 @@ private:
         rocketmq::Options all;
         if (design_.broker.flushes) all.flush = rocketmq::Flush::sync;
         for (const Queue& queue : design_.queues) {
-            all.topics.push_back({queue.name, queue.partitions});
-            for (const std::string& group : queue.groups) all.groups.push_back({group, queue.name});
+            const std::string topic = topic_of(design_, queue);
+            all.topics.push_back({topic, queue.partitions});
+            for (const std::string& group : queue.groups) all.groups.push_back({group, topic});
         }
         return all;
     }
@@ -349,9 +267,10 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<pulsar::Producer>>(
             design_, [this](const Queue& queue) { return pulsar_.producer(queue.name); },
-            [](pulsar::Producer& producer, const Step& step, MessageId message, std::uint32_t key) {
-                return producer.send(message,
-                                     {.key = std::to_string(key), .deliver_after = step.after});
+            [](pulsar::Producer& producer, const Step& step, Item item, std::uint32_t key) {
+                return producer.send(item.message, {.key = std::to_string(key),
+                                                    .body = body_of(item),
+                                                    .deliver_after = step.after});
             });
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string&) override {
@@ -362,7 +281,8 @@ public:
                               .receiver_queue_size = handler.batch - 1,
                               .ack_timeout = queue.timeout,
                               .negative_ack_delay = queue.retry_delay.value_or(0s),
-                              .max_redeliver_count = std::max(queue.attempts, 1U) - 1}));
+                              .max_redeliver_count = std::max(queue.attempts, 1U) - 1,
+                              .dead_letter_topic = has_own_dead_letters(queue) ? "" : queue.dead}));
     }
     Duration longest_wait() const override { return pulsar::keep_alive_timeout; }
 
@@ -371,29 +291,39 @@ private:
     public:
         explicit Member(pulsar::Consumer client) : client_(std::move(client)) {}
 
-        void fetch(std::vector<MessageId>& batch) override {
+        void fetch(std::vector<Item>& batch) override {
             message_ = client_.receive();
-            batch.push_back(message_.message);
+            batch.push_back(item_in(message_.message, message_.body));
         }
         void ack(std::span<const std::size_t>) override { client_.acknowledge(message_); }
         void nack(std::size_t) override { client_.negative_acknowledge(message_); }
+        std::uint32_t attempt(std::size_t) override { return message_.deliveries; }
 
     private:
         pulsar::Consumer client_;
         pulsar::Received message_;
     };
 
+    /// Each subscription has a dead-letter topic of its own, unless handlers use the named one.
+    bool has_own_dead_letters(const Queue& queue) const {
+        return find_named(design_.queues, queue.dead) == nullptr;
+    }
+
     std::vector<pulsar::SubscriptionOptions> subscriptions() const {
         using enum pulsar::SubscriptionType;
         std::vector<pulsar::SubscriptionOptions> all;
-        for (const Queue& queue : design_.queues)
+        for (const Queue& queue : design_.queues) {
+            if (queue.is_final && queue.groups.empty())
+                all.push_back(
+                    {.topic = queue.name, .name = "operators", .holds_dead_letters = true});
             for (const std::string& group : queue.groups) {
                 all.push_back({queue.name, group, queue.is_ordered ? key_shared : shared});
-                if (queue.attempts > 0)
+                if (queue.attempts > 0 && has_own_dead_letters(queue))
                     all.push_back({.topic = queue.name + "-" + group + "-DLQ",
                                    .name = "operators",
                                    .holds_dead_letters = true});
             }
+        }
         return all;
     }
 
@@ -403,9 +333,20 @@ private:
 
 }  // namespace
 
+std::string body_of(Item item, std::string usual) {
+    return item.child == 0 ? std::move(usual) : fmt::format("{}{}", child_prefix, item.child);
+}
+
+Item item_in(MessageId message, std::string_view body) {
+    Item item{message};
+    if (body.starts_with(child_prefix))
+        std::from_chars(body.data() + child_prefix.size(), body.data() + body.size(), item.child);
+    return item;
+}
+
 std::unique_ptr<Transport> make_transport(System& system, const Design& design, Redis* redis) {
     switch (design.broker.kind) {
-    case BrokerKind::redis: return std::make_unique<OnRedis>(system, design, *redis);
+    case BrokerKind::redis: return make_redis_transport(system, design, *redis);
     case BrokerKind::kafka: return make_kafka_transport(system, design);
     case BrokerKind::rabbitmq: return std::make_unique<OnRabbitMq>(system, design);
     case BrokerKind::sqs: return std::make_unique<OnSqs>(system, design);

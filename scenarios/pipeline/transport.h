@@ -4,6 +4,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "scenarios/pipeline/dead_letters.h"
@@ -16,12 +17,16 @@ class Redis;
 /// The same few calls on each of the six brokers.
 namespace redeliver::pipeline {
 
+/// The body of a child says which one it is. A whole message has `usual`.
+std::string body_of(Item item, std::string usual = {});
+Item item_in(MessageId message, std::string_view body);
+
 /// The processes of one node share it.
 class Publisher {
 public:
     virtual ~Publisher() = default;
     /// Returns false if the broker has not confirmed the message. It may have it all the same.
-    virtual bool publish(const Step& step, MessageId message, std::uint32_t key) = 0;
+    virtual bool publish(const Step& step, Item item, std::uint32_t key) = 0;
 };
 
 /// One thread's subscription. A message is named by its position in the last batch.
@@ -30,9 +35,11 @@ public:
     virtual ~Consumer() = default;
 
     /// Blocks for a while, and fills `batch`, which may stay empty.
-    virtual void fetch(std::vector<MessageId>& batch) = 0;
+    virtual void fetch(std::vector<Item>& batch) = 0;
     virtual void ack(std::span<const std::size_t> positions) = 0;
     virtual void nack(std::size_t position) = 0;
+    /// Which attempt at the message this is, from 1. 0 if the broker does not answer.
+    virtual std::uint32_t attempt(std::size_t position) = 0;
     /// The handler will not look at the messages from this position on.
     virtual void give_back(std::size_t /*first*/) {}
     /// Restarts the timeout of a message. Another process calls it, while the handler works.
@@ -62,5 +69,6 @@ public:
 /// Adds the broker's nodes to the system. `redis` must exist if it is the broker.
 std::unique_ptr<Transport> make_transport(System& system, const Design& design, Redis* redis);
 std::unique_ptr<Transport> make_kafka_transport(System& system, const Design& design);
+std::unique_ptr<Transport> make_redis_transport(System& system, const Design& design, Redis& redis);
 
 }  // namespace redeliver::pipeline

@@ -72,12 +72,13 @@ private:
         model::Recording* const recording = system_.backstage().annotated();
         std::vector<sim::StepNumber> deliveries;
         for (std::size_t each = 0; recording != nullptr && each < batch_.size(); ++each)
-            deliveries.push_back(system_.world().recorder().last_about(batch_[each]).number);
+            deliveries.push_back(
+                system_.world().recorder().last_about(batch_[each].message).number);
         const Duration deadline = system_.elapsed() + system_.design.queues[handler_.queue].timeout;
         ++batches_;
         has_batch_.wake_one();
         for (position_ = 0; position_ < batch_.size(); ++position_) {
-            const bool goes_on = is_skipped(batch_[position_]) ||
+            const bool goes_on = is_skipped(batch_[position_].message) ||
                                  interpreter_.handle(batch_[position_], *this) == Result::done ||
                                  !handler_.gives_rest_back;
             if (recording != nullptr && position_ > 0 && system_.elapsed() > deadline)
@@ -120,6 +121,7 @@ private:
     }
 
     void pause(Duration time) override { consumer_->pause(time); }
+    std::uint32_t attempt() override { return consumer_->attempt(position_); }
 
     [[noreturn]] void extend_for_ever() {
         while (true) {
@@ -138,7 +140,7 @@ private:
     SharedMemory& shared_;
     Interpreter interpreter_;
     std::unique_ptr<Consumer> consumer_;
-    std::vector<MessageId> batch_;
+    std::vector<Item> batch_;
     std::size_t position_ = 0;
     /// The positions whose ack waits for the end of the batch.
     std::vector<std::size_t> deferred_;
@@ -163,10 +165,13 @@ void poll_table(Pipeline& system, const Handler& handler,
         bool has_more = removes_rows && rows == handler.batch;
         ++shared->busy_threads;
         for (std::size_t row = 0; row < rows && !shared->is_stopping; ++row) {
-            const MessageId message = system.message_named(found->rows[row][0].text()).value();
+            const std::vector<SqlValue>& fields = found->rows[row];
+            const MessageId message = system.message_named(fields[0].text()).value();
+            const auto child =
+                static_cast<std::uint32_t>(fields.size() > 2 ? fields[2].integer() : 0);
             system.backstage().retry_loops().count_delivery(message, system.world().now());
             const Result result =
-                interpreter.handle_row(message, found->rows[row][1].integer(), source);
+                interpreter.handle_row({message, child}, fields[1].integer(), source);
             has_more &= result == Result::done;
             if (result != Result::done && handler.gives_rest_back) break;
         }
@@ -215,7 +220,7 @@ std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std
             return [api, interpreter = std::make_shared<Interpreter>(system, handler, shared)](
                        const Endpoint::Inbox::Received& request) {
                 RequestSource source(**api, request);
-                const Result result = interpreter->handle(request.request.message, source);
+                const Result result = interpreter->handle({request.request.message}, source);
                 source.finish(result == Result::bad_message ? Answer::rejected : Answer::failed);
             };
         };

@@ -261,6 +261,8 @@ public:
         return {};
     }
     virtual std::vector<HandlerStep> handler_steps() const { return {}; }
+    /// The operations on rows that the messages of one session share, where they can race.
+    virtual std::vector<std::string> shared_operations() const { return {}; }
     /// The keys that a story sets and that mean nothing to this system, such as `workload.flaky`.
     virtual std::vector<std::string> ignored_keys(const Scenario&) const { return {}; }
     /// Nothing if the system has not declared it.

@@ -8,6 +8,7 @@ add_layer_tests(cli
         own_check_test.cpp
         own_program_test.cpp
         own_sweep_test.cpp
+        pipeline_state_test.cpp
         pipeline_test.cpp
         pipeline_verdicts_test.cpp
         serve_test.cpp

@@ -52,13 +52,38 @@ TEST(PipelineFixes, TheFirstIsSoundAndTheCauseIsNamed) {
 }
 
 TEST(PipelineFixes, NoneIsOfferedWhereNoRepairFits) {
-    for (const char* const design : {"saga", "saga-with-barrier", "validation"}) {
-        const Json changes = explained(design)["variations"];
-        EXPECT_THAT(changes["passing"], IsEmpty()) << design;
-        EXPECT_THAT(changes["partial"], IsEmpty()) << design;
+    const Json changes = explained("validation")["variations"];
+    EXPECT_THAT(changes["passing"], IsEmpty());
+    EXPECT_THAT(changes["partial"], IsEmpty());
+}
+
+TEST(PipelineFixes, ADeleteTakesARoomBack) {
+    EXPECT_THAT(command({"explain", "saga.json"}).out, HasSubstr("'delete rooms' finds no row"));
+    EXPECT_EQ(command({"run", "saga-with-barrier.json"}).exit_code, 0);
+}
+
+TEST(PipelineFixes, EachIncludedDesignWithStateFailsForItsReasonAndGetsItsFix) {
+    struct Row {
+        std::string story, cause, fix;
+    };
+    for (const auto& [story, cause, fix] : std::vector<Row>{
+             {"lost-update", "has changed since it was read", "in one statement"},
+             {"last-item-is-sold-twice", "in stock to -1", "in one statement"},
+             {"old-webhook-overwrites", "overwrites the newer update",
+              "only if the message is newer"},
+             {"recharge-repeats", "'update balances' fails", "record before acting"},
+             {"relay-skips-a-failure", "'publish events' fails", "give back the rest"},
+             {"cancel-overtakes-booking", "'delete rooms' finds no row", "use a barrier"},
+             {"retries-keep-up-overload", "after the trouble had ended", "fewer tries"},
+             {"outage-fills-dead-letters", "maxReceiveCount", "redrive the dead letters"},
+             {"fan-in-never-fires", "already marked as fired", "use an outbox"},
+             {"failed-run-has-a-reply", "status=failed", "on_give_up"},
+             {"key-expires-before-retry", "idempotency key has expired",
+              "keep its idempotency keys"}}) {
+        const Json document = Json::parse(command({"explain", story, "--json"}).out);
+        EXPECT_THAT(document["sentences"].dump(), HasSubstr(cause));
+        EXPECT_THAT(document["variations"]["passing"].dump(), HasSubstr(fix)) << story;
     }
-    EXPECT_THAT(command({"explain", "saga.json"}).out,
-                testing::AllOf(HasSubstr("\nno fix "), HasSubstr("'delete rooms' finds no row")));
 }
 
 TEST(PipelineFixes, TheLockAndTheJoinStay) {
@@ -75,7 +100,9 @@ TEST(PipelineFixes, TheLockAndTheJoinStay) {
 TEST(PipelineFixes, LongerWaitsOnlyHelp) {
     // The last of 30 attempts comes after 29 times 6 minutes.
     const Json outage = explained("long-outage")["variations"];
-    EXPECT_THAT(outage["passing"], IsEmpty());
+    ASSERT_EQ(outage["passing"].size(), 1u);
+    EXPECT_THAT(outage["passing"][0]["options"].get<std::string>(),
+                HasSubstr("handlers.redriver="));
     EXPECT_THAT(outage["partial"].dump(),
                 testing::ContainsRegex("survives outages of up to 17[0-4] minutes"));
 

@@ -77,7 +77,7 @@ TEST(Pipeline, SaysWhereAStepCannotWork) {
              {R"(["reply"])", "steps/0: found 'reply', which needs a handler with"},
              {R"([{"insert": "results", "if_exists": ["ack"]}, "ack"])", "results is plain"},
              {R"([{"call": "mail", "kye": "message"}, "ack"])", "steps/0/kye: unknown key"},
-             {R"([{"publish": "jobs", "after": "1s"}, "ack"])", "only rocketmq and pulsar"},
+             {R"([{"publish": "jobs", "after": "16m"}, "ack"])", "a delay that SQS refuses"},
              {R"(["begin", {"insert": "results", "on_error": ["commit"]}])", "after a failure"},
              {R"([{"insert": "results", "status": "x'); --"}, "ack"])", "allowed is a name"},
              {R"([7])", "steps/0: found 7"}}) {

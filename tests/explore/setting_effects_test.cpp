@@ -43,11 +43,15 @@ std::optional<std::string> trial_with(TrialRunner& runner, Scenario story,
     }
 }
 
-/// In a pipeline, `queues.orders.timeout` stands for the timeout of any queue.
+/// In a pipeline, `queues.orders.timeout` stands for the timeout of any queue, and
+/// `handlers.mail.on_error.0.key` for the key of a step in any list.
 std::string kind_of_setting(const Scenario& story, const std::string& path) {
     static const std::regex names(R"(^(queues|tables|services|handlers|operations)\.[^.]+|\.\d+)");
+    static const std::regex lists(R"(^handlers\.[^.]+\..*\.\d+\.)");
     const std::string system(system_of(story).name());
-    return system + ' ' + (system == "pipeline" ? std::regex_replace(path, names, "$1") : path);
+    if (system != "pipeline") return system + ' ' + path;
+    return system + ' ' +
+           std::regex_replace(std::regex_replace(path, lists, "steps."), names, "$1");
 }
 
 TEST(Settings, EachOfEachSystemChangesSomeTrial) {
@@ -57,7 +61,8 @@ TEST(Settings, EachOfEachSystemChangesSomeTrial) {
         {"failed-send-is-delivered", {"request.timeout.ms=500ms", "retries=1000"}},
         {"signups", {"faults.random.fail_over_database=[3,3]"}},
         {"database-is-overloaded",
-         {R"(handlers.worker.steps=[{"insert": "payments", "tries": 2}, "ack"])"}}};
+         {R"(handlers.worker.steps=[{"insert": "payments", "tries": 2}, "ack"])"}},
+        {"fan-in-never-fires", {R"(tables.reports={"kind": "unique"})"}}};
     std::map<std::string, bool> has_effect;
     TrialRunner runner;
     runner.cap(200'000);

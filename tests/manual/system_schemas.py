@@ -83,19 +83,29 @@ def pipeline_steps() -> Schema:
     bare = {"type": "boolean"}
     errors = {"on_error": steps, "on_no_answer": steps}
     tries = {"tries": {"type": "integer", "minimum": 1, "maximum": 100}, "backoff": duration} | errors
+    children = {"children": {"type": "integer", "minimum": 0, "maximum": 100}}
+    condition = {"type": "string", "pattern": "^(newer|unchanged|(at least|below) -?[0-9]+)$"}
+    checked = {"if": condition, "else": steps}
+    changed = {"from": name, "to": name, "add": {"type": "integer"}} | checked
+    published = {"key": {"enum": ["session", "message"]}, "after": duration, "wait": bare, "can_reject": bare}
     verbs: dict[str, tuple[Schema, Schema]] = {
         "work": (shared("definitions/distribution"), tries),
         "begin": (bare, errors),
         "commit": (bare, errors),
         "rollback": (bare, {}),
-        "read": (name, {"where": name, "if_exists": steps, "if_missing": steps} | tries),
-        "insert": (name, {"status": name, "after": duration, "if_exists": steps} | tries),
-        "update": (name, {"from": name, "to": name, "if_missing": steps} | tries),
-        "delete": (name, {"where": name, "if_missing": steps} | tries),
+        "read": (
+            name,
+            {"where": name, "lock": bare, "if_exists": steps, "if_missing": steps} | checked | tries,
+        ),
+        "insert": (name, {"status": name, "after": duration, "if_exists": steps} | children | tries),
+        "update": (name, changed | {"if_missing": steps} | tries),
+        "write": (name, changed | tries),
+        "join": (name, {"else": steps} | tries),
+        "delete": (name, {"where": name, "undo": bare, "if_missing": steps} | tries),
         "mark": (name, {"expires": duration, "if_exists": steps} | tries),
         "unmark": (name, tries),
         "call": (name, {"key": {"enum": ["none", "message", "fresh"]}, "timeout": duration} | tries),
-        "publish": (name, {"key": {"enum": ["session", "message"]}, "after": duration, "wait": bare} | tries),
+        "publish": (name, published | children | tries),
         "ack": ({"enum": [True, "each", "batch"]}, {}),
         "nack": (bare, {}),
         "reply": (bare, {}),
@@ -131,16 +141,35 @@ def pipeline_members(settings: list[Schema]) -> Schema:
         closed({"at": duration, "skip": name}, "at", "skip"),
     ]
     promise = [
-        {"enum": ["at_most_once", "at_least_once", "exactly_once", "in_order"]},
+        {
+            "enum": [
+                "at_most_once",
+                "at_least_once",
+                "exactly_once",
+                "in_order",
+                "newest_wins",
+                "never_negative",
+            ]
+        },
         closed({"between": {"type": "array", "items": duration, "minItems": 2, "maxItems": 2}}, "between"),
-        closed({"only_if": name}, "only_if"),
+        *(
+            closed({key: name, "status": name, "when": name}, key)
+            for key in ("only_if", "only_after", "never_with")
+        ),
+        closed({"ends_as": {"anyOf": [name, {"type": "array", "items": name, "minItems": 1}]}}, "ends_as"),
+        closed({"adds": {"type": "integer"}, "for": name, "status": name}, "adds"),
+        closed(
+            dict.fromkeys(("recovers_within", "latency", "from"), duration) | {"share": {"type": "string"}},
+            "recovers_within",
+        ),
     ]
+    table = {"enum": ["plain", "unique", "keyed"]}
     return {
         "broker": {"anyOf": [broker["kind"], closed(broker, "kind")]},
         "queues": named(closed(below("queues.orders.") | {"dead": name})),
-        "tables": named({"enum": ["plain", "unique"]}),
+        "tables": named({"anyOf": [table, closed({"kind": table, "counter": {"type": "integer"}}, "kind")]}),
         "database": closed(below("database.")),
-        "services": named(closed(below("services.card."))),
+        "services": named(closed(below("services.card.") | {"undoes": name})),
         "users": closed(below("users.")),
         "handlers": named(closed(handler, "on", "steps")),
         "operations": {"type": "array", "items": {"anyOf": operations}},
@@ -167,7 +196,8 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
     if system == "pipeline":
         members = pipeline_members(settings)
         required += ["handlers", "promises"]
-        endings = "at_most_once|at_least_once|exactly_once|in_order|between|only_if"
+        endings = "at_most_once|at_least_once|exactly_once|in_order|between|newest_wins|never_negative"
+        endings += "|ends_as|recovers|(only_if|only_after|never_with|counter_is_right).*"
         definitions = {
             "promise": {
                 "type": "string",

@@ -1,5 +1,6 @@
 #include "model/database/part/service.h"
 
+#include <chrono>
 #include <utility>
 #include <variant>
 
@@ -21,6 +22,13 @@ DatabaseService::DatabaseService(sim::World& world, database::Schema schema,
 }
 
 DatabaseService::~DatabaseService() = default;
+
+void DatabaseService::load(const database::Statement& statement) {
+    constexpr sim::WallTime long_ago = sim::wall_start - std::chrono::days{365};
+    server_.submit(stranger, statement, long_ago, out_);
+    server_.disconnect(stranger, long_ago, out_);
+    out_.clear();
+}
 
 void DatabaseService::make_room_for(std::size_t session) { sessions_.resize(session + 64); }
 

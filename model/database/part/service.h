@@ -72,6 +72,8 @@ public:
     void prepare_to_lose(sim::Duration lag) {
         server_.retain(server_.configuration().wal_flush_interval + lag);
     }
+    /// Before the trial: executes a statement as if long ago, so that no failover loses it.
+    void load(const database::Statement& statement);
     /// From now on; it must outlive the service.
     void tell(Witness& witness) {
         witness_ = &witness;

@@ -191,9 +191,10 @@ void Consumer::State::redeliver(const Received& message, std::string_view why) {
 }
 
 void Consumer::State::dead_letter(const Received& message) {
-    const auto publish = [&on = broker, message,
-                          topic =
-                              options.topic + '-' + options.subscription + "-DLQ"](ConsumerId id) {
+    const std::string topic = options.dead_letter_topic.empty()
+                                  ? options.topic + '-' + options.subscription + "-DLQ"
+                                  : options.dead_letter_topic;
+    const auto publish = [&on = broker, message, topic](ConsumerId id) {
         const SimulatedBroker::Peer& peer = on.peers_.at(id);
         // The real client takes the key from its own copy of the message.
         const auto& entries = on.subscription_of(peer).messages().entries();

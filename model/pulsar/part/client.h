@@ -46,6 +46,8 @@ struct ConsumerOptions {
     /// `TOPIC-SUBSCRIPTION-DLQ` and acknowledges it. 0 means no limit. Exclusive and failover
     /// subscriptions count nothing, so they never reach it.
     std::uint32_t max_redeliver_count = 0;
+    /// deadLetterTopic, in place of `TOPIC-SUBSCRIPTION-DLQ`.
+    std::string dead_letter_topic = {};
 };
 
 /// A consumer for the actor that made it, until that actor's node crashes. Copies share it.

@@ -17,8 +17,11 @@ const PartInfo& sqs_part() {
 
 SimulatedService::SimulatedService(const queue::Host& host, const std::vector<QueueOptions>& queues)
     : Server(host.world) {
-    for (const auto& [name, settings] : queues) core_.set_queue(name, settings);
-    for (const auto& [name, settings] : queues)
+    for (const auto& [name, settings, awaited] : queues) {
+        core_.set_queue(name, settings);
+        awaited_[name] = awaited;
+    }
+    for (const auto& [name, settings, awaited] : queues)
         if (const std::string& target = settings.dead_letter_queue;
             !target.empty() && !core_.queues().contains(target))
             core_.set_queue(target, {.is_fifo = settings.is_fifo});
@@ -70,8 +73,10 @@ void SimulatedService::record_events(sim::NodeId client) {
     }
 }
 
-bool SimulatedService::holds_dead_letters(const std::string& queue) const {
-    return std::ranges::any_of(core_.queues(), [&](const auto& each) {
+bool SimulatedService::is_awaited(const std::string& queue) const {
+    if (const auto said = awaited_.find(queue); said != awaited_.end() && said->second)
+        return *said->second;
+    return std::ranges::none_of(core_.queues(), [&](const auto& each) {
         return each.second.settings.dead_letter_queue == queue;
     });
 }
@@ -96,7 +101,7 @@ void SimulatedService::tables(std::vector<Table>& all) const {
 std::optional<Backlog> SimulatedService::backlog() const {
     Backlog backlog{.next_deadline = instant_of(next_deadline())};
     for (const auto& [name, queue] : core_.queues()) {
-        if (holds_dead_letters(name)) continue;
+        if (!is_awaited(name)) continue;
         backlog.unacknowledged += queue.messages().leased();
         backlog.unread += queue.messages().entries().size() - queue.messages().leased();
     }
@@ -117,10 +122,10 @@ Reply Client::call(sim::OperationKind operation, sim::Subject about, queue::Requ
     return outcome.arrived() ? std::move(outcome.value()) : Reply{.is_ok = false};
 }
 
-bool Client::send(sim::Subject about, Message message) {
-    const auto execute = [&sqs = service_, queue = queue_, about,
+bool Client::send(sim::Subject about, Message message, std::optional<sim::Duration> delay) {
+    const auto execute = [&sqs = service_, queue = queue_, about, delay,
                           message = std::move(message)](const Caller& caller) {
-        sqs.subjects_.emplace(sqs.core_.send(queue, message), about);
+        sqs.subjects_.emplace(sqs.core_.send(queue, message, delay), about);
         sqs.record_events(caller.node);
         return Reply{};
     };

@@ -18,6 +18,8 @@ const PartInfo& sqs_part();
 struct QueueOptions {
     std::string name;
     QueueSettings settings = {};
+    /// Whether a trial waits for its messages. By default it does, except in a dead-letter queue.
+    std::optional<bool> is_awaited = {};
 };
 
 /// SQS in a simulated trial, on a node called `sqs`. A crash of that node is an outage, and loses
@@ -37,10 +39,11 @@ private:
     std::optional<sim::WallTime> next_deadline() const final { return core_.next_deadline(); }
     /// Records the core's events, which a request of this node has caused.
     void record_events(sim::NodeId client);
-    bool holds_dead_letters(const std::string& queue) const;
+    bool is_awaited(const std::string& queue) const;
 
     sqs::Service core_;
     std::map<MessageId, sim::Subject> subjects_;
+    std::map<std::string, std::optional<bool>> awaited_;
     sim::OperationKind send_ = world().operation("SendMessage");
     sim::OperationKind receive_ = world().operation("ReceiveMessage");
     sim::OperationKind delete_ = world().operation("DeleteMessage");
@@ -54,7 +57,8 @@ public:
     /// Throws std::logic_error if there is no such queue.
     Client(SimulatedService& service, std::string queue);
 
-    bool send(sim::Subject about, Message message);
+    /// `delay` is DelaySeconds, which a FIFO queue does not take.
+    bool send(sim::Subject about, Message message, std::optional<sim::Duration> delay = {});
     /// A long poll for up to 10 messages.
     std::vector<Received> receive(std::size_t max_messages = 1,
                                   sim::Duration wait = std::chrono::seconds{20});

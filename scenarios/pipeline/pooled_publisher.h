@@ -1,0 +1,44 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "scenarios/pipeline/transport.h"
+
+namespace redeliver::pipeline {
+
+/// Gives each publish a client to itself, because these clients serve one request at a time.
+template <class Client>
+class PooledPublisher final : public Publisher {
+public:
+    using Connect = std::function<Client(const Queue&)>;
+    using Send = std::function<bool(Client&, const Step&, Item, std::uint32_t key)>;
+
+    PooledPublisher(const Design& design, Connect connect, Send send)
+        : design_(design), connect_(std::move(connect)), send_(std::move(send)) {}
+
+    bool publish(const Step& step, Item item, std::uint32_t key) override {
+        std::vector<std::unique_ptr<Client>>& idle = idle_[step.target];
+        std::unique_ptr<Client> client;
+        if (idle.empty()) {
+            client = std::make_unique<Client>(connect_(design_.queues[step.target]));
+        } else {
+            client = std::move(idle.back());
+            idle.pop_back();
+        }
+        const bool is_sent = send_(*client, step, item, key);
+        idle.push_back(std::move(client));
+        return is_sent;
+    }
+
+private:
+    const Design& design_;
+    Connect connect_;
+    Send send_;
+    std::map<std::size_t, std::vector<std::unique_ptr<Client>>> idle_;  // By queue.
+};
+
+}  // namespace redeliver::pipeline

@@ -1,0 +1,243 @@
+// The repairs of races on keyed rows, and of a compensation that comes too early.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "scenarios/pipeline/reading.h"
+#include "scenarios/pipeline/repairs.h"
+#include "scenarios/pipeline/step_edits.h"
+
+namespace redeliver::pipeline {
+
+namespace {
+
+using json::text_value;
+using enum Promise::Kind;
+
+bool has_condition(const Step& step) {
+    return step.condition.kind != Condition::Kind::none || !step.where.empty();
+}
+
+/// The step that tells the broker or the user that the message is dealt with.
+WrittenSteps answer_of(const Handler& handler) {
+    if (handler.trigger == Trigger::rows) return {};
+    return one_step(handler.trigger == Trigger::queue ? "ack" : "reply");
+}
+
+/// All updates of a message have its version, so with "if newer" only its first would be made.
+bool has_one_kind_of_write(const Design& design, const Table& table) {
+    std::set<std::pair<std::string, std::int64_t>> kinds;
+    for (const Handler& handler : design.handlers)
+        for_each_step(handler, [&](const Step& step) {
+            if (is_write(step) && step.name == table.name) kinds.emplace(step.status, step.add);
+        });
+    return kinds.size() == 1;
+}
+
+/// How one handler uses one table: its first write, and the last read before that.
+class Use {
+public:
+    Use(const Design& design, const Handler& handler, const Table& table)
+        : handler_(handler), steps_(handler.steps), written_(written_steps(design, handler)) {
+        for (std::size_t at = 0; at < written_.size() && !write_; ++at) {
+            if (!is_statement(steps_[at]) || steps_[at].name != table.name) continue;
+            (is_write(steps_[at]) ? write_ : read_) = at;
+        }
+    }
+
+    /// The check and the change become one statement, in the place of the change.
+    WrittenSteps in_one_statement() const {
+        if (!is_racy()) return {};
+        const bool checks = has_condition(steps_[*read_]);
+        // If the check fails later than before, a rollback must take back all that came between.
+        for (std::size_t at = *read_ + 1; checks && at < *write_; ++at)
+            if (steps_[at].verb != Verb::work && steps_[at].verb != Verb::begin &&
+                !(is_statement(steps_[at]) && is_in_transaction(at)))
+                return {};
+        json::Value update = merged();
+        if (is_in_transaction(*write_) && !is_in_transaction(*read_) && checks)
+            update = rolling_back(update);
+        if (checks && is_in_transaction(*read_) && has_writes_between() &&
+            (steps_[*read_].if_missing->empty() ||
+             steps_[*read_].if_missing->front().verb != Verb::rollback))
+            return {};
+        return part(0, *read_) + part(*read_ + 1, *write_) + WrittenSteps{update} + rest(*write_);
+    }
+
+    /// The same in the place of the check, if a call comes between the two.
+    WrittenSteps claimed_first() const {
+        if (!is_racy() || !has_condition(steps_[*read_]) || count_between(Verb::call) == 0)
+            return {};
+        for (std::size_t at = *read_ + 1; at < *write_; ++at)
+            if ((steps_[at].verb != Verb::work && steps_[at].verb != Verb::call) ||
+                has_error_branch(steps_[at]))
+                return {};
+        return part(0, *read_) + WrittenSteps{merged()} + part(*read_ + 1, *write_) + rest(*write_);
+    }
+
+    WrittenSteps locked() const {
+        if (!is_racy() || count_between(Verb::commit) > 0) return {};
+        json::Value read = written_[*read_];
+        set_option(read, "lock", {.kind = json::Value::Kind::boolean, .text = "true"});
+        if (is_in_transaction(*read_)) return part(0, *read_) + WrittenSteps{read} + rest(*read_);
+        WrittenSteps steps = part(0, *read_) + one_step("begin") + WrittenSteps{rolling_back(read)};
+        const bool begins = is_in_transaction(*write_);
+        for (std::size_t at = *read_ + 1; at <= *write_; ++at) {
+            if (!is_in_transaction(at) && has_branch(steps_[at])) return {};
+            if (steps_[at].verb != Verb::begin) steps.push_back(written_[at]);
+        }
+        return steps + (begins ? WrittenSteps{} : one_step("commit")) + rest(*write_);
+    }
+
+    WrittenSteps only_if_newer() const {
+        // A message that is skipped must not lose what it adds to the counter.
+        if (!write_ || has_condition(steps_[*write_]) || steps_[*write_].add != 0) return {};
+        WrittenSteps steps = written_;
+        set_option(steps[*write_], "if", text_value("newer"));
+        return steps;
+    }
+
+    WrittenSteps only_if_enough() const {
+        if (!write_ || read_ || has_condition(steps_[*write_]) || steps_[*write_].add >= 0 ||
+            handler_.trigger == Trigger::rows)
+            return {};
+        // Nothing may have happened yet for a message that is turned down.
+        for (std::size_t at = 0; at < *write_; ++at)
+            if (steps_[at].verb != Verb::work && steps_[at].verb != Verb::begin &&
+                !(is_statement(steps_[at]) && is_in_transaction(at) && is_in_transaction(*write_)))
+                return {};
+        WrittenSteps steps = written_;
+        json::Value& update = steps[*write_];
+        set_option(update, "if", text_value(fmt::format("at least {}", -steps_[*write_].add)));
+        set_option(update, "else", json::list_value(answer_of(handler_)));
+        if (is_in_transaction(*write_)) update = rolling_back(update);
+        return steps;
+    }
+
+    /// The insert and the compensating delete both insert into `barrier` first.
+    WrittenSteps behind(const std::string& barrier) const {
+        if (!write_ || handler_.trigger == Trigger::rows) return {};
+        const Step& step = steps_[*write_];
+        const WrittenSteps mark = one_step("insert " + barrier);
+        if (step.undoes) return part(0, *write_) + mark + part(*write_, written_.size());
+        if (step.verb != Verb::insert || has_branch(step)) return {};
+        // The barrier row may be the handler's own, from before a crash. Its later steps then still
+        // run.
+        std::size_t last = *write_;
+        while (last < written_.size() && is_in_transaction(last + 1)) ++last;
+        if (last == written_.size()) return {};
+        WrittenSteps later = rest(last);
+        if (later.size() > 1) {
+            json::Value read = text_value("read " + step.name);
+            set_option(read, "if_missing", json::list_value(answer_of(handler_)));
+            later.insert(later.begin(), std::move(read));
+        }
+        const WrittenSteps guard = guarded(mark.front(), one_step("rollback") + later);
+        if (is_in_transaction(*write_))
+            return part(0, *write_) + guard + part(*write_, written_.size());
+        return part(0, *write_) + one_step("begin") + guard + part(*write_, *write_ + 1) +
+               one_step("commit") + rest(*write_);
+    }
+
+private:
+    /// Another message can change the row between the read and the write that relies on it.
+    bool is_racy() const {
+        return read_ && write_ && !steps_[*read_].locks && !has_condition(steps_[*write_]) &&
+               (steps_[*write_].verb == Verb::write || has_condition(steps_[*read_]));
+    }
+
+    bool is_in_transaction(std::size_t position) const {
+        bool is_open = handler_.poll.locks;
+        for (std::size_t at = 0; at < position; ++at)
+            if (steps_[at].verb == Verb::begin || steps_[at].verb == Verb::commit)
+                is_open = steps_[at].verb == Verb::begin;
+        return is_open;
+    }
+
+    std::ptrdiff_t count_between(Verb verb) const {
+        return std::count_if(steps_.begin() + static_cast<std::ptrdiff_t>(*read_),
+                             steps_.begin() + static_cast<std::ptrdiff_t>(*write_),
+                             [=](const Step& step) { return step.verb == verb; });
+    }
+
+    bool has_writes_between() const {
+        return std::any_of(steps_.begin() + static_cast<std::ptrdiff_t>(*read_),
+                           steps_.begin() + static_cast<std::ptrdiff_t>(*write_), is_write);
+    }
+
+    /// An `update` with the changes of the write and the condition of the read.
+    json::Value merged() const {
+        json::Value update = as_object(written_[*write_]);
+        for (json::Value& member : update.children)
+            if (member.key == "write") member.key = "update";
+        const json::Value read = as_object(written_[*read_]);
+        for (const json::Value& member : read.children)
+            if (member.key == "if" || member.key == "else" || member.key == "where")
+                set_option(update, member.key == "where" ? "from" : member.key, member);
+        return update;
+    }
+
+    WrittenSteps part(std::size_t first, std::size_t last) const {
+        return slice(written_, first, last);
+    }
+    WrittenSteps rest(std::size_t after) const { return part(after + 1, written_.size()); }
+
+    const Handler& handler_;
+    const Steps& steps_;
+    WrittenSteps written_;
+    std::optional<std::size_t> read_;
+    std::optional<std::size_t> write_;
+};
+
+}  // namespace
+
+std::vector<scenarios::Redesign> state_repairs(const Design& design) {
+    std::vector<scenarios::Redesign> all;
+    // A race is only gone if every handler of the table changes.
+    const auto add = [&](const Table& table, const std::function<WrittenSteps(const Use&)>& change,
+                         std::string says, std::vector<std::string> settings = {}) {
+        // A repair that brings a table of its own needs both of its sides.
+        const std::size_t least = settings.empty() ? 1 : 3;
+        for (const Handler& handler : design.handlers)
+            if (const WrittenSteps steps = change(Use(design, handler, table)); !steps.empty())
+                settings.push_back(steps_setting(handler, steps));
+        if (settings.size() >= least) all.push_back({std::move(settings), std::move(says)});
+    };
+    for (const Table& table : design.tables) {
+        const std::string& name = table.name;
+        if (!table.is_keyed) {
+            const std::string barrier = free_name(design, "barrier");
+            if (promises(design, name, {only_if, never_with}))
+                add(table, [&](const Use& use) { return use.behind(barrier); },
+                    fmt::format(
+                        "use a barrier: the insert into {} and its compensation both insert "
+                        "one unique row first, so a late insert does nothing",
+                        name),
+                    {"tables." + barrier + "=unique"});
+            continue;
+        }
+        if (promises(design, name, {newest_wins, in_order}) && has_one_kind_of_write(design, table))
+            add(table, &Use::only_if_newer,
+                "use a conditional update: change " + name + " only if the message is newer");
+        add(table, &Use::in_one_statement,
+            "use a conditional update: check and change " + name + " in one statement");
+        add(table, &Use::locked, "lock the row of " + name + " from the read to the commit");
+        add(table, &Use::claimed_first,
+            fmt::format("record before acting: check and change {} in one statement before the "
+                        "call, so that a failure can skip the call",
+                        name));
+        if (promises(design, name, {never_negative}))
+            add(table, &Use::only_if_enough,
+                fmt::format("use a conditional update: take from {} only if there is enough, and "
+                            "drop the message otherwise",
+                            name));
+    }
+    return all;
+}
+
+}  // namespace redeliver::pipeline

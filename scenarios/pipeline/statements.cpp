@@ -1,0 +1,127 @@
+#include "scenarios/pipeline/statements.h"
+
+#include <fmt/format.h>
+
+namespace redeliver::pipeline {
+
+namespace {
+
+std::string status_filter(const std::string& status) {
+    return status.empty() ? "" : fmt::format(" AND status = '{}'", status);
+}
+
+std::string condition_filter(const Condition& condition) {
+    using enum Condition::Kind;
+    switch (condition.kind) {
+    case newer: return " AND version < $5";
+    case unchanged: return " AND status = $6 AND version = $7 AND counter = $8";
+    case at_least: return fmt::format(" AND counter >= {}", condition.amount);
+    case below: return fmt::format(" AND counter < {}", condition.amount);
+    case none: break;
+    }
+    return {};
+}
+
+std::string keyed_statement(const Step& step) {
+    // No key equals a message. The comparison only tells the trace whose read this is.
+    if (step.verb == Verb::read)
+        return fmt::format(
+            "SELECT status, version, counter FROM \"{}\" WHERE key = $4 AND key <> $1", step.name);
+    const bool writes_back = step.verb == Verb::write;
+    const std::string status = !step.status.empty() ? fmt::format(", status = '{}'", step.status)
+                               : writes_back        ? ", status = $6"
+                                                    : "";
+    return fmt::format(
+        "UPDATE \"{}\" SET message = $1, version = $5, counter = {}{}{} WHERE key = $4{}{}",
+        step.name, writes_back ? "$9" : fmt::format("counter + {}", step.add), status,
+        step.is_for_child ? ", child = $3" : "", status_filter(step.where),
+        condition_filter(step.condition));
+}
+
+std::string message_statement(const Step& step, const Table& table, const Poll& poll) {
+    if (step.verb == Verb::insert)
+        return fmt::format("INSERT INTO \"{}\" VALUES ($1, '{}', $2{}){}", step.name, step.status,
+                           table.children > 0 ? ", $3" : "",
+                           table.is_unique ? " ON CONFLICT DO NOTHING" : "");
+    std::string rows = "WHERE message = $1" + status_filter(step.where);
+    if (table.children > 0 && step.is_for_child && step.verb != Verb::join)
+        rows += " AND child = $3";
+    const bool is_polled_row = step.is_for_child == (table.children > 0) && step.name == poll.table;
+    if (is_write(step) && is_polled_row && !table.is_unique) rows += " AND due = $2";
+    if (step.verb == Verb::update)
+        return fmt::format("UPDATE \"{}\" SET status = '{}' {}", step.name, step.status, rows);
+    return fmt::format("{} FROM \"{}\" {}", step.verb == Verb::remove ? "DELETE" : "SELECT message",
+                       step.name, rows);
+}
+
+void write_poll(Handler& handler, const Table& table) {
+    Poll& poll = handler.poll;
+    const std::string filter = status_filter(poll.where);
+    poll.select =
+        fmt::format("SELECT message, due{} FROM \"{}\" WHERE due <= $1{} ORDER BY due LIMIT {}",
+                    table.children > 0 ? ", child" : "", poll.table, filter, handler.batch);
+    poll.lock = fmt::format(
+        "SELECT message FROM \"{}\" WHERE message = $1 AND due = $2{}{} FOR UPDATE SKIP LOCKED",
+        poll.table, table.children > 0 ? " AND child = $3" : "", filter);
+}
+
+}  // namespace
+
+void write_statements(Design& design) {
+    for (Handler& handler : design.handlers) {
+        if (handler.trigger == Trigger::rows)
+            write_poll(handler, *find_named(design.tables, handler.poll.table));
+        for_each_step(handler, [&](Step& step) {
+            if (!is_statement(step)) return;
+            const Table& table = design.tables[step.target];
+            step.sql = table.is_keyed ? keyed_statement(step)
+                                      : message_statement(step, table, handler.poll);
+            if (step.locks) step.sql += " FOR UPDATE";
+        });
+    }
+}
+
+std::string schema_of(const Design& design) {
+    std::string sql;
+    for (const Table& table : design.tables) {
+        std::string columns =
+            table.is_keyed
+                ? "message text, key text PRIMARY KEY, status text, version bigint, counter bigint"
+                : "message text, status text, due bigint";
+        if (table.children > 0) columns += ", child bigint";
+        if (table.is_unique)
+            columns += fmt::format(", PRIMARY KEY (message{}{})",
+                                   table.name == inbox_table ? ", status" : "",
+                                   table.children > 0 ? ", child" : "");
+        sql += fmt::format("CREATE TABLE \"{}\" ({});", table.name, columns);
+    }
+    return sql;
+}
+
+std::string initial_row(const Table& table) {
+    return fmt::format(
+        "INSERT INTO \"{}\" (key, status, version, counter) VALUES ($1, 'new', 0, {})", table.name,
+        table.counter);
+}
+
+Outcome<SqlAnswer> send_statement(DatabaseClient& client, const Step& step,
+                                  const Parameters& parameters) {
+    const auto& [message, polled_due, child, key, version, seen] = parameters;
+    const std::int64_t due = step.verb == Verb::insert
+                                 ? (System::now() - sim::wall_start + step.after).count()
+                                 : polled_due;
+    if (key == 0) return client.query(step.sql, {message, due, std::int64_t{child}});
+    return client.query(
+        step.sql, {message, due, std::int64_t{child}, std::to_string(key), std::int64_t{version},
+                   seen.status, seen.version, seen.counter, seen.counter + step.add});
+}
+
+bool meets_conditions(const Step& step, const KeyedRow& row, std::uint32_t version) {
+    using enum Condition::Kind;
+    const auto& [kind, amount] = step.condition;
+    return (step.where.empty() || row.status == step.where) &&
+           (kind != newer || row.version < version) &&
+           (kind != at_least || row.counter >= amount) && (kind != below || row.counter < amount);
+}
+
+}  // namespace redeliver::pipeline
