@@ -62,7 +62,7 @@ TEST(Settings, EachOfEachSystemChangesSomeTrial) {
         {"signups", {"faults.random.fail_over_database=[3,3]"}},
         {"database-is-overloaded",
          {R"(handlers.worker.steps=[{"insert": "payments", "tries": 2}, "ack"])"}},
-        {"fan-in-never-fires", {R"(tables.reports={"kind": "unique"})"}}};
+        {"fan-in-never-fires", {R"(tables.results={"kind": "unique"})"}}};
     std::map<std::string, bool> has_effect;
     TrialRunner runner;
     runner.cap(200'000);
