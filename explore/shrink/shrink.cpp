@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "explore/trial/judgement.h"
 #include "explore/trial/knobs.h"
 #include "explore/trial/trial_budget.h"
 #include "scenarios/format/codec.h"
@@ -44,9 +45,8 @@ std::vector<std::string> insisted_paths(const Scenario& scenario, const TrialRes
 
 /// What one trial showed of what a story expects of many. The broken promise stays among those that
 /// were to hold, so that nobody takes a bug for what was expected.
-Expectations narrowed(const Expectations& expect, const TrialResult& result,
-                      const std::string& broken) {
-    Expectations narrow = expect;
+Expectations narrowed(const Scenario& story, const TrialResult& result, const std::string& broken) {
+    Expectations narrow = story.expect;
     std::erase_if(narrow.holds, [&](const std::string& promise) {
         return promise != broken && verdict_of(result, promise).holds != Holds::holds;
     });
@@ -55,7 +55,10 @@ Expectations narrowed(const Expectations& expect, const TrialResult& result,
     });
     const bool is_listed = std::ranges::count(narrow.holds, broken) > 0 ||
                            std::ranges::count(narrow.breaks, broken) > 0;
-    if (!is_listed) narrow.breaks.push_back(broken);
+    // A story that lists no promise expects its system's default ones to hold.
+    if (!is_listed)
+        (expected_of(story, broken) == Expected::holds ? narrow.holds : narrow.breaks)
+            .push_back(broken);
     std::erase_if(narrow.reaches,
                   [&](const std::string& path) { return !was_reached(result, path); });
     narrow.totals.clear();
@@ -251,7 +254,7 @@ private:
         Case alone = standing_alone(from);
         const TrialResult result =
             runner_.run(alone.scenario, alone.plan, alone.seed, Level::everything);
-        alone.scenario.expect = narrowed(from.scenario.expect, result, shrunk_.breakage.promise);
+        alone.scenario.expect = narrowed(from.scenario, result, shrunk_.breakage.promise);
         return make_case(alone.scenario, alone.plan, alone.seed, result);
     }
 
