@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "cli/case_page.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/forecast.h"
@@ -14,20 +15,18 @@
 #include "cli/interruption.h"
 #include "cli/progress.h"
 #include "cli/shard.h"
-#include "cli/traced_case.h"
 #include "explore/course/crash_points.h"
 #include "explore/explain/explained_case.h"
 #include "explore/search/enumeration.h"
 #include "explore/search/exhaustive.h"
 #include "explore/search/exploration.h"
 #include "explore/search/mutation.h"
+#include "explore/search/replay_settings.h"
 #include "explore/search/seeded.h"
 #include "reports/campaign/exploration.h"
 #include "reports/course/lesson_text.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
-#include "scenarios/format/scenario_fields.h"
-#include "scenarios/format/writer.h"
 #include "sim/fault_table.h"
 
 namespace redeliver::cli {
@@ -45,26 +44,6 @@ constexpr std::size_t most_explained = 2;
 
 /// Without a budget, a strategy that has no end stops here.
 constexpr std::uint64_t default_trials = 10'000;
-
-/// The members of a plan, to be set one by one.
-scenarios::json::Value members_of(scenarios::Plan plan) {
-    scenarios::json::Writer writer;
-    scenarios::json::plan_fields(writer, plan, {});
-    return writer.take();
-}
-
-/// JSON without the blanks that files have for their readers.
-std::string without_blanks(const scenarios::json::Value& value) {
-    std::string text;
-    bool in_quotes = false;
-    bool is_escaped = false;
-    for (const char each : scenarios::json::print(value)) {
-        if (in_quotes || (each != ' ' && each != '\n')) text += each;
-        if (each == '"' && !is_escaped) in_quotes = !in_quotes;
-        is_escaped = each == '\\' && !is_escaped;
-    }
-    return text;
-}
 
 ExitCode explore_by_step(const ExploreOptions& options, Streams& streams) {
     const scenarios::Scenario story = select_story(options.story, options.settings).scenario;
@@ -306,19 +285,8 @@ private:
                         reports::shell_word(story_.argument), finding.seed);
         for (const std::string& setting : options_.settings) add_setting(command, setting);
         if (options_.strategy == Way::random) return command;
-        const scenarios::json::Value plan = members_of(finding.plan);
-        if (finding.plan.messages != draw_messages(story_.scenario, finding.seed)) {
-            // At once, for what a workload asks for has to be among its messages.
-            add_setting(command, fmt::format(R"(workload={{"runs":0,"messages":{}}})",
-                                             without_blanks(*plan.find("messages"))));
-        }
-        add_setting(command, "faults.random={}");
-        const bool cuts_faults = strategy_->scenario().faults.until.has_value();
-        add_setting(command, fmt::format("faults.{}={}us", cuts_faults ? "until" : "start_until",
-                                         scenarios::faults_until(strategy_->scenario()).count()));
-        add_setting(command, "faults.pinned=" + without_blanks(*plan.find("faults")));
-        if (const auto* const schedule = plan.find("schedule"))
-            add_setting(command, "schedule=" + without_blanks(*schedule));
+        for (const std::string& setting : settings_to_replay(finding, story_.scenario, *strategy_))
+            add_setting(command, setting);
         return command;
     }
 

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "cli/case_page.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
-#include "cli/traced_case.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/limits.h"

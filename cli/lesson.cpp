@@ -10,16 +10,17 @@
 
 #include <fmt/format.h>
 
+#include "cli/course_playground.h"
 #include "cli/errors.h"
 #include "cli/exercises/exercise.h"
 #include "cli/files.h"
 #include "cli/grade.h"
 #include "cli/inputs.h"
 #include "cli/lesson_files.h"
-#include "cli/traced_case.h"
 #include "reports/course/lesson_text.h"
 #include "reports/text/columns.h"
 #include "reports/text/words.h"
+#include "reports/trace/traced_case.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 
@@ -51,7 +52,7 @@ reports::Trace picture_of(scenarios::TrialRunner& runner, const explore::LessonT
     of.scenario = trial.scenario;
     of.plan = trial.plan;
     of.seed = explore::lesson_seed;
-    return reports::pictured(traced_case(runner, of, {}, "", scenarios::Hints::hidden));
+    return reports::pictured(reports::traced_case(runner, of, {}, "", scenarios::Hints::hidden));
 }
 
 std::string command_of_proof(const explore::Lesson& lesson) {
@@ -67,8 +68,9 @@ void list_lessons(const reports::Course& course, Streams& streams) {
         const bool has_exercise = exercises::find_exercise(each.name) != nullptr;
         table.add({{"  " + each.name}, {has_exercise ? "*" : ""}, {each.title}});
     }
-    table.add_line("Lab", reports::Tone::strong);
-    table.add({{"  lab"}, {"*"}, {exercises::find_exercise("lab")->title}});
+    table.add_line("Labs", reports::Tone::strong);
+    for (const std::string name : {"step-order", "outbox-steps", "lab"})
+        table.add({{"  " + name}, {"*"}, {exercises::find_exercise(name)->title}});
     streams.out.print(table.render(streams.look) +
                       "\n'redeliver lesson NAME' runs one here, and 'redeliver course --out DIR' "
                       "writes all as a site.\n"
@@ -136,11 +138,13 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
                           "\n");
         return ExitCode::as_expected;
     }
-    const reports::Course all = read_course(options.lessons);
+    reports::Course all = read_course(options.lessons);
     const std::filesystem::path folder(options.folder.value());
     try_folder(folder);
     // Nothing is written before every lesson has passed, so an earlier site stays whole.
     std::vector<std::pair<std::string, std::string>> files;
+    const std::optional<std::string> playground = playground_page(options.playground, all);
+    all.has_playground = playground.has_value();
     scenarios::TrialRunner runner;
     std::uint64_t trial_count = 0;
     for (const explore::Lesson& each : all.lessons) {
@@ -158,6 +162,7 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
                            lesson_page(all, each, *trials, traces, command_of_proof(each)));
     }
     if (files.size() < all.lessons.size()) return ExitCode::not_as_expected;
+    if (playground) files.emplace_back("playground.html", *playground);
     files.emplace_back("course.js", reports::course_script());
     files.emplace_back("course.css", reports::course_style());
     files.emplace_back("index.html", course_index(all));
@@ -166,6 +171,10 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
                                   reports::counted(all.lessons.size(), "lesson"),
                                   reports::counted(trial_count, "trial"),
                                   scenarios::printable((folder / "index.html").string())));
+    if (!playground)
+        streams.out.print(
+            "This build has no playground. Use a package, or run ./dev playground and add\n"
+            "--playground build/playground/playground.html\n");
     return ExitCode::as_expected;
 }
 

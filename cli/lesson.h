@@ -23,6 +23,8 @@ struct CourseOptions {
     std::optional<std::string> lessons;
     /// Where to write the built-in lesson files, in place of the site.
     std::optional<std::string> copy;
+    /// The page of `./dev playground`, in place of that in a packaged program.
+    std::optional<std::string> playground;
 };
 
 /// `redeliver lesson` and `redeliver course`. Both exit with 1 if the trials contradict a lesson.

@@ -28,6 +28,10 @@ Examples:
     const Option out = course.option("--out", "DIR", course_.folder, "the folder for the site");
     const Option lessons = course.option("--lessons", "DIR", course_.lessons, own);
     course
+        .option("--playground", "FILE", course_.playground,
+                "for a source build: the page that ./dev playground has written")
+        .needs(out);
+    course
         .option("--copy-lessons", "DIR", course_.copy,
                 "write the built-in lesson files, to edit or translate them")
         .excludes(out)

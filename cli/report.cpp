@@ -6,11 +6,11 @@
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/progress.h"
-#include "cli/traced_case.h"
 #include "explore/explain/explain.h"
 #include "explore/search/campaign.h"
 #include "reports/text/words.h"
 #include "reports/trace/trace.h"
+#include "reports/trace/traced_case.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/setting_list.h"
 #include "scenarios/json/printable.h"
@@ -59,8 +59,8 @@ private:
         const std::string replay = system_of(of.scenario).program() + " replay " +
                                    reports::shell_word((options_.folder / case_file).string());
         const reports::TraceWindow window = options_.window.value_or(reports::TraceWindow{});
-        Trace trace =
-            traced_case(runner_, of, why(of), replay, options_.hints, window, options_.window_size);
+        Trace trace = reports::traced_case(runner_, of, why(of), replay, options_.hints, window,
+                                           options_.window_size);
         if (is_story_) trace.commands.push_back(replay_by_seed(of));
         write(case_file, write_case(of));
         write(trace_file, write_trace(trace));

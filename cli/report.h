@@ -8,9 +8,9 @@
 
 #include "cli/exit_code.h"
 #include "cli/run.h"
-#include "cli/traced_case.h"
 #include "explore/explain/explain.h"
 #include "reports/exports/exports.h"
+#include "reports/trace/traced_case.h"
 
 namespace redeliver::cli {
 
@@ -25,7 +25,7 @@ struct ReportOptions {
     std::filesystem::path folder;
     std::vector<const reports::Export*> forms;
     scenarios::Hints hints = scenarios::Hints::given;
-    WindowSize window_size = WindowSize::fitted;
+    reports::WindowSize window_size = reports::WindowSize::fitted;
     /// The budget of each half of an explanation: for the trial, and for the whole story.
     scenarios::Patience explaining = explore::brief;
 };

@@ -58,7 +58,7 @@ ReportOptions ReportArguments::options() const {
         options.explaining = {.events = scenarios::Patience::any_events,
                               .time = std::chrono::milliseconds(seconds * 1'000 / 2)};
     }
-    if (steps_) options.window_size = WindowSize::exact;
+    if (steps_) options.window_size = reports::WindowSize::exact;
     if (steps_ || around_) options.window.emplace();
     constexpr Bounds steps{.least = 1, .most = std::numeric_limits<sim::StepNumber>::max()};
     if (steps_)

@@ -8,6 +8,16 @@ target_include_directories(redeliver_static PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_options(redeliver_static PRIVATE -static -s
     LINKER:--dependency-file=${PROJECT_BINARY_DIR}/redeliver_static.inputs)
 
+# cli/course_playground.cpp finds the page by this symbol. A compiler would take minutes over so long an array.
+if(REDELIVER_PLAYGROUND)
+    file(CONFIGURE OUTPUT playground_page.cpp CONTENT [[
+asm(".section .rodata\n.global redeliver_playground_page\nredeliver_playground_page:\n"
+    ".incbin \"@REDELIVER_PLAYGROUND@\"\n.byte 0\n.previous");
+]] @ONLY)
+    target_sources(redeliver_static PRIVATE ${PROJECT_BINARY_DIR}/playground_page.cpp)
+    set_source_files_properties(${PROJECT_BINARY_DIR}/playground_page.cpp PROPERTIES OBJECT_DEPENDS ${REDELIVER_PLAYGROUND})
+endif()
+
 # The layers by their files: as targets they would bring the shared libraries that they are used with.
 set(archives)
 get_property(libraries GLOBAL PROPERTY REDELIVER_LIBRARIES)

@@ -101,6 +101,9 @@ def main() -> None:
         packages_by_text.setdefault(file.read_text(errors="replace"), []).append(package)
     notices = "".join(section(f"Packages: {' '.join(each)}", text) for text, each in packages_by_text.items())
     notices += section("Apache Kafka", KAFKA)
+    cache = (options.build / "CMakeCache.txt").read_text()
+    if page := re.search(r"^REDELIVER_PLAYGROUND:\w+=(.+)$", cache, re.MULTILINE):
+        notices += section("The playground's page", Path(page[1]).with_name("NOTICES").read_text())
 
     # Copyright files only refer to the common licences, which other systems do not have.
     cited = set(re.findall(r"common-licenses/([\w.-]*\w)", notices))

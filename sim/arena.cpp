@@ -9,6 +9,7 @@
 namespace redeliver::sim {
 
 Arena::Arena() {
+#ifndef __wasm__  // It cannot reserve addresses without taking the memory.
     void* const memory = mmap(nullptr, capacity, PROT_READ | PROT_WRITE,
                               MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (memory == MAP_FAILED) return;
@@ -17,6 +18,7 @@ Arena::Arena() {
     void* const probe = ::operator new(1);
     serves_ = holds(probe);
     ::operator delete(probe);
+#endif
 }
 
 Arena::~Arena() {

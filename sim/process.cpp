@@ -1,8 +1,10 @@
 #include "sim/process.h"
 
+#ifndef __wasm__
 #include <cxxabi.h>
 #include <execinfo.h>
 #include <unwind.h>
+#endif
 
 #include <array>
 #include <cstdio>
@@ -26,15 +28,20 @@ constexpr std::uint32_t most_refusals = 1'000;
 [[noreturn]] void give_up(const Process& who) {
     std::fprintf(stderr, "%.*s was killed and goes on: %u calls were refused since. It is here:\n",
                  static_cast<int>(who.name().size()), who.name().data(), most_refusals);
+
+#ifndef __wasm__
     std::array<void*, 12> frames{};
     const int count = backtrace(frames.data(), static_cast<int>(frames.size()));
     backtrace_symbols_fd(frames.data(), count, fileno(stderr));
+#endif
     std::_Exit(70);
 }
 
 }  // namespace
 
 Killed::~Killed() noexcept(false) {
+    // Only users' C++ can swallow it, and that does not run in a browser.
+#ifndef __wasm__
     if (who_ == nullptr || std::uncaught_exceptions() > 0) return;
     void* const caller = __builtin_return_address(0);
     if (_Unwind_FindEnclosingFunction(caller) == reinterpret_cast<void*>(&release_exception_ptr))
@@ -42,6 +49,7 @@ Killed::~Killed() noexcept(false) {
     Process& who = *who_;
     abi::__cxa_free_exception(this);  // Whoever destroys it does not come back to do so.
     throw Killed{who};
+#endif
 }
 
 std::string_view Process::name() const { return world_.node(node_).spec.name; }

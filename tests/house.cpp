@@ -23,6 +23,7 @@ const std::map<std::string, Folders, std::less<>> below = {
     {"bridge", {"sim", "model"}},
     {"tester", {"sim", "model", "scenarios", "bridge"}},
     {"reports", {"sim", "model", "properties", "scenarios", "explore", "tester"}},
+    {"playground", {"sim", "model", "properties", "scenarios", "explore", "reports"}},
     {"cli", {"sim", "model", "properties", "scenarios", "explore", "bridge", "tester", "reports"}},
 };
 

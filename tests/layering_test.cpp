@@ -15,8 +15,8 @@ using testing::Contains;
 using testing::Field;
 using testing::IsEmpty;
 
-const std::vector<std::string> layers = {"sim",    "model",  "properties", "scenarios", "explore",
-                                         "bridge", "tester", "reports",    "cli"};
+const std::vector<std::string> layers = {"sim",    "model",  "properties", "scenarios",  "explore",
+                                         "bridge", "tester", "reports",    "playground", "cli"};
 
 std::vector<SourceFile> sources() {
     auto folders = layers;

@@ -103,12 +103,15 @@ void merge(Value& object, const Value& changes) {
 const Value* setting_in(const Value& story, std::string_view path) {
     const Value* const system = story.find("system");
     if (system == nullptr) return nullptr;
-    // Kafka's settings have dots in their names. Those of the chat back end are nested.
+    // Kafka's settings have dots in their names. The others are nested.
     if (const Value* const flat = system->find(path)) return flat;
-    const std::size_t dot = path.find('.');
-    const Value* const group = system->find(path.substr(0, dot));
-    if (dot == std::string_view::npos || group == nullptr) return nullptr;
-    return group->find(path.substr(dot + 1));
+    const Value* found = system;
+    while (found != nullptr && !path.empty()) {
+        const std::size_t dot = std::min(path.find('.'), path.size());
+        found = found->find(path.substr(0, dot));
+        path.remove_prefix(std::min(dot + 1, path.size()));
+    }
+    return found;
 }
 
 }  // namespace redeliver::cli::exercises

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/exercises/story_check.h"
 #include "reports/text/words.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/format/codec.h"
@@ -11,7 +12,21 @@ namespace redeliver::cli::exercises {
 
 namespace {
 
+std::string proof_instructions(const Exercise& exercise, const Answer& starter) {
+    std::string only;
+    for (const scenarios::FaultVariant kind : faults_to_prove(exercise.grading))
+        only += fmt::format(" --only {}", scenarios::info_of(kind).name);
+    return fmt::format(
+        "Open this exercise in the course's playground. Move, add and change steps until Prove "
+        "passes, and save the story as `{0}`. Or edit that file, and run:\n\n"
+        "    redeliver explore {0} --no-hints{1}\n\n"
+        "The grader takes only `{2}` from your file, and runs the proof with its own tables, "
+        "messages and promises.\n",
+        starter.file, only, fmt::join(exercise.may_change, "` and `"));
+}
+
 std::string story_instructions(const Exercise& exercise, const Answer& starter) {
+    if (exercise.grading.find("prove") != nullptr) return proof_instructions(exercise, starter);
     std::string text = fmt::format(
         "Edit `{0}`. To see what happens, run:\n\n"
         "    redeliver run {0} --no-hints\n"

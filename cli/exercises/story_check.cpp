@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "explore/search/campaign.h"
+#include "explore/search/enumeration.h"
+#include "explore/search/exploration_judgement.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/reader.h"
@@ -71,7 +73,36 @@ Failure failure_of(const scenarios::StoryResult& result) {
     return {};
 }
 
+/// An answer must not pass by leaving out the work in which a fault or another message can come.
+Failure missing_step(const scenarios::Scenario& scenario, const Value& needed) {
+    const std::vector<scenarios::HandlerStep> steps = system_of(scenario).handler_steps();
+    for (const Value& step : needed.children)
+        if (std::ranges::count(steps, step.text, &scenarios::HandlerStep::step) == 0)
+            return fmt::format("the step '{}' is gone", step.text);
+    return {};
+}
+
+Failure failure_of_proof(const scenarios::Scenario& scenario,
+                         const scenarios::Exploration& result) {
+    for (const scenarios::ExploredPromise& promise : result.promises)
+        if (promise.expected == scenarios::Expected::holds && promise.violated > 0)
+            return fmt::format("{} broke in {} of {} trials of the proof", promise.name,
+                               promise.violated, result.tried);
+    const scenarios::ExplorationJudgement judgement = judge(scenario, result, 0);
+    if (judgement.outcome == scenarios::Conclusion::as_expected) return {};
+    return judgement.sentences.front();
+}
+
 }  // namespace
+
+std::vector<scenarios::FaultVariant> faults_to_prove(const Value& check) {
+    std::vector<scenarios::FaultVariant> kinds;
+    if (const Value* const names = check.find("prove"))
+        for (const Value& name : names->children)
+            kinds.push_back(scenarios::find_variant(name.text).value());
+    std::ranges::sort(kinds);
+    return kinds;
+}
 
 Failure check_story(const Exercise& exercise, const Value& check, const Answer& answer,
                     const Conditions& conditions) {
@@ -80,22 +111,37 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
     merge(story, check);
     sim::Duration longest_wait{0};
     scenarios::json::Reader(exercise.name, check).duration("longest_wait", longest_wait, {});
-    std::erase_if(story.children, [](const Value& member) { return member.key == "longest_wait"; });
+    const Value whole = story;
+    std::erase_if(story.children, [](const Value& member) {
+        return member.key == "longest_wait" || member.key == "prove" || member.key == "needs_steps";
+    });
     const scenarios::Scenario scenario = scenario_of(story, answer);
+    if (const Value* const needed = whole.find("needs_steps"))
+        if (Failure failure = missing_step(scenario, *needed)) return failure;
 
     const auto deadline = std::chrono::steady_clock::now() + conditions.time_limit;
     const auto attend = [&](const scenarios::Whereabouts&) {
         conditions.attend();
         if (std::chrono::steady_clock::now() > deadline) throw scenarios::Interrupted();
     };
+    std::string too_slow =
+        fmt::format("the trials did not finish within {} s", conditions.time_limit.count());
+    if (whole.find("prove") != nullptr) {
+        const auto strategy = scenarios::enumerate(
+            scenario, {.seed = conditions.seed, .variants = faults_to_prove(whole)});
+        const scenarios::Exploration proof =
+            scenarios::explore(scenario, *strategy, {.attend = attend});
+        conditions.attend();
+        if (proof.scope.end == scenarios::Scope::End::ahead) return too_slow;
+        return failure_of_proof(scenario, proof);
+    }
     const scenarios::StoryResult result =
         run_story(scenario, {.first_seed = conditions.seed * seeds_for_a_class,
                              .seeds = scenario.seeds,
                              .attend = attend});
     conditions.attend();  // run_story does not pass on what it throws.
 
-    if (result.seeds < scenario.seeds)
-        return fmt::format("the trials did not finish within {} s", conditions.time_limit.count());
+    if (result.seeds < scenario.seeds) return too_slow;
     if (Failure failure = failure_of(result)) return failure;
     const auto waited = result.outcomes.waits.percentile(100);
     if (longest_wait > sim::Duration{0} && (!waited || *waited > longest_wait))

@@ -1,6 +1,9 @@
 #pragma once
 
 #include "cli/exercises/answer.h"
+#include "scenarios/story/fault_kinds.h"
+
+#include <vector>
 
 namespace redeliver::cli::exercises {
 
@@ -8,5 +11,8 @@ namespace redeliver::cli::exercises {
 /// if the answer is no JSON, lacks a setting, or has a value that is not allowed.
 Failure check_story(const Exercise& exercise, const scenarios::json::Value& check,
                     const Answer& answer, const Conditions& conditions);
+
+/// The kinds of fault under "prove" in a check, or in the values that all checks share.
+std::vector<scenarios::FaultVariant> faults_to_prove(const scenarios::json::Value& check);
 
 }  // namespace redeliver::cli::exercises

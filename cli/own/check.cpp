@@ -15,7 +15,6 @@
 #include "cli/own/apart.h"
 #include "cli/own/death.h"
 #include "cli/own/watchdog.h"
-#include "cli/traced_case.h"
 #include "explore/explain/explained_case.h"
 #include "explore/search/campaign.h"
 #include "explore/search/enumeration.h"
@@ -24,6 +23,7 @@
 #include "reports/exports/exports.h"
 #include "reports/steps/timeline.h"
 #include "reports/text/words.h"
+#include "reports/trace/traced_case.h"
 #include "reports/trial/fix_text.h"
 #include "reports/trial/sentences.h"
 #include "scenarios/format/codec.h"
@@ -192,7 +192,7 @@ private:
         explained.file = file;
         const std::string replay =
             fmt::format("REDELIVER_CASE={} {}", reports::shell_word(file), replay_);
-        const reports::Trace trace = cli::traced_case(
+        const reports::Trace trace = reports::traced_case(
             runner_, explained.shrunk.best,
             reports::WhyBroken{explained.shrunk.breakage.promise, explained.explanation}, replay,
             scenarios::Hints::given);

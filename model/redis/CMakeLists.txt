@@ -96,3 +96,8 @@ add_folder_library(redis
         wire/requests.cpp
         wire/step_names.cpp
     USES parts)
+
+# Emscripten's library cannot parse a double with from_chars, and no simulation reads the wire protocol.
+if(EMSCRIPTEN)
+    set_source_files_properties(wire/reads.cpp PROPERTIES HEADER_FILE_ONLY ON)
+endif()

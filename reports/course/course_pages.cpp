@@ -34,6 +34,7 @@ Json course_json(const Course& course) {
             {"intro", course.words.intro},
             {"language", course.words.language},
             {"words", words},
+            {"has_playground", course.has_playground},
             {"lessons", json_list(course.lessons, [](const explore::Lesson& lesson) {
                  return Json{{"name", lesson.name},
                              {"title", lesson.title},
@@ -88,17 +89,20 @@ Json form_json(const LessonTrials::Form& form) {
 
 std::string course_page(const Course& course, const std::string& title, const Json& data) {
     std::string page(page_file(scenarios::embedded_course_page(), "course.html"));
-    // A user's text must not end the script element, or look like a marker.
-    std::string safe;
-    for (const char each : data.text()) each == '<' ? safe += "\\u003c" : safe += each;
     fill(page, "lang=\"en\"", fmt::format("lang=\"{}\"", markup_text(course.words.language)));
     fill(page, "<!-- title -->", fmt::format("<title>{}</title>", markup_text(title)));
     fill(page, "<!-- data -->",
-         R"(<script type="application/json" id="course-data">)" + safe + "</script>");
+         R"(<script type="application/json" id="course-data">)" + script_text(data) + "</script>");
     return page;
 }
 
 }  // namespace
+
+std::string script_text(const Json& data) {
+    std::string safe;
+    for (const char each : data.text()) each == '<' ? safe += "\\u003c" : safe += each;
+    return safe;
+}
 
 Trace pictured(Trace trace) {
     derive_drops(trace);

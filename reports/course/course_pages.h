@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "explore/course/lesson_trials.h"
+#include "reports/text/json_text.h"
 #include "reports/trace/trace.h"
 
 namespace redeliver::scenarios {
@@ -17,7 +18,12 @@ namespace redeliver::reports {
 struct Course {
     explore::CourseWords words;
     std::vector<explore::Lesson> lessons;
+    /// Whether playground.html lies beside the pages.
+    bool has_playground = false;
 };
+
+/// JSON for a script element. No user's text in it can end the element, or look like a marker.
+std::string script_text(const Json& data);
 
 /// Only the steps and the parts of the header that the picture draws, with their meanings.
 Trace pictured(Trace trace);

@@ -125,7 +125,9 @@ class PictureCast {
         const subject = table.columns.find((column) => namesMessages(column) && column.changes === 0);
         for (const column of table.columns) {
             const values = [...column.values];
-            const isNoise = values.every((value) => /^(\d{7,}|[\d.]+s)$/.test(value));
+            // A pipeline keeps the time at which a row is due in microseconds.
+            const noise = column.name === "due" ? /^\d+$/ : /^(\d{7,}|[\d.]+s)$/;
+            const isNoise = values.every((value) => noise.test(value));
             const repeatsSubject = subject && (namesMessages(column) || values.some((value) => value.includes("=")));
             if (column === subject) column.weight = 100;
             else if (column.type === "age") column.weight = 90;

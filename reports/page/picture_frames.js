@@ -174,6 +174,8 @@ class PictureFilm {
         if (kind === "Crashed") this.change(actor, {status: "dead"});
         else if (kind === "Restarted") this.change(actor, {status: "restarted"});
         else if (kind === "Paused") this.change(actor, {status: "paused"});
+        else if (step.what === "refuses" && this.cast.zones.get(actor) === "store")
+            this.change(actor, {status: "overloaded"});
         else if (kind === "Resumed") this.change(actor, {status: usual});
         else if (message && step.is_shown && status !== "paused" && status !== "dead" && !pictureIsOnBehalf(step))
             this.change(actor, {status: usual});

@@ -24,6 +24,7 @@ const pictureSentenceOfKind = new Map([
     ["Accepted", "accepted"],
     ["Appended", "sent"],
     ["SendSucceeded", "confirmed"],
+    ["MessageAccepted", "confirmed"],
     ["Arrived", "reply"],
     ["Lost", "request_failed"],
     ["Refused", "request_failed"],
@@ -34,6 +35,13 @@ const pictureSentenceOfKind = new Map([
     ["Resumed", "resumed"],
     ["Healed", "healed"],
     ["Concluded", "end"],
+]);
+
+/** What the handlers and services of a pipeline report, by the words of the timeline. */
+const pictureSentenceOfWords = new Map([
+    ["reads the row", "row_read"],
+    ["changes nothing", "row_kept"],
+    ["refuses", "refused"],
 ]);
 
 /**
@@ -68,11 +76,14 @@ function pictureTell(step, events, context, cast) {
     if (meaning === "published") return told(node === actor ? "readable" : "published", 2);
     if (meaning === "delivered") {
         const from = step.delivery?.from;
-        const key = from && from !== actor ? "claimed" : context.deliveries > 1 ? "delivered_again" : "delivered";
+        // The first delivery from another queue repeats nothing.
+        const isAgain = context.deliveries > 1 && !(kind === "MessageDelivered" && how.endsWith("delivery 1"));
+        const key = from && from !== actor ? "claimed" : isAgain ? "delivered_again" : "delivered";
         // Without the details of a delivery, `how` says where in the broker the message was.
         const values = {from, how: step.delivery || how.length > 40 ? "" : how};
         return told(key, 2, {values, moves: [{from: step.node || context.broker, to: actor}]});
     }
+    if (kind === "MessageMoved") return null;
     if (meaning === "settled") return told("settled", 2, {moves: [{from: actor, to: node, sign: "✓"}]});
     if (meaning === "dead_lettered") return told("dead_lettered", 2);
     if (meaning === "dropped") return told("dropped", 2, {tone: "bad"});
@@ -84,6 +95,10 @@ function pictureTell(step, events, context, cast) {
             values: {count: context.executions},
         });
     if (kind === "WorkFinished") return mark ? told("work_failed", 2, {tone: "bad"}) : told("work_finished", 1);
+    if (kind === "Stored" && pictureSentenceOfWords.has(what)) return told(pictureSentenceOfWords.get(what), 2);
+    if (what.startsWith("changed row in ") && events.length)
+        return told("row_changed", 2, {values: {table: events[0].table.label}});
+    if (kind === "MessageRequeued") return told("requeued", 2);
     if (kind === "Crashed") {
         // A real worker's step says "killed before", and its `how` is the whole request.
         const when = /^killed \w+$/.test(what) ? `${what.slice(7)} ${how.split(" ")[0]}` : how;

@@ -1,6 +1,15 @@
 // Draws one frame on the stage: the boxes with their rows, the arrows, and the tokens in flight.
 
-const pictureStateSigns = {waiting: "○", busy: "●", working: "", paused: "‖", dead: "✕", restarted: "↻", faulty: "!"};
+const pictureStateSigns = {
+    waiting: "○",
+    busy: "●",
+    working: "",
+    paused: "‖",
+    dead: "✕",
+    restarted: "↻",
+    overloaded: "!",
+    faulty: "!",
+};
 const pictureColours = 6;
 
 /**
@@ -135,7 +144,7 @@ class PictureStage {
             const word = this.words[`picture.state.${state}`];
             element.append(pictureElement("state", pictureElement("sign", pictureStateSigns[state]), word));
         }
-        const trouble = !hasState && (status === "dead" || status === "paused") ? status : isFaulty && "faulty";
+        const trouble = !hasState && ["dead", "paused", "overloaded"].includes(status) ? status : isFaulty && "faulty";
         if (trouble) {
             const sign = pictureElement("sign", pictureStateSigns[trouble]);
             sign.title = this.words[`picture.state.${trouble}`];

@@ -88,6 +88,7 @@ function show_verdict(trial) {
                 )
               : null,
         el("p", {class: "story"}, about.sentence),
+        handler_list(about),
         ...complaints.map((complaint) => el("p", {class: "complaint"}, about.is_real ? "" : "✗ ", complaint)),
         about.checks?.length
             ? el(
@@ -115,6 +116,31 @@ function show_verdict(trial) {
         ),
     );
     document.title = `${promise ? "⚑" : verdict_signs[about.outcome]} ${trial_name(about)} – redeliver`;
+}
+
+/** The steps of a pipeline's handlers. Only the trace of a failure has them, in its test. */
+function handler_list({test}) {
+    let system;
+    try {
+        ({system} = JSON.parse(test.slice(test.indexOf("\n"))));
+    } catch {
+        return null;
+    }
+    if (system?.kind !== "pipeline") return null;
+    const words = (step) =>
+        typeof step === "string"
+            ? step
+            : Object.entries(step ?? {})
+                  .filter(([, value]) => !Array.isArray(value))
+                  .map(([key, value], place) => {
+                      const text = typeof value === "object" ? Object.values(value ?? {}).join(" to ") : value;
+                      return place > 0 ? `(${key}: ${text})` : value === true ? key : `${key} ${text}`;
+                  })
+                  .join(" ");
+    const lines = Object.entries(system.handlers ?? {}).map(([name, handler]) =>
+        el("li", {}, el("b", {}, name), " ", [handler?.steps ?? []].flat().map(words).join(" → ")),
+    );
+    return el("ul", {class: "handlers", "aria-label": "Steps of the handlers"}, ...lines);
 }
 
 const trial_name = (about) => (about.is_real ? about.story : `${about.story}, seed ${about.seed}`);
@@ -147,11 +173,18 @@ function show_ledger(trial) {
             el("span", {}, tone === "bad" && value > 0 ? "⚑ " : "", spaced(name)),
         );
     };
+    const is_harm = (name) => name === "messages_lost" || name === "messages_done_twice";
     // The page does not know which steps a system's own totals count, so they filter nothing.
     const own = Object.entries(totals)
         .filter(([name]) => !ledger.some(([known]) => known === name))
+        .sort(([one], [other]) => is_harm(other) - is_harm(one))
         .map(([name, value]) =>
-            el("span", {class: "total"}, el("b", {}, grouped(value)), el("span", {}, spaced(name))),
+            el(
+                "span",
+                {class: is_harm(name) ? "total bad" : "total"},
+                el("b", {}, grouped(value)),
+                el("span", {}, is_harm(name) ? "⚑ " : "", spaced(name)),
+            ),
         );
     put(by_id("ledger"), ...ledger.filter(([name]) => name in totals).map(cell), ...own);
 }

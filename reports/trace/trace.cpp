@@ -369,6 +369,12 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
         trace.promises.push_back(promise_of(trial, each, why));
     for (const auto& total : trial.result.totals)
         trace.totals[std::string(total.name)] = total.value;
+    // A pipeline's own totals do not have these. A zero could mislead: they leave out counters.
+    if (!system.handler_steps().empty())
+        for (const auto& [name, count] :
+             {std::pair{"messages_lost", trial.result.outcomes.lost},
+              {"messages_done_twice", trial.result.outcomes.answered_twice}})
+            if (count > 0) trace.totals[name] = count;
     const auto paths = system.rare_paths();
     for (std::size_t path = 0; path < paths.size(); ++path)
         trace.reached.push_back({std::string(paths[path].name), std::string(paths[path].meaning),

@@ -45,6 +45,15 @@ std::optional<Scenario> find_story(std::string_view name) {
     return {};
 }
 
+std::optional<std::string> find_story_text(std::string_view name) {
+    for (const SystemKind* const system : built_in_systems())
+        for (const EmbeddedFile& file : system->stories())
+            if (file.name == name) return std::string(file.text);
+    const std::optional<Scenario> story = find_story(name);
+    if (!story) return {};
+    return write_scenario(*story);
+}
+
 std::optional<Scenario> find_repair(const Twin& twin) {
     if (twin.found) return *twin.found;
     return find_story(twin.scenario);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -17,6 +18,9 @@ std::vector<std::string_view> story_names();
 
 /// Nothing when there is no story of this name.
 std::optional<Scenario> find_story(std::string_view name);
+
+/// The same story as its file has it.
+std::optional<std::string> find_story_text(std::string_view name);
 
 /// The repaired story: the one that was found among somebody's files, else that of the catalogue.
 std::optional<Scenario> find_repair(const Twin& twin);

@@ -63,9 +63,10 @@ Value instants_of_table(const std::vector<sim::Duration>& instants) {
     std::string text;
     for (const sim::Duration instant : instants) {
         std::array<char, 24> digits{};
-        const auto end = std::to_chars(digits.begin(), digits.end(), instant.count()).ptr;
+        char* const end =
+            std::to_chars(digits.data(), digits.data() + digits.size(), instant.count()).ptr;
         if (!text.empty()) text += ' ';
-        text.append(digits.begin(), end);
+        text.append(digits.data(), end);
     }
     return text_value(std::move(text));
 }

@@ -107,22 +107,33 @@ Duration Backstage::longest_lag(std::string_view server) const {
     return scenarios::longest_lag(plan_, server);
 }
 
-void Backstage::run(sim::Process& self, const std::function<void()>& body) {
-    std::string what;
+namespace {
+
+/// What `body` throws, if anything. It is not inlined, because WebAssembly would then count the
+/// caller's code as part of the `catch`, where no process may wait.
+[[gnu::noinline]] std::optional<std::string> exception_of(const std::function<void()>& body) {
     try {
-        return body();
+        body();
+        return {};
     } catch (const sim::Killed&) {
         throw;
     } catch (const sim::HarnessError&) {
         throw;
     } catch (const std::exception& error) {
-        what = error.what();
+        return error.what();
     } catch (...) {
-        what = "something that is no std::exception";
+        return "something that is no std::exception";
     }
-    const Moment moment = note(thrown, {}, what);
+}
+
+}  // namespace
+
+void Backstage::run(sim::Process& self, const std::function<void()>& body) {
+    const std::optional<std::string> what = exception_of(body);
+    if (!what) return;
+    const Moment moment = note(thrown, {}, *what);
     ++throws_;
-    promises_.on_exception(moment, fmt::format("{} threw: {}", self.name(), what));
+    promises_.on_exception(moment, fmt::format("{} threw: {}", self.name(), *what));
     self.die({});
 }
 

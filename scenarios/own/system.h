@@ -196,6 +196,8 @@ public:
             model::EventType type{own::type_name<Event>(), fields};
             if constexpr (requires { type.sentence = Event::sentence; })
                 type.sentence = Event::sentence;
+            if constexpr (requires { type.name = Event::timeline_words; })
+                type.name = Event::timeline_words;
             model::add_event_type(own::full_type_name<Event>(), type);
             return true;
         }();

@@ -41,6 +41,8 @@ embed_files(redeliver_pipeline FUNCTION embedded_pipeline_stories FOLDER stories
     consumers-outnumber-partitions.json
     backlog-moves-to-wider-topic.json
     backlog-is-skipped.json
+    partitions-come-too-late.json
+    mover-spreads-the-backlog.json
     one-hot-key.json
     hot-key-is-spread.json
     ninth-partition-moves-keys.json

@@ -14,35 +14,45 @@ using namespace std::chrono_literals;
 using Result = Interpreter::Result;
 
 struct Found {
+    static constexpr std::string_view timeline_words = "finds";
     static constexpr std::string_view sentence = "{who} finds {message} already";
 };
 struct Missing {
+    static constexpr std::string_view timeline_words = "finds no row";
     static constexpr std::string_view sentence = "{who} finds no matching row for {message}";
 };
 struct StatementFailed {
+    static constexpr std::string_view timeline_words = "gets an error";
     static constexpr std::string_view sentence = "a statement of {who} for {message} gets an error";
 };
 struct StatementRefused {
+    static constexpr std::string_view timeline_words = "gets a refusal";
     static constexpr std::string_view sentence =
         "the database is overloaded, and refuses {message} from {who}";
 };
 struct StatementTimedOut {
+    static constexpr std::string_view timeline_words = "times out";
     static constexpr std::string_view sentence =
         "the database is so slow that a statement of {who} for {message} times out";
 };
 struct HandlerPaused {
+    static constexpr std::string_view timeline_words = "pauses";
     static constexpr std::string_view sentence = "{who} pauses at {message}";
 };
 struct RowRead {
+    static constexpr std::string_view timeline_words = "reads the row";
     static constexpr std::string_view sentence = "{who} reads, for {message},";
 };
 struct ConditionFailed {
+    static constexpr std::string_view timeline_words = "changes nothing";
     static constexpr std::string_view sentence = "{who} changes nothing for {message}";
 };
 struct ChildrenCounted {
+    static constexpr std::string_view timeline_words = "counts children";
     static constexpr std::string_view sentence = "{who} counts the children of {message}";
 };
 struct PublishRejected {
+    static constexpr std::string_view timeline_words = "fails to publish";
     static constexpr std::string_view sentence =
         "{who} cannot publish {message}, which is rejected";
 };

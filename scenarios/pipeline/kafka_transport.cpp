@@ -19,6 +19,7 @@ using namespace std::chrono_literals;
 using kafka::TopicPartition;
 
 struct BufferFull {
+    static constexpr std::string_view timeline_words = "finds the buffer full";
     static constexpr std::string_view sentence =
         "the producer of {who} has no room for {message}, so the send fails";
 };

@@ -23,16 +23,20 @@ struct Accepted {
     static constexpr std::string_view sentence = "the user learns that {message} is accepted";
 };
 struct NotAccepted {
+    static constexpr std::string_view timeline_words = "gives up";
     static constexpr std::string_view sentence = "the user gives up on {message}";
 };
 struct CallFailed {
+    static constexpr std::string_view timeline_words = "fails the call";
     static constexpr std::string_view sentence =
         "{who} answers the call for {message} with an error";
 };
 struct CallRefused {
+    static constexpr std::string_view timeline_words = "refuses";
     static constexpr std::string_view sentence = "{who} is overloaded, and refuses {message}";
 };
 struct KeyKnown {
+    static constexpr std::string_view timeline_words = "knows the key";
     static constexpr std::string_view sentence =
         "{who} knows the idempotency key of {message}, and does nothing";
 };

@@ -77,8 +77,9 @@ private:
 
     static Verb verb_of(Section& in, const json::Value& object) {
         for (const json::Value& member : object.children)
-            if (const auto* const verb = std::ranges::find(verbs, member.key); verb != verbs.end())
-                return static_cast<Verb>(verb - verbs.begin());
+            if (const auto verb = std::ranges::find(verbs, member.key) - verbs.begin();
+                verb < std::ssize(verbs))
+                return static_cast<Verb>(verb);
         const std::string first = object.children.empty() ? "" : object.children.front().key;
         in.reject(
             "", fmt::format("found {}, which is no step{}", json::describe(json::text_value(first)),

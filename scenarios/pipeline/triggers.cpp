@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 using Result = Interpreter::Result;
 
 struct Skipped {
+    static constexpr std::string_view timeline_words = "skips";
     static constexpr std::string_view sentence =
         "{who} skips {message}, because the operator has moved its queue to the end";
 };

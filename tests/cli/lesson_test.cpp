@@ -76,7 +76,8 @@ TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
     EXPECT_GE(lessons.size(), 23U);
     for (const Json& each : lessons) {
         const Json data = data_of("site/" + each["file"].get<std::string>());
-        EXPECT_LE(data["trials"][0]["messages"], 2) << each["name"];
+        // Two messages would be no backlog.
+        EXPECT_LE(data["trials"][0]["messages"], each["name"] == "backlog" ? 4 : 2) << each["name"];
         for (const Json& trial : data["trials"]) {
             const Json& steps = trial["trace"]["steps"];
             const auto effects = std::ranges::count_if(
@@ -87,18 +88,17 @@ TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
         arguments.emplace_back("--json");
         const Finished proof = run(arguments);
         ASSERT_EQ(proof.exit_code, 0) << each["name"] << proof.err;
-        EXPECT_EQ(Json::parse(proof.out)["tried"], data["proof"]["faults"]) << each["name"];
+        EXPECT_EQ(Json::parse(proof.out)["scope"]["singles_tried"], data["proof"]["faults"])
+            << each["name"];
     }
 }
 
 TEST_F(Lessons, EachPartFitsOnOneScreen) {
     std::istringstream list(run({"lesson"}).out);
     int count = 0;
-    for (std::string line; std::getline(list, line);) {
+    for (std::string line; std::getline(list, line) && line != "Labs";) {
         std::string name;
         if (!line.starts_with("  ") || !(std::istringstream(line) >> name)) continue;
-        // It is only an exercise.
-        if (name == "lab") continue;
         ++count;
         const Finished lesson = run({"lesson", name});
         ASSERT_EQ(lesson.exit_code, 0) << lesson.err;
@@ -175,6 +175,30 @@ TEST_F(Lessons, CanBeTranslatedAndUseStoriesOfTheirOwn) {
     EXPECT_THAT(text("site/ack-first.html"), HasSubstr("lang=\"de\""));
     EXPECT_THAT(run({"lesson", "mine/lesson.json"}).out, HasSubstr(" weg "));
     EXPECT_THAT(run({"course", "--copy-lessons", "mine"}).err, HasSubstr("course.json exists"));
+}
+
+TEST_F(Lessons, OpenTheirStoriesInThePlayground) {
+    write_lesson({{"title", "</script>"}, {"prove", {{"only", {"lose_reply"}}}}});
+    const Finished without = run({"course", "--lessons", "mine", "--out", "site"});
+    EXPECT_THAT(without.out, HasSubstr("./dev playground"));
+    EXPECT_EQ(data_of("site/index.html")["course"]["has_playground"], false);
+
+    const std::string opening = R"(<script type="application/json" id="course">)";
+    folder().write("page.html", opening + "null</script>");
+    ASSERT_EQ(run({"course", "--lessons", "mine", "--out", "site", "--playground", "page.html"})
+                  .exit_code,
+              0);
+    EXPECT_EQ(data_of("site/index.html")["course"]["has_playground"], true);
+    const std::string page = text("site/playground.html");
+    const Json stories =
+        Json::parse(page.substr(opening.size(), page.find("</script>") - opening.size()));
+    EXPECT_EQ(stories["lessons"][0]["title"], "1 </script>");
+    folder().write("opened.json", stories["lessons"][0]["text"].get<std::string>());
+    EXPECT_THAT(run({"run", "opened.json"}).out, HasSubstr("FAIL: exactly_one_reply broke"));
+
+    const Finished wrong = run({"course", "--out", "other", "--playground", "opened.json"});
+    EXPECT_EQ(wrong.exit_code, 64);
+    EXPECT_THAT(wrong.err, HasSubstr("is no playground"));
 }
 
 TEST_F(Lessons, ByStepShowsWhereACrashLosesOrRepeatsAMessage) {

@@ -27,11 +27,10 @@ ENVIRONMENT = {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ
 
 
 def set_setting(system, path, value):
-    if "kind" in system:
-        system[path] = value
-    else:
-        group, name = path.split(".")
-        system[group][name] = value
+    *groups, name = path.split(".") if system.get("kind", "pipeline") == "pipeline" else [path]
+    for group in groups:
+        system = system[group]
+    system[name] = value
 
 
 class Exercises(unittest.TestCase):
@@ -110,9 +109,14 @@ class Exercises(unittest.TestCase):
         for name, answers in STORY_ANSWERS.items():
             with self.subTest(name):
                 self.hand_out(f"{name}.json", "starter")
-                self.redeliver("replay", f"starter/{name}.json", "--seed", "1", exit_code=1)
                 self.edit_story(name, "repaired", answers["repair"]["set"])
                 self.redeliver("run", f"repaired/{name}.json", "--no-hints")
+                proof = re.search(r"redeliver (explore .*)", (self.root / f"starter/{name}.md").read_text())
+                if proof:
+                    self.redeliver(*shlex.split(proof[1]), folder="starter", exit_code=1)
+                    self.redeliver(*shlex.split(proof[1]), folder="repaired")
+                else:
+                    self.redeliver("replay", f"starter/{name}.json", "--seed", "1", exit_code=1)
 
     def test_the_command_on_a_task_sheet_finds_the_mistake(self):
         self.hand_out("fresh-key.py", "ada")

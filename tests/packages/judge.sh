@@ -102,6 +102,12 @@ test_aarch64() {
     printf '#!/usr/bin/env bash\nexec qemu-aarch64 %q "$@"\n' "$arm/redeliver" >"$arm/emulated"
     chmod +x "$arm/emulated"
     "$clone/tests/fingerprints_agree.sh" --seeds 2 "$work/$archive/redeliver" "$arm/emulated"
+    # `./dev package --quick` leaves the playground out, so only this part can look for it.
+    quietly "$work/$archive/redeliver" course --out "$work/course"
+    cmp <(grep --invert-match 'id="course"' "$work/course/playground.html") \
+        <(grep --invert-match 'id="course"' "$clone/build/playground/playground.html") ||
+        fail "the packaged program does not write the playground"
+    grep --quiet Emscripten "$arm/NOTICES" || fail "NOTICES lacks the playground's libraries"
     # The clocks that it preloads may need nothing but the C library, which can be run as a program.
     local library libc=/usr/aarch64-linux-gnu
     for library in "$clone"/build/aarch64/tester/libredeliver_{worker,server}_clock_library.so; do

@@ -10,7 +10,9 @@
  * @typedef {{options: number[], trial: number, calm?: number, crashes?: Crash[]}} Form
  *     One combination of the switches.
  * @typedef {{name: string, title: string, chapter: string, question: string, file: string}} LessonLink
- * @typedef {{title: string, intro: string, words: Record<string, string>, lessons: LessonLink[]}} Course
+ * @typedef {{
+ *     title: string, intro: string, words: Record<string, string>, lessons: LessonLink[], has_playground: boolean,
+ * }} Course
  * @typedef {{label: string, options: {label: string}[]}} Switch
  * @typedef {{
  *     name: string, title: string, chapter: string, takeaway: string,

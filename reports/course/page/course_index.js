@@ -63,6 +63,7 @@ function showIndex(course) {
         tag("h1", {}, course.title),
         tag("p", {class: "intro"}, prose(course.intro)),
         first && tag("a", {class: "action primary", href: lessonAddress(first)}, say("index.start"), sign("→")),
+        course.has_playground && tag("a", {class: "action", href: "playground.html"}, say("playground")),
     );
     const parts = partNames.map((name) =>
         tag("li", {}, tag("strong", {}, say(name)), tag("span", {class: "soft"}, say(`index.${name}`))),

@@ -48,6 +48,8 @@ class LessonPage {
             {},
             tag("a", {class: "home", href: "index.html"}, say("lessons")),
             tag("h1", {}, tag("span", {class: "number"}, String(number)), " ", this.data.lesson.title),
+            this.data.course.has_playground &&
+                tag("a", {class: "playground", href: `playground.html#lesson=${this.data.lesson.name}`}, say("playground")),
             tag(
                 "nav",
                 {"aria-label": say("parts")},

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "explore/explain/explained_case.h"
+#include "explore/trial/trial.h"
+
+namespace redeliver::cli {
+
+/// Writes the trace and the page of a shrunk case into the folder of its file, and sets
+/// `explained.page`. The case before it was shrunk is `case.json` in that folder.
+void write_page(scenarios::TrialRunner& runner, explore::ExplainedCase& explained);
+
+}  // namespace redeliver::cli

@@ -1,0 +1,85 @@
+#include "cli/course_playground.h"
+
+#include <fmt/format.h>
+
+#include "cli/errors.h"
+#include "cli/exercises/exercise.h"
+#include "cli/exercises/story_check.h"
+#include "cli/files.h"
+#include "cli/inputs.h"
+#include "cli/lesson_files.h"
+#include "scenarios/catalog/catalog.h"
+#include "scenarios/format/codec.h"
+#include "scenarios/format/story_text.h"
+
+// Only the program of the packages defines it: see cmake/packages.cmake.
+extern "C" [[gnu::weak]] const char redeliver_playground_page[];
+
+namespace redeliver::cli {
+
+namespace {
+
+using reports::Json;
+
+Json kinds_json(const std::vector<scenarios::FaultVariant>& kinds) {
+    return reports::json_list(
+        kinds, [](scenarios::FaultVariant kind) { return Json(scenarios::info_of(kind).name); });
+}
+
+/// The story of the trial that the lesson watches.
+std::string lesson_story(const explore::Lesson& lesson) {
+    const std::string argument = story_argument(lesson, lesson.story);
+    const scenarios::Scenario story = select_story(argument, {}).scenario;
+    // A teacher's file may refer to other files, which the page cannot read.
+    const std::string written =
+        is_file(argument) ? write_scenario(story) : scenarios::find_story_text(argument).value();
+    std::string text =
+        scenarios::text_to_edit(scenarios::text_with_settings(written, lesson.settings));
+    if (!system_of(story).handler_steps().empty()) return text;
+    return scenarios::text_with_settings(text, {"expect.holds=" + Json(lesson.promises).text()});
+}
+
+Json stories_json(const reports::Course& course) {
+    Json lessons = Json::list();
+    std::size_t number = 0;
+    for (const explore::Lesson& lesson : course.lessons)
+        lessons.add(Json{{"name", lesson.name},
+                         {"title", fmt::format("{} {}", ++number, lesson.title)},
+                         {"text", lesson_story(lesson)},
+                         {"only", kinds_json(lesson.prove.only)}});
+    Json tasks = Json::list();
+    for (const exercises::Exercise& exercise : exercises::all_exercises()) {
+        if (!exercise.story) continue;
+        std::vector<std::string> task = exercise.task;
+        task.push_back(
+            fmt::format("Save the story, and hand in {}.json. The grader takes only {} from it.",
+                        exercise.name, fmt::join(exercise.may_change, ", ")));
+        tasks.add(Json{{"name", exercise.name},
+                       {"title", exercise.title},
+                       {"text", print(*exercise.story)},
+                       {"only", kinds_json(exercises::faults_to_prove(exercise.grading))},
+                       {"task", task}});
+    }
+    return {{"lessons", lessons}, {"exercises", tasks}};
+}
+
+}  // namespace
+
+std::optional<std::string> playground_page(const std::optional<std::string>& file,
+                                           const reports::Course& course) {
+    const char* const packaged = redeliver_playground_page;
+    if (!file && packaged == nullptr) return {};
+    std::string page = file ? read_file(*file) : packaged;
+    // The page of an earlier course has its stories there.
+    constexpr std::string_view opening = R"(<script type="application/json" id="course">)";
+    const std::size_t start = page.find(opening);
+    const std::size_t end = page.find("</script>", start);
+    if (end == std::string::npos)
+        throw UsageError(fmt::format(
+            "--playground: {} is no playground; name the playground.html of ./dev playground",
+            file.value_or("the packaged page")));
+    const std::size_t first = start + opening.size();
+    return page.replace(first, end - first, reports::script_text(stories_json(course)));
+}
+
+}  // namespace redeliver::cli

@@ -1,0 +1,140 @@
+#include "playground/requests.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <new>
+
+#include "explore/trial/judgement.h"
+#include "playground/trials.h"
+#include "scenarios/build_info.h"
+#include "scenarios/catalog/catalog.h"
+#include "scenarios/catalog/starter.h"
+#include "scenarios/format/codec.h"
+#include "scenarios/format/reader.h"
+#include "scenarios/format/story_text.h"
+#include "scenarios/json/parse.h"
+#include "scenarios/json/printable.h"
+#include "sim/fault_table.h"
+
+namespace redeliver::playground {
+
+namespace {
+
+using reports::Json;
+using scenarios::BadInput;
+using scenarios::json::Reader;
+
+constexpr std::string_view story_file = "story.json";
+
+[[noreturn]] void refuse(std::string_view found, std::string_view wanted) {
+    throw BadInput(
+        {}, fmt::format("found '{}', which is no {}", scenarios::printable(found, 60), wanted));
+}
+
+Json catalogue() {
+    Json systems = Json::list();
+    for (const scenarios::SystemKind* const system : scenarios::listed_systems())
+        systems.add(Json{{"name", system->name()}, {"stories", scenarios::story_names(*system)}});
+    const scenarios::BuildInfo& build = scenarios::build_info();
+    return {{"systems", systems}, {"build", fmt::format("{} ({})", build.version, build.commit)}};
+}
+
+/// `starter` is what `redeliver init pipeline` writes, with two messages, so that a proof is quick.
+std::string included_story(const std::string& name) {
+    if (name == "starter") {
+        std::string starter = starter_story("mine", *scenarios::find_system("pipeline"));
+        constexpr std::string_view messages = R"("runs": 12)";
+        return starter.replace(starter.find(messages), messages.size(), R"("runs": 2)");
+    }
+    const auto text = scenarios::find_story_text(name);
+    if (!text) refuse(name, "included story");
+    return scenarios::text_to_edit(*text);
+}
+
+Json error_json(const std::string& message, const scenarios::Place& place = {}) {
+    // The lines of a setting are not those of the story.
+    const bool is_in_story = place.file == story_file;
+    return {{"message", is_in_story || place.file.empty() ? message : text(place) + ": " + message},
+            {"line", is_in_story ? place.line : 0},
+            {"pointer", is_in_story ? place.pointer : ""}};
+}
+
+/// A story with a mistake still has its JSON, so that the page can show the lists of steps.
+Json check(const std::string& text) {
+    Json result{{"json", print(scenarios::json::parse(text, story_file))}};
+    try {
+        const scenarios::Scenario story = scenarios::read_scenario(text, story_file);
+        result.add("name", story.name);
+        Json promises = Json::list();
+        for (const properties::PromiseInfo& each : system_of(story).promises())
+            if (expected_of(story, each.name) != scenarios::Expected::nothing)
+                promises.add(each.promise);
+        result.add("promises", promises);
+        result.add("ignored", system_of(story).ignored_keys(story));
+    } catch (const BadInput& error) {
+        result.add("mistake", error_json(error.message(), error.place()));
+    }
+    return result;
+}
+
+TrialChoice trial_in(Reader& in) {
+    TrialChoice choice{.settings = in.text_list("set")};
+    const std::string seed = in.text("seed").value_or("1");
+    const char* const end = seed.data() + seed.size();
+    const auto [rest, error] = std::from_chars(seed.data(), end, choice.seed);
+    if (error != std::errc{} || rest != end) refuse(seed, "seed; allowed is a whole number from 0");
+    return choice;
+}
+
+std::vector<scenarios::FaultVariant> kinds_in(Reader& in) {
+    std::vector<scenarios::FaultVariant> kinds;
+    for (const std::string& name : in.text_list("only")) {
+        const auto kind = scenarios::find_variant(name);
+        if (!kind) refuse(name, "kind of fault");
+        kinds.push_back(*kind);
+    }
+    return kinds;
+}
+
+Json dispatch(Reader& in, const Progress& progress) {
+    const std::string verb = in.text("do").value_or("");
+    if (verb == "list") return catalogue();
+    if (verb == "open") return {{"text", included_story(in.text("name").value_or(""))}};
+    const std::string text = in.text("text").value_or("");
+    if (verb == "check") return check(text);
+    if (verb == "set") return {{"text", scenarios::text_with_settings(text, in.text_list("set"))}};
+    const scenarios::Scenario story = scenarios::read_scenario(text, story_file);
+    if (verb == "run") return run_seeds(story, progress);
+    if (verb == "prove") return prove(story, kinds_in(in), progress);
+    if (verb == "replay") return replay(story, trial_in(in));
+    if (verb != "explain") refuse(verb, "request");
+    bool gives_hints = true;
+    in.boolean("hints", gives_hints);
+    return explain(story, trial_in(in), in.text("promise"), gives_hints, progress);
+}
+
+}  // namespace
+
+std::string answer(std::string_view request, const Progress& progress) {
+    Json error;
+    try {
+        const std::string file = "the request";
+        const scenarios::json::Value root = scenarios::json::parse(request, file);
+        Reader in(file, root);
+        return dispatch(in, progress).text();
+    } catch (const BadInput& bad) {
+        error = error_json(bad.message(), bad.place());
+    } catch (const sim::PlanError& bad) {
+        error = error_json(fmt::format("fault {} of the plan: {}", bad.fault() + 1, bad.what()));
+    } catch (const std::bad_alloc&) {
+        error = error_json(
+            "this story needs more memory than the page has; save it and use redeliver run");
+    } catch (const std::exception& failure) {
+        error = error_json(std::string("the simulator itself failed: ") + failure.what());
+    }
+    return Json{{"error", error}}.text();
+}
+
+}  // namespace redeliver::playground

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "playground/requests.h"
+#include "reports/text/json_text.h"
+#include "scenarios/story/fault_kinds.h"
+#include "scenarios/story/scenario.h"
+
+/// The requests that run trials. page/engine.js has the types of their results.
+namespace redeliver::playground {
+
+/// Tries the story's seeds with its own faults, as `run` does.
+reports::Json run_seeds(const scenarios::Scenario& story, const Progress& progress);
+
+/// Tries every single fault of these kinds, or of all kinds, as `explore` does.
+reports::Json prove(const scenarios::Scenario& story, std::vector<scenarios::FaultVariant> kinds,
+                    const Progress& progress);
+
+/// One trial of a story.
+struct TrialChoice {
+    std::uint64_t seed = 1;
+    std::vector<std::string> settings = {};
+};
+
+/// The fingerprint of the trial, the command that prints it too, and the promises that it breaks.
+reports::Json replay(const scenarios::Scenario& story, const TrialChoice& choice);
+
+/// The page of the trial. With a promise that it breaks, the trial is shrunk and gets fixes.
+reports::Json explain(const scenarios::Scenario& story, const TrialChoice& choice,
+                      const std::optional<std::string>& promise, bool gives_hints,
+                      const Progress& progress);
+
+}  // namespace redeliver::playground

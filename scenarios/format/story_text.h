@@ -1,0 +1,18 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// Stories as the text that a person edits. write_scenario() would spell out every default.
+/// All functions throw BadInput, and drop comments.
+namespace redeliver::scenarios {
+
+/// The text with these arguments of `--set` applied, and otherwise as short as it was.
+std::string text_with_settings(std::string_view text, const std::vector<std::string>& settings);
+
+/// The text of a story that expects its promises to hold, also those that it was written to break.
+/// Expected totals and rare paths are left out, because they describe the design before an edit.
+std::string text_to_edit(std::string_view text);
+
+}  // namespace redeliver::scenarios

@@ -1,0 +1,1 @@
+add_layer_tests(playground SOURCES requests_test.cpp)

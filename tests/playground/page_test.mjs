@@ -1,0 +1,260 @@
+// Uses the playground in Chromium as a student does, from a course that is opened as files.
+//
+//     node tests/playground/page_test.mjs CHROMIUM REDELIVER AXE.js COURSE
+
+import assert from "node:assert/strict";
+import {spawnSync} from "node:child_process";
+import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from "node:fs";
+import {resolve} from "node:path";
+import {pathToFileURL} from "node:url";
+import {deflateSync} from "node:zlib";
+import {Browser, pause, Tab} from "../page/browser.mjs";
+
+const [program, redeliver, axe, course] = process.argv.slice(2);
+const page = pathToFileURL(resolve(course, "playground.html")).href;
+const downloads = resolve(course, "downloads");
+const billing = '[data-pointer="/system/handlers/billing/steps"]';
+const browser = await Browser.start(program);
+
+async function until(tab, condition) {
+    for (let waited = 0; !(await tab.value(`Promise.resolve(${condition}).then(Boolean)`)); waited += 50) {
+        assert(waited < 60_000, `${condition} never came; the page says: ${await text(tab, "#notice")}`);
+        await pause(50);
+    }
+}
+
+async function open(address, size = {width: 1280, height: 720}) {
+    const tab = await browser.open(address, size);
+    await until(tab, "document.body.dataset.state");
+    return tab;
+}
+
+/** Evaluates an expression in the trial's page. From a file, that has another origin than the playground. */
+async function inTrial(tab, expression) {
+    await until(tab, "document.querySelector('iframe')");
+    const address = await tab.value("document.querySelector('iframe').src.split('#')[0]");
+    for (let waited = 0; ; waited += 50) {
+        assert(waited < 60_000, "the trial's page never came");
+        const {targetId} = (await browser.send("Target.getTargets")).targetInfos.find(({url}) => url.startsWith(address)) ?? {};
+        if (targetId) {
+            const {sessionId} = await browser.send("Target.attachToTarget", {targetId, flatten: true});
+            const value = await new Tab(browser, targetId, sessionId).value(`window.redeliver && (${expression})`);
+            if (value !== undefined) return value;
+        }
+        await pause(50);
+    }
+}
+
+const text = (tab, selector) => tab.value(`document.querySelector(${JSON.stringify(selector)})?.textContent`);
+const field = (tab, label) => tab.value(`document.querySelector('#trial [aria-label="${label}"]')?.value`);
+const story = (tab) => tab.value("playground.editor.ready.then(() => JSON.parse(playground.editor.checked.json))");
+const steps = async (tab, handler) => (await story(tab)).system.handlers[handler].steps;
+const focus = (tab, selector) => tab.value(`document.querySelector(${JSON.stringify(selector)}).focus()`);
+const linkTo = (shared) => `${page}#story=1.${deflateSync(JSON.stringify(shared)).toString("base64url")}`;
+
+/** With the mouse, to just above the middle of the target. */
+async function drag(tab, from, to) {
+    const [start, end] = await tab.value(`${JSON.stringify([from, to])}.map((selector) => {
+        const {left, top, height} = document.querySelector(selector).getBoundingClientRect();
+        return {x: left + 15, y: top + height / 2 - 4};
+    })`);
+    for (const [type, at] of [["mousePressed", start], ["mouseMoved", end], ["mouseReleased", end]])
+        await tab.send("Input.dispatchMouseEvent", {type, ...at, button: "left", clickCount: 1});
+}
+
+async function search(tab, kind) {
+    await tab.click(`#${kind}`);
+    await until(tab, "document.querySelector('.headline')");
+    return text(tab, ".headline");
+}
+
+async function save(tab, name) {
+    await tab.click("#save");
+    for (let waited = 0; !existsSync(resolve(downloads, name)); waited += 50) {
+        assert(waited < 30_000, `${name} was not saved`);
+        await pause(50);
+    }
+}
+
+/** Runs a command of the page beside the saved files. */
+function run(command) {
+    const env = {...process.env, PROGRAM: redeliver};
+    return spawnSync("bash", ["-c", `redeliver() { "$PROGRAM" "$@"; }; ${command}`], {cwd: downloads, env, encoding: "utf8"});
+}
+
+async function finish(tab) {
+    assert.deepEqual(tab.complaints, []);
+    assert.deepEqual(tab.requests.filter((address) => !/^(file|blob|data):/.test(address)), []);
+    await tab.close();
+}
+
+async function expectAccessible(tab) {
+    assert(await tab.value("document.documentElement.scrollWidth <= innerWidth"), "the page scrolls sideways");
+    await tab.value(readFileSync(axe, "utf8"));
+    const {violations} = await tab.value("axe.run({iframes: false})");
+    assert.deepEqual(violations.map(({id, nodes}) => `${id}: ${nodes[0].target}`), []);
+}
+
+const tests = {
+    async "moves ack to the front, sees the loss, applies the fix, proves it, and shares the link"() {
+        const tab = await open(page);
+        const original = await steps(tab, "billing");
+        await drag(tab, `${billing} [data-verb="ack"]`, `${billing} [data-verb="work"]`);
+        assert.equal((await steps(tab, "billing"))[0], "ack");
+        assert.equal(await search(tab, "prove"), "2 promises break");
+        assert(await inTrial(tab, "document.querySelector('.picture-stage').checkVisibility()"));
+        assert.match(await text(tab, ".evidence"), /message-\d was accepted and has no call to card/);
+        assert.match(await inTrial(tab, "document.querySelector('#why').textContent"), /crashes/);
+        await expectAccessible(tab);
+
+        const [fingerprint, link] = [await text(tab, "#fingerprint"), await field(tab, "Link")];
+        await save(tab, "mine.json");
+        const replayed = run(await field(tab, "Replay"));
+        assert.equal(replayed.status, 1, replayed.stderr);
+        assert(replayed.stdout.includes(`fingerprint ${fingerprint}`));
+
+        await tab.click(".apply");
+        await until(tab, "byId('notice').textContent.startsWith('Applied')");
+        assert.deepEqual(await steps(tab, "billing"), original);
+        assert.equal(await search(tab, "prove"), "No single fault breaks a promise");
+        await finish(tab);
+
+        const other = await open(link, {width: 390, height: 844});
+        await until(other, "document.querySelector('.apply')");
+        assert.equal(await text(other, "#fingerprint"), fingerprint);
+        assert.equal((await steps(other, "billing"))[0], "ack");
+        await expectAccessible(other);
+        await finish(other);
+    },
+
+    async "edits with the keyboard, shows a mistake at its step, undoes it, and keeps edits over a reload"() {
+        const tab = await open(page);
+        await focus(tab, '[data-focus="/system/handlers/api/steps/0"]');
+        for (let presses = 0; presses < 3; ++presses) await tab.press("ArrowDown");
+        await until(tab, "document.querySelector('.step .mistake')");
+        assert.equal(await text(tab, ".wrong .words"), "rollback");
+        assert.equal(await text(tab, ".step .mistake"), "found 'rollback' without 'begin' before it");
+        await tab.click("#run");
+        await until(tab, "byId('notice').textContent.includes('has a mistake')");
+        for (let clicks = 0; clicks < 3; ++clicks) await tab.click("#undo");
+        await until(tab, "!document.querySelector('.step .mistake')");
+        await tab.choose("#broker", "kafka");
+        await until(tab, "readLink(location.hash).then(({text}) => text.includes('kafka\"'), () => false)");
+        await tab.load(await tab.value("location.href"));
+        await until(tab, "document.body.dataset.state");
+        assert.equal((await story(tab)).system.broker, "kafka");
+        await finish(tab);
+    },
+
+    async "shows a mistake in the text at its line, and drops results that an edit outdates"() {
+        const tab = await open(`${page}#name=locked-update`);
+        assert.equal(await search(tab, "run"), "No promise broke in 3 seeds");
+        await tab.click("#show-text");
+        const wrong = (await tab.value("byId('text').value")).replace('"rabbitmq"', '"rabitmq"');
+        await tab.choose("#text", wrong);
+        assert.equal(await text(tab, ".headline"), undefined);
+        await until(tab, "!byId('mistake').hidden");
+        const line = wrong.split("\n").findIndex((each) => each.includes("rabitmq")) + 1;
+        assert.match(await text(tab, "#mistake"), new RegExp(`^Line ${line} .*rabitmq.*rabbitmq`));
+        await finish(tab);
+    },
+
+    async "answers while a proof runs, stops it, and works afterwards"() {
+        const tab = await open(`${page}#name=shop-on-kafka`);
+        await tab.click("#prove");
+        await until(tab, "/\\d of [\\d,]+ trials/.test(byId('doing').textContent)");
+        await tab.click("#stop");
+        assert.match(await text(tab, "#notice"), /^Stopped/);
+        assert.equal(await text(tab, ".headline"), undefined);
+        await tab.click("#replay button");
+        await until(tab, "document.querySelector('iframe')");
+        await finish(tab);
+    },
+
+    async "keeps the text of a link as text, and refuses large and damaged links"() {
+        const markup = "</script><img src=x onerror=alert(1)>";
+        const tab = await open(page);
+        const hostile = JSON.stringify({...(await story(tab)), story: markup});
+        const visit = async (address, condition) => {
+            await tab.load(address);
+            await until(tab, `document.body.dataset.state && ${condition}`);
+        };
+        await visit(linkTo({text: hostile, trial: {seed: "2", set: [`story=${markup}`]}}), "document.querySelector('iframe')");
+        assert.equal(await text(tab, "#about"), markup);
+        assert.equal(await inTrial(tab, "document.querySelector('.story').textContent"), markup);
+        assert.equal(await tab.value("document.images.length"), 0);
+        for (const [address, refusal] of [
+            [`${page}#story=1.${"A".repeat(40_000)}`, /too large: it has 40,009 characters/],
+            [linkTo({text: " ".repeat(20_000_000)}), /too large: it holds more than/],
+            [linkTo({text: hostile}).slice(0, -20), /damaged/],
+            [linkTo({text: 5}), /holds no story/],
+            [linkTo({text: hostile, trial: {seed: markup, set: []}}), /which is no seed/],
+            [`${page}#name=nothing`, /no included story/],
+            [`${page}#constructor=x`, /names no story/],
+        ]) {
+            await visit(address, "byId('notice').textContent");
+            assert.match(await text(tab, "#notice"), refusal);
+        }
+        await finish(tab);
+    },
+
+    async "opens every lesson from its page with the lesson's own mistake"() {
+        const tab = await browser.open(pathToFileURL(resolve(course, "lost-update.html")).href);
+        await tab.load(await tab.value("document.querySelector('a.playground').href"));
+        await until(tab, "document.body.dataset.state");
+        assert.equal((await story(tab)).name, "lost-update");
+        const lessons = await tab.value("playground.course.lessons");
+        assert.equal(lessons.length, readdirSync(course).filter((file) => file.endsWith(".html")).length - 2);
+        for (const lesson of lessons) {
+            const data = readFileSync(resolve(course, `${lesson.name}.html`), "utf8").match(/id="course-data">(.*?)<\/script>/s)[1];
+            const {breaks} = JSON.parse(data).lesson;
+            const {broken} = await tab.value(`playground.engine.ask(${JSON.stringify({do: "replay", text: lesson.text})})`);
+            assert(!breaks || broken.some((each) => each.name === breaks && each.is_required), lesson.name);
+        }
+        await finish(tab);
+    },
+
+    async "gives no fix in an exercise, and the saved answer gets all points"() {
+        const tab = await open(`${page}#exercise=step-order`);
+        await search(tab, "prove");
+        assert.doesNotMatch(await inTrial(tab, "document.querySelector('#page').textContent"), /acknowledge last/);
+        assert.equal(await text(tab, ".apply"), undefined);
+        await focus(tab, `${billing} [data-verb="ack"] .words`);
+        await tab.press("End");
+        await focus(tab, `${billing} [data-verb="insert"] .words`);
+        await tab.press("Delete");
+        const choices = await tab.value(`[...document.querySelector('${billing} > .add').options].map((each) => [each.text, each.value])`);
+        await tab.choose(`${billing} > .add`, new Map(choices).get("insert receipts"));
+        await tab.click(`${billing} [data-verb="call"] .words`);
+        await tab.choose('.form [name="key"]', "message");
+        await until(tab, "playground.editor.text.includes('\"message\"')");
+        await expectAccessible(tab);
+        assert.equal(await search(tab, "prove"), "No single fault breaks a promise");
+        await save(tab, "step-order.json");
+        assert.match(run("redeliver grade .").stdout, /10\/10/);
+        await finish(tab);
+    },
+
+    async "opens a file as Windows saves it"() {
+        const tab = await open(`${page}#name=lost-update`);
+        const saved = JSON.stringify({...(await story(tab)), story: "Café."}, null, 2).replaceAll("\n", "\r\n");
+        const file = resolve(downloads, "windows.json");
+        writeFileSync(file, `\ufeff${saved}`, "utf16le");
+        const {result} = await tab.send("Runtime.evaluate", {expression: "byId('file')"});
+        await tab.send("DOM.setFileInputFiles", {files: [file], objectId: result.objectId});
+        await until(tab, "byId('about').textContent === 'Café.'");
+        assert.equal(await search(tab, "run"), "1 promise breaks");
+        await finish(tab);
+    },
+};
+
+try {
+    mkdirSync(downloads, {recursive: true});
+    await browser.send("Browser.setDownloadBehavior", {behavior: "allow", downloadPath: downloads});
+    for (const [name, test] of Object.entries(tests)) {
+        await test();
+        console.log(`playground: ${name}`);
+    }
+} finally {
+    await browser.stop();
+}
