@@ -4,6 +4,7 @@
 
 #include "cli/errors.h"
 #include "cli/exercises/exercise.h"
+#include "cli/exercises/handout.h"
 #include "cli/exercises/story_check.h"
 #include "cli/files.h"
 #include "cli/inputs.h"
@@ -50,7 +51,7 @@ Json stories_json(const reports::Course& course) {
     Json tasks = Json::list();
     for (const exercises::Exercise& exercise : exercises::all_exercises()) {
         if (!exercise.story) continue;
-        std::vector<std::string> task = exercise.task;
+        std::vector<std::string> task = task_of(exercise);
         task.push_back(
             fmt::format("Save the story, and hand in {}.json. The grader takes only {} from it.",
                         exercise.name, fmt::join(exercise.may_change, ", ")));

@@ -41,7 +41,7 @@ step "compiling, which takes about 7 minutes the first time" \
     ninja -C build/wasm -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" simulator
 
 if [[ ! $out/simulator.wasm -nt build/wasm/simulator.wasm ]]; then
-    # The features are those that Emscripten compiles with. sim/fiber_wasm.cpp explains Asyncify.
+    # The features are those that Emscripten compiles with. sim/wasm/fiber.cpp explains Asyncify.
     step "adding fibers, which takes about 2 minutes" node "$out/node_modules/binaryen/bin/wasm-opt" \
         --enable-{exception-handling,bulk-memory,bulk-memory-opt,sign-ext,nontrapping-float-to-int} \
         --enable-{mutable-globals,reference-types,multivalue} \

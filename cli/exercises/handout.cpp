@@ -75,11 +75,20 @@ std::vector<Answer> starters_of(const Exercise& exercise) {
     return starters;
 }
 
+std::vector<std::string> task_of(const Exercise& exercise) {
+    std::vector<std::string> task = exercise.task;
+    if (const auto* const needed = exercise.grading.find("needs_steps"))
+        for (const auto& step : needed->children)
+            task.push_back(fmt::format(
+                "You may move the step '{}', but an answer without it gets no points.", step.text));
+    return task;
+}
+
 std::string sheet_file(const Exercise& exercise) { return exercise.name + ".md"; }
 
 std::string task_sheet(const Exercise& exercise, const Answer& starter) {
     std::string text = fmt::format("# {}\n\n", exercise.title);
-    for (const std::string& paragraph : exercise.task) text += paragraph + "\n\n";
+    for (const std::string& paragraph : task_of(exercise)) text += paragraph + "\n\n";
     text += "## Points\n\n| part | points | what must be true |\n| --- | --- | --- |\n";
     for (const Part& part : exercise.parts)
         text += fmt::format("| {} | {} | {} |\n", part.name, part.points, part.text);

@@ -18,4 +18,7 @@ std::string task_sheet(const Exercise& exercise, const Answer& starter);
 /// `client.py`
 std::string client_file(const Language& language);
 
+/// The paragraphs of the task, and one about the steps that an answer must keep.
+std::vector<std::string> task_of(const Exercise& exercise);
+
 }  // namespace redeliver::cli::exercises

@@ -12,10 +12,9 @@ function dropPlace({clientX, clientY}, item) {
     const list = under?.closest(".list") ?? under?.closest(".handler")?.querySelector(".list");
     if (!list) return undefined;
     const steps = [...list.firstElementChild.children];
-    const isAbove = (/** @type {Element} */ step) => {
-        const {top, height} = step.firstElementChild.getBoundingClientRect();
-        return top + height / 2 < clientY;
-    };
+    // By the top of the step, because the row of the dragged one has moved with the pointer.
+    const isAbove = (/** @type {Element} */ step) =>
+        step.getBoundingClientRect().top + step.firstElementChild.clientHeight / 2 < clientY;
     const index = steps.filter(isAbove).length;
     return {list, index, before: steps[index] ?? list.lastElementChild};
 }

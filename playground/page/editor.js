@@ -45,8 +45,8 @@ class Editor {
         this.isTyping = origin === "typing";
         this.text = text;
         byId("undo").disabled = this.history.length === 0;
-        this.onChange(origin);
         this.ready = this.check(++this.version, origin);
+        this.onChange(origin);
         return this.ready;
     }
 
@@ -104,7 +104,7 @@ class Editor {
         );
         const ignored = checked?.ignored ?? [];
         fill(byId("ignored"), ignored.length > 0 && `These values have no effect here: ${ignored.join(", ")}.`);
-        fill(byId("promised"), (checked?.promises ?? []).map((sentence) => tag("li", {}, sentence)));
+        if (checked?.promises) fill(byId("promised"), checked.promises.map((sentence) => tag("li", {}, sentence)));
         this.markLine();
     }
 

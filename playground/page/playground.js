@@ -169,9 +169,8 @@ class Playground {
     async onEdit(origin) {
         this.forgetResults();
         if (origin === "opened") return;
-        // The editor begins its check after this call.
-        const version = this.editor.version + 1;
-        await new Promise((resolve) => setTimeout(resolve, 300));
+        const {version} = this.editor;
+        await this.editor.ready;
         // An address with an older story would be worse than none.
         if (version === this.editor.version) await this.link().catch(() => history.replaceState(null, "", "#"));
     }
@@ -184,7 +183,7 @@ class Playground {
 
     /** A result is about the text that it was computed for. */
     forgetResults() {
-        this.stop("");
+        this.stop(byId("busy").hidden ? "" : "Stopped, because the story has changed.");
         this.forgetSearch();
         byId("stories").value = "";
     }

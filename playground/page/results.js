@@ -91,6 +91,7 @@ function fixList({fixes, is_complete}, apply) {
                 {},
                 fix.is_proven && tag("b", {}, "Fix: "),
                 fix.summary,
+                tag("small", {class: "change"}, fix.set.join("\n")),
                 fix.is_proven && tag("small", {}, `Proven on the smallest failing trial: ${fix.proof}.`),
                 !fix.proof && tag("small", {}, "Its proof did not finish."),
                 fix.also_breaks.length > 0 && tag("small", {class: "warn"}, `That trial then breaks ${fix.also_breaks.map(spaced).join(", ")}.`),

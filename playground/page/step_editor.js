@@ -14,6 +14,15 @@ const listTitles = new Map([
     ["on_give_up", "after the last attempt"],
 ]);
 
+/** @param {Record<string, any>} step */
+function stepLabel(step) {
+    const options = Object.keys(step).filter((key) => key !== verbOf(step) && !Array.isArray(step[key]));
+    return [
+        tag("b", {}, stepWords(step)),
+        ...options.map((key) => tag("span", {class: "soft"}, ` ${key}: ${valueText(step[key])}`)),
+    ];
+}
+
 class StepEditor {
     /**
      * @param {HTMLElement} host
@@ -28,6 +37,11 @@ class StepEditor {
         this.opened = "";
         /** @type {WeakMap<Element, Path>} Of each list. */
         this.listPaths = new WeakMap();
+        // Safari leaves the focus in a field when a button is tapped, so that button would miss what was typed.
+        addEventListener("pointerdown", ({target}) => {
+            const field = document.activeElement;
+            if (field instanceof HTMLInputElement && field !== target && host.contains(field)) field.blur();
+        });
     }
 
     /** @param {any} story */
@@ -92,7 +106,7 @@ class StepEditor {
         if (!(workload?.runs > 0)) return undefined;
         const change = () => {
             workload.runs = typedValue(count.value);
-            this.changed(`The story has ${count.value} messages.`);
+            this.onChange(this.story);
         };
         const count = tag("input", {type: "number", min: 1, value: workload.runs, id: "messages", "data-focus": "messages", change});
         return tag("label", {}, tag("span", {class: "soft"}, "messages"), " ", count);
@@ -105,7 +119,7 @@ class StepEditor {
         const source = handler.on?.rows ? `rows of ${handler.on.rows}` : valueText(handler.on);
         const change = () => {
             handler.count = typedValue(count.value);
-            this.changed(`${name} has ${count.value} copies.`);
+            this.onChange(this.story);
         };
         const count = tag("input", {type: "number", min: 0, value: handler.count ?? 1, "aria-label": `Copies of ${name}`, "data-focus": `count ${name}`, change});
         const branches = [...listTitles.keys()].filter((key) => Array.isArray(handler[key]));
@@ -168,7 +182,6 @@ class StepEditor {
         const step = asObject(this.at(path));
         const verb = verbOf(step);
         const branches = branchNames.filter((key) => Array.isArray(step[key]));
-        const options = Object.keys(step).filter((key) => key !== verb && !branches.includes(key));
         const toggle = () => {
             this.opened = this.opened === pointer ? "" : pointer;
             this.draw(pointer);
@@ -184,8 +197,7 @@ class StepEditor {
                 click: toggle,
                 keydown: (event) => this.handleKey(event.key, list, index) && event.preventDefault(),
             },
-            tag("b", {}, stepWords(step)),
-            options.map((key) => tag("span", {class: "soft"}, ` ${key}: ${valueText(step[key])}`)),
+            stepLabel(step),
         );
         const row = tag("div", {class: "row"}, tag("span", {class: "grip", "aria-hidden": true}, "⠿"), words);
         const item = tag(
@@ -251,14 +263,20 @@ class StepEditor {
         const step = asObject(this.at([...list, index]));
         const verb = verbOf(step);
         const {options, branches} = offeredOptions(this.story.system, step);
-        /** @type {(key: string, value: any, focus?: string) => void} */
-        const set = (key, value, focus) => {
+        /** @type {(key: string, value: any) => void} */
+        const set = (key, value) => {
             if (value !== "") step[key] = value;
             else if (key === verb) step[key] = true;
             else delete step[key];
             this.at(list)[index] = shortest(step);
-            // In a task of its own: when a field loses the focus, the next control does not have it yet.
-            setTimeout(() => this.changed(`Changed ${stepWords(step)}.`, focus));
+            // A field changes when it loses the focus. A new drawing would take away the control that is being clicked.
+            fill(this.host.querySelector(".words[aria-expanded=true]"), stepLabel(step));
+            this.onChange(this.story);
+        };
+        /** @param {string} key */
+        const addList = (key) => {
+            this.at(list)[index] = Object.assign(step, {[key]: []});
+            this.changed("Added a list.", `add ${pointerOf([...list, index, key])}`);
         };
         const keys = [...(noArgument.includes(verb) || verb === "ack" ? [] : [verb]), ...Object.keys(options), ...Object.keys(step)];
         const fields = [...new Set(keys)]
@@ -274,7 +292,7 @@ class StepEditor {
             });
         const addBranch = branches
             .filter((key) => !step[key])
-            .map((key) => button(`+ ${listTitles.get(key) ?? key}`, () => set(key, [], `add ${pointerOf([...list, index, key])}`)));
+            .map((key) => button(`+ ${listTitles.get(key) ?? key}`, () => addList(key)));
         const actions = [
             button("↑", () => this.move(list, index, list, index - 1), {"aria-label": "Move up"}),
             button("↓", () => this.move(list, index, list, index + 2), {"aria-label": "Move down"}),

@@ -20,7 +20,8 @@ void DeliveryPromise::violate(const Occurrence& when, std::string evidence) {
 
 void DeliveryPromise::owe(sim::Subject message, std::string evidence) {
     // A violation at a step says more than what is missing in the end.
-    if ((violation_ && owed_ == 0) || ++owed_ > 1) return;
+    if (violation_ && owed_ == 0) return;
+    if (++owed_ > 1) return;
     violation_ = Verdict{.holds = Holds::violated,
                          .breach = Breach::owed,
                          .subject = message,

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {object} PictureNodeState
- * @property {"" | "working" | "paused" | "dead" | "restarted"} status
+ * @property {"" | "working" | "paused" | "dead" | "restarted" | "overloaded"} status
  * @property {boolean} [isFaulty] Whether a fault lasts at this node, such as a partition.
  * @property {string[]} held The messages that a client holds, or that took effect at a service.
  * @typedef {object} PictureMoment

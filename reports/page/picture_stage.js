@@ -245,6 +245,8 @@ class PictureStage {
      */
     drawCell(table, column, row, frame) {
         const value = row.cells[column.index] ?? "";
+        // A keyed row has no message until one writes it.
+        if (column.type === "message" && value === "null") return pictureElement("cell");
         if (column.type === "message")
             return pictureElement("cell", pictureToken(this.cast, pictureMessageOf(this.cast, table, row)));
         if (column.type === "text") {

@@ -261,7 +261,8 @@ void read_queues(Section& in, Design& design) {
         });
     });
     // A queue that is named under `dead` needs no entry.
-    for (std::size_t written = all.size(), each = 0; each < written; ++each) {
+    const std::size_t written = all.size();
+    for (std::size_t each = 0; each < written; ++each) {
         const Queue source = all[each];
         if (source.dead == source.name + "-dead") continue;
         if (find_named(all, source.dead) == nullptr)

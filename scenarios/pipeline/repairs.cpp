@@ -250,7 +250,9 @@ private:
     /// An outage meets all consumers, so they all get the pause.
     void add_pause(Duration pause) {
         scenarios::Redesign repair{
-            {}, "pause before nack, so that an outage does not use up the attempts"};
+            {},
+            fmt::format("pause before nack for {}, so that an outage does not use up the attempts",
+                        whole_seconds(pause))};
         for (const Handler& handler : design_.handlers) {
             if (!handler.errors.on_error) continue;
             const Steps& steps = *handler.errors.on_error;

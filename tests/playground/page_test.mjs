@@ -58,7 +58,8 @@ async function drag(tab, from, to) {
         const {left, top, height} = document.querySelector(selector).getBoundingClientRect();
         return {x: left + 15, y: top + height / 2 - 4};
     })`);
-    for (const [type, at] of [["mousePressed", start], ["mouseMoved", end], ["mouseReleased", end]])
+    const nearby = {...end, y: end.y + 1};
+    for (const [type, at] of [["mousePressed", start], ["mouseMoved", {...end, y: end.y - 8}], ["mouseMoved", nearby], ["mouseReleased", nearby]])
         await tab.send("Input.dispatchMouseEvent", {type, ...at, button: "left", clickCount: 1});
 }
 
@@ -216,6 +217,7 @@ const tests = {
 
     async "gives no fix in an exercise, and the saved answer gets all points"() {
         const tab = await open(`${page}#exercise=step-order`);
+        assert.match(await text(tab, "#task"), /'work', but an answer without it gets no points/);
         await search(tab, "prove");
         assert.doesNotMatch(await inTrial(tab, "document.querySelector('#page').textContent"), /acknowledge last/);
         assert.equal(await text(tab, ".apply"), undefined);
@@ -232,6 +234,21 @@ const tests = {
         assert.equal(await search(tab, "prove"), "No single fault breaks a promise");
         await save(tab, "step-order.json");
         assert.match(run("redeliver grade .").stdout, /10\/10/);
+        await finish(tab);
+    },
+
+    async "takes an option that is still being typed, and drops a step where the line shows"() {
+        const tab = await open(`${page}#name=refusals-use-up-attempts`);
+        await drag(tab, '[data-verb="ack"]', '[data-verb="call"]');
+        assert.deepEqual(await steps(tab, "mailer"), ["ack", "call mail"]);
+        await tab.click('[data-verb="call"] .words');
+        await tab.click('.form [name="tries"]');
+        await tab.press("3");
+        await save(tab, "refusals-use-up-attempts.json");
+        assert.match(readFileSync(resolve(downloads, "refusals-use-up-attempts.json"), "utf8"), /"tries": 3/);
+        await tab.click('.form [name="timeout"]');
+        for (const key of "7s") await tab.press(key);
+        assert.match(await search(tab, "run"), /promise/);
         await finish(tab);
     },
 

@@ -1,12 +1,10 @@
-// Fibers in WebAssembly, which cannot switch stacks. It takes the place of fiber.cpp and
-// stack_overflow.cpp.
+// Fibers in WebAssembly, which cannot switch stacks. It takes the place of sim/fiber.cpp and
+// sim/stack_overflow.cpp.
 //
 // Binaryen's Asyncify pass rewrites the linked module, so that a call stack can be saved to memory
 // (unwound) and entered again (rewound). Only the fiber's own frames are saved: an unwind stops at
 // switch_in(). Asyncify cannot save a frame that is in a `catch` or in the cleanup for an
 // exception. No built-in system waits there, and suspend() checks that.
-
-#include <emscripten/stack.h>
 
 #include <cstdint>
 #include <cstdlib>
@@ -18,12 +16,14 @@
 #include "sim/stack_overflow.h"
 
 extern "C" {
-// NOLINTNEXTLINE(bugprone-reserved-identifier): the C++ ABI's name.
-redeliver::sim::ThreadExceptions* __cxa_get_globals();
+// libc++abi has this function, but its header does not declare it.
+redeliver::sim::ThreadExceptions* thread_exceptions() asm("__cxa_get_globals");
 [[clang::import_module("asyncify"), clang::import_name("start_unwind")]] void start_unwind(void*);
 [[clang::import_module("asyncify"), clang::import_name("stop_unwind")]] void stop_unwind();
 [[clang::import_module("asyncify"), clang::import_name("start_rewind")]] void start_rewind(void*);
 [[clang::import_module("asyncify"), clang::import_name("stop_rewind")]] void stop_rewind();
+// Declared here, so that the linter can read this file without Emscripten.
+std::uintptr_t emscripten_stack_get_current();
 // NOLINTNEXTLINE(bugprone-reserved-identifier): Emscripten's name.
 void _emscripten_stack_restore(std::uintptr_t pointer);
 }
@@ -73,6 +73,7 @@ boost::context::stack_context StackPool::take() {
     return stack;
 }
 
+// NOLINTNEXTLINE(readability-convert-member-functions-to-static): fiber.cpp uses the members.
 void StackPool::restore(const Stock&) { ensure(false, "checkpoints need an arena"); }
 
 void StackPool::give_back(const boost::context::stack_context& stack) { free_.push_back(stack); }
@@ -92,9 +93,9 @@ void Fiber::start(StackPool& stacks, Body body, void* argument) {
 
 void Fiber::resume() {
     ensure(self_ != nullptr, "only a started fiber is resumed");
-    const ThreadExceptions outer = std::exchange(*__cxa_get_globals(), {});
+    const ThreadExceptions outer = std::exchange(*thread_exceptions(), {});
     switch_in();
-    *__cxa_get_globals() = outer;
+    *thread_exceptions() = outer;
     const auto& saved = *static_cast<SavedFrames*>(self_);
     if (saved.canary != intact) std::abort();
     if (!saved.is_suspended) abandon();
@@ -116,7 +117,7 @@ void Fiber::resume() {
     auto& saved = *static_cast<SavedFrames*>(self_);
     saved.is_suspended = !saved.is_suspended;
     if (!saved.is_suspended) return stop_rewind();
-    const ThreadExceptions& exceptions = *__cxa_get_globals();
+    const ThreadExceptions& exceptions = *thread_exceptions();
     if (exceptions.caught != nullptr || exceptions.uncaught > 0) std::abort();
     saved.stack_pointer = emscripten_stack_get_current();
     start_unwind(&saved);
