@@ -3,7 +3,8 @@
 
 For each story of the catalogue about a mistake, every way out that `explain` prints must keep the
 promise in seeds that had no part in finding it; and where the catalogue has a repaired twin, the
-twin's value must be the first fix, or the first change that only helps.
+twin's value must be the first fix, or the first change that only helps. A pipeline whose twin changes
+several handlers has no such value, and must get a proven fix.
 """
 
 from __future__ import annotations
@@ -13,9 +14,11 @@ import concurrent.futures
 import json
 import subprocess
 import sys
+from pathlib import Path
 from typing import Any
 
 FIRST_SEED = 5_000_000
+PIPELINES = Path(__file__).resolve().parents[2] / "scenarios" / "pipeline" / "stories"
 # Of `--short`: a lost message, a doubled answer, one that no setting repairs.
 FEW = ["ack-before-work", "no-reply-key", "publish-lost"]
 
@@ -38,6 +41,12 @@ def broken_seeds(redeliver: str, story: str, setting: str, promise: str, seeds: 
     return next(int(each["verdicts"]["violated"]) for each in promises if each["name"] == promise)
 
 
+def has_other_handlers(story: str) -> bool:
+    """Whether the story is a pipeline whose twin differs in more than one setting."""
+    file = PIPELINES / f"{story}.json"
+    return file.exists() and '"differs": "/system/handlers"' in file.read_text()
+
+
 def wrong_advice(redeliver: str, story: str, has_twin: bool, seeds: int) -> tuple[list[str], int]:
     """What is wrong with the ways out of one story, and how many there are."""
     explained = told(redeliver, "explain", story)
@@ -49,7 +58,10 @@ def wrong_advice(redeliver: str, story: str, has_twin: bool, seeds: int) -> tupl
         broken = broken_seeds(redeliver, story, each["setting"], promise, seeds)
         if broken > 0:
             wrong.append(f"{story}: {promise} breaks in {broken} of {seeds} seeds with {each['setting']}")
-    if has_twin and "repair" not in [each["origin"] for each in fixes[:1] + partial[:1]]:
+    if has_other_handlers(story):
+        if not fixes:
+            wrong.append(f"{story}: it has no proven fix")
+    elif has_twin and "repair" not in [each["origin"] for each in fixes[:1] + partial[:1]]:
         found = ", ".join(each["setting"] for each in ways_out) or "nothing"
         wrong.append(f"{story}: its repair does not come first; found {found}")
     return wrong, len(ways_out)
