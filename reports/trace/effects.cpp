@@ -14,13 +14,22 @@ std::string letters_of(std::string_view name) {
     return letters;
 }
 
-std::string counted_event(const Trace& trace) {
+std::string first_promised(const Trace& trace, std::initializer_list<std::string_view> ends) {
     for (const TracePromise& promise : trace.promises)
-        for (const std::string_view end :
-             {"_at_most_once", "_exactly_once", "_at_least_once", "_none_lost"})
+        for (const std::string_view end : ends)
             if (promise.name.ends_with(end))
                 return letters_of(promise.name.substr(0, promise.name.size() - end.size()));
     return {};
+}
+
+/// The event whose number is promised, or else the first about which anything is promised.
+std::string counted_event(const Trace& trace) {
+    const std::string counted =
+        first_promised(trace, {"_at_most_once", "_exactly_once", "_at_least_once", "_none_lost"});
+    if (!counted.empty()) return counted;
+    return first_promised(
+        trace, {"_in_order", "_in_time", "_between", "_recovers", "_newest_wins", "_never_negative",
+                "_counter_is_right", "_ends_as", "_only_if", "_never_with", "_only_after"});
 }
 
 }  // namespace
@@ -34,6 +43,10 @@ void derive_effects(Trace& trace) {
             what.remove_prefix(what.ends_with(')') ? what.rfind('(') + 1 : row.size());
         else if (constexpr std::string_view call = "call to "; what.starts_with(call))
             what.remove_prefix(call.size());
+        // A keyed row exists from the start, so its updates are the effects.
+        else if (constexpr std::string_view update = "changed row in ";
+                 what.starts_with(update) && step.how.starts_with("key="))
+            what.remove_prefix(update.size());
         const bool is_counted = !event.empty() && letters_of(what) == event;
         if (step.kind == "ReplyStored" || step.kind == "TookEffect" ||
             ((step.kind == "Stored" || step.kind == "RowChanged") && is_counted))

@@ -5,7 +5,7 @@
 namespace redeliver::reports {
 
 /// Gives the meaning `effect` to the steps at which a message takes effect. Trace files do not have
-/// that meaning. In a user's own system, the effect is the event that the first promise counts.
+/// that meaning. In a pipeline or a C++ system, the promises say which event is the effect.
 void derive_effects(Trace& trace);
 
 }  // namespace redeliver::reports
