@@ -9,6 +9,7 @@
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/lesson_files.h"
+#include "reports/text/markup.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/story_text.h"
@@ -80,7 +81,7 @@ std::optional<std::string> playground_page(const std::optional<std::string>& fil
             "--playground: {} is no playground; name the playground.html of ./dev playground",
             file.value_or("the packaged page")));
     const std::size_t first = start + opening.size();
-    return page.replace(first, end - first, reports::script_text(stories_json(course)));
+    return page.replace(first, end - first, reports::script_text(stories_json(course).text()));
 }
 
 }  // namespace redeliver::cli

@@ -92,17 +92,12 @@ std::string course_page(const Course& course, const std::string& title, const Js
     fill(page, "lang=\"en\"", fmt::format("lang=\"{}\"", markup_text(course.words.language)));
     fill(page, "<!-- title -->", fmt::format("<title>{}</title>", markup_text(title)));
     fill(page, "<!-- data -->",
-         R"(<script type="application/json" id="course-data">)" + script_text(data) + "</script>");
+         R"(<script type="application/json" id="course-data">)" + script_text(data.text()) +
+             "</script>");
     return page;
 }
 
 }  // namespace
-
-std::string script_text(const Json& data) {
-    std::string safe;
-    for (const char each : data.text()) each == '<' ? safe += "\\u003c" : safe += each;
-    return safe;
-}
 
 Trace pictured(Trace trace) {
     derive_drops(trace);

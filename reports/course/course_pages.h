@@ -22,9 +22,6 @@ struct Course {
     bool has_playground = false;
 };
 
-/// JSON for a script element. No user's text in it can end the element, or look like a marker.
-std::string script_text(const Json& data);
-
 /// Only the steps and the parts of the header that the picture draws, with their meanings.
 Trace pictured(Trace trace);
 

@@ -5,6 +5,7 @@
 #include "reports/exports/exports.h"
 #include "reports/page/page_files.h"
 #include "reports/page/page_static.h"
+#include "reports/text/markup.h"
 #include "reports/trace/effects.h"
 #include "scenarios/story/embedded.h"
 
@@ -18,20 +19,6 @@ std::string joined(std::string_view suffix) {
     for (const scenarios::EmbeddedFile& file : scenarios::embedded_page())
         if (file.name.ends_with(suffix)) text += file.text;
     return text;
-}
-
-/// So that no text in it can end the element which holds it.
-std::string without_tags(std::string text) {
-    std::string safe;
-    safe.reserve(text.size());
-    for (const char each : text) {
-        if (each == '<') {
-            safe += "\\u003c";
-        } else {
-            safe += each;
-        }
-    }
-    return safe;
 }
 
 /// Without the runs that no step is about: of a long trial there may be a hundred thousand.
@@ -52,9 +39,9 @@ std::string html(const Trace& trace) {
     Trace shown = without_unseen_runs(trace);
     derive_drops(shown);
     derive_effects(shown);
-    fill(page, "<!-- trace -->",
-         "<script type=\"application/json\" id=\"trace\">" + without_tags(json(shown)) +
-             "</script>");
+    fill(
+        page, "<!-- trace -->",
+        "<script type=\"application/json\" id=\"trace\">" + script_text(json(shown)) + "</script>");
     fill(page, "<!-- script -->", "<script>\n" + joined(".js") + "</script>");
     return page;
 }

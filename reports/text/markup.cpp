@@ -18,4 +18,11 @@ std::string markup_text(std::string_view stranger) {
     return safe;
 }
 
+std::string script_text(std::string_view json) {
+    std::string safe;
+    safe.reserve(json.size());
+    for (const char each : json) each == '<' ? safe += "\\u003c" : safe += each;
+    return safe;
+}
+
 }  // namespace redeliver::reports
