@@ -4,7 +4,7 @@
 For each story of the catalogue about a mistake, every way out that `explain` prints must keep the
 promise in seeds that had no part in finding it; and where the catalogue has a repaired twin, the
 twin's value must be the first fix, or the first change that only helps. A pipeline whose twin changes
-several handlers has no such value, and must get a proven fix.
+several handlers has no such value. It must get a proven fix if the twin shows that one exists.
 """
 
 from __future__ import annotations
@@ -35,8 +35,21 @@ def told(redeliver: str, *arguments: str) -> dict[str, Any]:
 
 def broken_seeds(redeliver: str, story: str, setting: str, promise: str, seeds: int) -> int:
     """In how many seeds the whole story breaks the promise with this setting."""
-    run = told(redeliver, "run", story, "--seeds", str(seeds), "--from", str(FIRST_SEED), "--jobs", "1",
-               "--explain-seconds", "0", "--set", setting)
+    run = told(
+        redeliver,
+        "run",
+        story,
+        "--seeds",
+        str(seeds),
+        "--from",
+        str(FIRST_SEED),
+        "--jobs",
+        "1",
+        "--explain-seconds",
+        "0",
+        "--set",
+        setting,
+    )
     promises = run["stories"][0]["promises"]
     return next(int(each["verdicts"]["violated"]) for each in promises if each["name"] == promise)
 
@@ -47,7 +60,31 @@ def has_other_handlers(story: str) -> bool:
     return file.exists() and '"differs": "/system/handlers"' in file.read_text()
 
 
-def wrong_advice(redeliver: str, story: str, has_twin: bool, seeds: int) -> tuple[list[str], int]:
+def survives_single_faults(redeliver: str, story: str, promise: str) -> bool:
+    """Whether the promise holds under the crashes and losses that the proof of a fix tries."""
+    expect = json.dumps({"holds": [promise]})
+    command = [
+        redeliver,
+        "explore",
+        story,
+        "--jobs",
+        "1",
+        "--set",
+        f"expect={expect}",
+        "--only",
+        "crash",
+        "--only",
+        "lose_request",
+        "--only",
+        "lose_reply",
+    ]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode not in (0, 1):
+        raise RuntimeError(f"{' '.join(command)}: exit code {done.returncode} {done.stderr.strip()}")
+    return done.returncode == 0
+
+
+def wrong_advice(redeliver: str, story: str, twin: str | None, seeds: int) -> tuple[list[str], int]:
     """What is wrong with the ways out of one story, and how many there are."""
     explained = told(redeliver, "explain", story)
     promise = explained["promise"]["name"]
@@ -58,10 +95,10 @@ def wrong_advice(redeliver: str, story: str, has_twin: bool, seeds: int) -> tupl
         broken = broken_seeds(redeliver, story, each["setting"], promise, seeds)
         if broken > 0:
             wrong.append(f"{story}: {promise} breaks in {broken} of {seeds} seeds with {each['setting']}")
-    if has_other_handlers(story):
-        if not fixes:
+    if twin and has_other_handlers(story):
+        if not fixes and survives_single_faults(redeliver, twin, promise):
             wrong.append(f"{story}: it has no proven fix")
-    elif has_twin and "repair" not in [each["origin"] for each in fixes[:1] + partial[:1]]:
+    elif twin and "repair" not in [each["origin"] for each in fixes[:1] + partial[:1]]:
         found = ", ".join(each["setting"] for each in ways_out) or "nothing"
         wrong.append(f"{story}: its repair does not come first; found {found}")
     return wrong, len(ways_out)
@@ -78,7 +115,7 @@ def main() -> int:
     if not 1 <= shard <= shards:
         parser.error("--shard: I must be between 1 and N")
     stories = {
-        story["name"]: story["repaired_by"] is not None
+        story["name"]: story["repaired_by"]
         for story in told(options.redeliver, "list")["stories"]
         if story["breaks"] and (not options.short or story["name"] in FEW)
     }
@@ -87,8 +124,9 @@ def main() -> int:
     problems: list[str] = []
     ways_out = 0
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        tries = [pool.submit(wrong_advice, options.redeliver, name, twin, seeds)
-                 for name, twin in stories.items()]
+        tries = [
+            pool.submit(wrong_advice, options.redeliver, name, twin, seeds) for name, twin in stories.items()
+        ]
         for each in tries:
             wrong, count = each.result()
             problems += wrong
