@@ -74,9 +74,8 @@ class Endings(WithApplication):
 
     def test_job_in_two_replicas_is_twice_without_a_fault(self):
         cron = (*service("cron", "ending_service.py", "60"), "--replicas", "cron=2")
-        self.gives(
-            1, ["TWICE without any fault; invoices has 2 new rows"], *application("order", "paused"), *cron
-        )
+        finding = "TWICE invoices has 2 new rows in place of 1 when without any fault"
+        self.gives(1, [finding], *application("order", "paused"), *cron)
 
     def test_data_is_judged_after_an_exit(self):
         self.finds({"ENDED", "HALF DONE"}, *application("exits", "request-lost"))
@@ -96,4 +95,5 @@ class Endings(WithApplication):
             "select * from nowhere",
         )
         self.gives(64, ["the --prepare command failed: exit code 3"], *options, "--prepare", "exit 3")
-        self.gives(1, ["CHECK without any fault", "fails with exit code 1"], *options, "--check", "false")
+        finding = "CHECK the check 'false' fails with exit code 1 when without any fault"
+        self.gives(1, [finding], *options, "--check", "false")
