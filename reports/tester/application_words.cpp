@@ -74,7 +74,8 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t
 
 /// Shows the value if only one is wrong.
 std::string table_text(const TableDifference& difference) {
-    if (difference.details.size() != 1 || difference.details.front().baseline.size() != 1)
+    if (difference.table == tester::outcomes_name || difference.details.size() != 1 ||
+        difference.details.front().baseline.size() != 1)
         return difference_text(difference);
     const tester::RowDifference& row = difference.details.front();
     const auto& [column, wanted] = *row.baseline.begin();
