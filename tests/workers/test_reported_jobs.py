@@ -97,13 +97,17 @@ class Queues(WithReport):
             options = with_database(schema, f'psql -c "{job}"', worker=line(worker))
             return (*options, "--ignore", "graphile_worker.*", "--restart", "--horizon", "5h")
 
-        self.gives(1, ["PostgreSQL is down for a minute"], *queue("0.11.1"))
-        output = self.expect_of(self.begin("--json", *only("long-outage"), *queue("0.16.6")), 1)
-        tried = json.loads(output[output.index("{\n") :])["tried"]
-        self.assertEqual(
-            [each["outcome"] for each in tried if each["fault"]["command"].startswith("idle")],
-            ["as_promised"],
-        )
+        def long_outage_while_idle(*options):
+            output = self.expect_of(self.begin("--json", *options), 1)
+            tried = json.loads(output[output.index("{\n") :])["tried"]
+            return [
+                each["outcome"]
+                for each in tried
+                if each["fault"]["command"].startswith("idle") and each["fault"]["kind"] == "long outage"
+            ]
+
+        self.assertEqual(long_outage_while_idle(*queue("0.11.1")), ["broken"])
+        self.assertEqual(long_outage_while_idle(*only("long-outage"), *queue("0.16.6")), ["as_promised"])
 
 
 class Applications(WithReport):
