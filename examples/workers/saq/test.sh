@@ -4,5 +4,5 @@ set -euo pipefail
 cd "$(dirname "$0")"
 export FORM=$1
 shift
-exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' "$@" -- \
-    saq shop.settings
+exec redeliver test --publish 'python3 shop.py {keys}' --effects-in 'paid:{}' \
+    --accept library-faults.txt "$@" -- saq shop.settings
