@@ -24,7 +24,7 @@ std::string first_promised(const Trace& trace, std::initializer_list<std::string
 
 /// The event whose number is promised, or else the first about which anything is promised.
 std::string counted_event(const Trace& trace) {
-    const std::string counted =
+    std::string counted =
         first_promised(trace, {"_at_most_once", "_exactly_once", "_at_least_once", "_none_lost"});
     if (!counted.empty()) return counted;
     return first_promised(
