@@ -113,7 +113,11 @@ export class Tab {
         // An address that differs only behind its # would not be loaded again.
         for (const each of this.loaded ? ["about:blank", address] : [address]) {
             const {loaderId} = await this.send("Page.navigate", {url: each});
-            while (this.loaded !== loaderId) await pause(5);
+            while (this.loaded !== loaderId) {
+                // A test that has timed out may still wait here, and would keep Node from ending.
+                if (this.closed || this.browser.ended) throw new Error(`the tab closed while it loaded ${each}`);
+                await pause(5);
+            }
         }
         await this.settle();
     }
@@ -217,6 +221,7 @@ export class Tab {
     }
 
     close() {
+        this.closed = true;
         return this.browser.send("Target.closeTarget", {targetId: this.targetId});
     }
 }
