@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
 import os
 import re
-import shutil
 import subprocess
 import tempfile
 import threading
 import tomllib
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -77,6 +78,22 @@ def digest(files: list[Path], *more: object) -> str:
     return hashlib.sha256(repr(([file.read_text() for file in files], more)).encode()).hexdigest()[:16]
 
 
+def made_once(output: Path, make: Callable[[Path], object]) -> Path:
+    """Returns `output`. If it is missing, `make` writes it under another name first.
+
+    Several suites may run at once. One of them makes the file or folder, and the others wait until it is whole.
+    """
+    BUILD.mkdir(parents=True, exist_ok=True)
+    with (BUILD / f"{output.name}.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not output.exists():
+            with tempfile.TemporaryDirectory(dir=BUILD) as folder:
+                partial = Path(folder) / output.name
+                make(partial)
+                partial.rename(output)
+    return output
+
+
 def with_includes(files: list[Path]) -> list[Path]:
     found = list(files)
     for file in found:
@@ -116,9 +133,7 @@ class Model:
             sorted(file for pattern in suite.sources for file in HERE.glob(pattern)),
         ]
         objects = [compile_as_one(unit, wrong) for unit in units]
-        program = BUILD / digest([], objects)
-        if not program.exists():
-            run(*COMPILER, *objects, "-lfmt", "-o", program)
+        program = made_once(BUILD / digest([], objects), lambda file: run(*COMPILER, *objects, "-lfmt", "-o", file))
         self.command = [str(program), *suite.arguments]
 
     def scripts(self, first: int, count: int) -> list[Script]:
@@ -157,13 +172,8 @@ class Model:
 def fetch_jars() -> Path:
     """Returns the folder with Kafka's jars, which it fetches unless that has been done."""
     pom = HERE / "pom.xml"
-    jars = BUILD / f"jars-{digest([pom])}"
-    if not jars.exists():
-        partial = BUILD / "jars.partial"
-        shutil.rmtree(partial, ignore_errors=True)
-        run("mvn", "-q", "-B", "-f", pom, "dependency:copy-dependencies", f"-DoutputDirectory={partial}")
-        partial.rename(jars)
-    return jars
+    maven = ["mvn", "-q", "-B", "-f", str(pom), "dependency:copy-dependencies"]
+    return made_once(BUILD / f"jars-{digest([pom])}", lambda folder: run(*maven, f"-DoutputDirectory={folder}"))
 
 
 def class_path() -> str:
@@ -171,13 +181,9 @@ def class_path() -> str:
     pom = HERE / "pom.xml"
     jars = fetch_jars()
     sources = sorted(HERE.glob("real/**/*.java"))
+    javac = ["javac", *(f"-J{option}" for option in JVM_OPTIONS), "-nowarn", "-proc:none", "-cp", f"{jars}/*"]
     classes = BUILD / f"classes-{digest([pom, *sources])}"
-    if not classes.exists():
-        partial = BUILD / "classes.partial"
-        shutil.rmtree(partial, ignore_errors=True)
-        options = [f"-J{option}" for option in JVM_OPTIONS]
-        run("javac", *options, "-nowarn", "-proc:none", "-d", partial, "-cp", f"{jars}/*", *sources)
-        partial.rename(classes)
+    made_once(classes, lambda folder: run(*javac, "-d", folder, *sources))
     return f"{classes}:{jars}/*"
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs real clients against `redeliver serve kafka`. Their pinned versions are installed in build/kafka.
+# Runs real clients against `redeliver serve kafka`.
 #
 #   tests/kafka/wire/clients.sh REDELIVER [unittest's arguments]
 set -euo pipefail
@@ -7,10 +7,4 @@ REDELIVER=$(realpath "${1:?usage: $0 REDELIVER}")
 export REDELIVER
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
-readonly here=tests/kafka/wire environment=build/kafka/clients
-if ! cmp --silent "$here/requirements.txt" "$environment/installed"; then
-    python3 -m venv --clear "$environment"
-    "$environment/bin/pip" install --quiet --requirement "$here/requirements.txt"
-    cp "$here/requirements.txt" "$environment/installed"
-fi
-exec "$environment/bin/python" -B "$here/test_clients.py" "${@:2}"
+exec tests/kafka/wire/python.sh tests/kafka/wire/test_clients.py "${@:2}"
