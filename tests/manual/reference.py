@@ -153,6 +153,13 @@ def findings() -> list[str]:
     return [row([f"`{name}`", consequence]) for name, consequence in found]
 
 
+def mistakes_of(setting: dict) -> str:
+    """A setting that selects the design, such as the broker, lists all its values so that no fix changes it."""
+    if sorted(setting["mistakes"]) == sorted(setting["allowed"].split(", ")):
+        return "(no fix changes it)"
+    return ", ".join(f"`{word}`" for word in setting["mistakes"])
+
+
 def settings_page(program: Path) -> str:
     parts = [
         "Write these under `system` in [a story](stories.md), or pass them to `--set`. A *mistake* is a\n"
@@ -166,7 +173,7 @@ def settings_page(program: Path) -> str:
                 f"`{' '.join(each['default'].split())}`",
                 each["allowed"],
                 each["meaning"],
-                ", ".join(f"`{word}`" for word in each["mistakes"]),
+                mistakes_of(each),
             ]
             for each in listed(program, "settings", system)["settings"]
             if each["path"].partition(".")[0] not in STORY_KEYS
