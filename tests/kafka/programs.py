@@ -81,7 +81,7 @@ def digest(files: list[Path], *more: object) -> str:
 def made_once(output: Path, make: Callable[[Path], object]) -> Path:
     """Returns `output`. If it is missing, `make` writes it under another name first.
 
-    Several suites may run at once. One of them makes the file or folder, and the others wait until it is whole.
+    Several suites may run at once. One makes the file or folder, and the others wait until it is whole.
     """
     BUILD.mkdir(parents=True, exist_ok=True)
     with (BUILD / f"{output.name}.lock").open("w") as lock:
@@ -133,7 +133,8 @@ class Model:
             sorted(file for pattern in suite.sources for file in HERE.glob(pattern)),
         ]
         objects = [compile_as_one(unit, wrong) for unit in units]
-        program = made_once(BUILD / digest([], objects), lambda file: run(*COMPILER, *objects, "-lfmt", "-o", file))
+        program = BUILD / digest([], objects)
+        made_once(program, lambda file: run(*COMPILER, *objects, "-lfmt", "-o", file))
         self.command = [str(program), *suite.arguments]
 
     def scripts(self, first: int, count: int) -> list[Script]:
@@ -173,7 +174,8 @@ def fetch_jars() -> Path:
     """Returns the folder with Kafka's jars, which it fetches unless that has been done."""
     pom = HERE / "pom.xml"
     maven = ["mvn", "-q", "-B", "-f", str(pom), "dependency:copy-dependencies"]
-    return made_once(BUILD / f"jars-{digest([pom])}", lambda folder: run(*maven, f"-DoutputDirectory={folder}"))
+    jars = BUILD / f"jars-{digest([pom])}"
+    return made_once(jars, lambda folder: run(*maven, f"-DoutputDirectory={folder}"))
 
 
 def class_path() -> str:

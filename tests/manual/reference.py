@@ -154,7 +154,7 @@ def findings() -> list[str]:
 
 
 def mistakes_of(setting: dict) -> str:
-    """A setting that selects the design, such as the broker, lists all its values so that no fix changes it."""
+    """A setting that selects the design, such as the broker, lists every value, so no fix changes it."""
     if sorted(setting["mistakes"]) == sorted(setting["allowed"].split(", ")):
         return "(no fix changes it)"
     return ", ".join(f"`{word}`" for word in setting["mistakes"])
