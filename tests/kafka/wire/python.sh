@@ -1,19 +1,14 @@
 #!/usr/bin/env bash
-# Runs Python with the pinned Kafka clients, which it first installs in build/kafka if they are missing.
+# Runs Python with the pinned Kafka clients, which it first installs if they are missing.
 #
 #   tests/kafka/wire/python.sh [Python's arguments]
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
-readonly requirements=tests/kafka/wire/requirements.txt environment=build/kafka/clients
-mkdir -p build/kafka
-# Several suites may start at once, and only one of them may install.
-{
-    flock 9
-    if ! cmp --silent "$requirements" "$environment/installed"; then
-        python3 -m venv --clear "$environment"
-        "$environment/bin/pip" install --quiet --requirement "$requirements"
-        cp "$requirements" "$environment/installed"
-    fi
-} 9>"$environment.lock"
-exec "$environment/bin/python" -B "$@"
+# shellcheck disable=SC1091,SC2154  # The sourced files set installed.
+set -euo pipefail
+here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
+source "$here/../../conformance/servers.sh"
+source "$here/../../workers/install_once.sh"
+
+install_clients() { python3 -m venv . && bin/pip install --requirement "$here/requirements.txt"; }
+install_once kafka-wire "$(<"$here/requirements.txt")" install_clients
+"$installed/bin/python3" -B "$@"
