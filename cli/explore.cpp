@@ -78,13 +78,19 @@ public:
         if (options_.shard) return run_shard(*options_.shard, options_.folder.value());
         const Exploration result = options_.merge ? merged(*options_.merge) : explore(nullptr);
         const reports::Explored explored{story_.scenario, text(options_.strategy), result,
-                                         options_.minimum_hits};
+                                         options_.minimum_hits, fault_choice()};
+        // The search for a fix can take longer than the exploration, and the verdict need not wait.
+        if (options_.format == Format::text) {
+            streams_.out.print(exploration_verdict(explored, streams_.look));
+            streams_.out.flush();
+        }
         const std::vector<reports::ReplayableBreach> breaches = keep(result);
         const std::string document = exploration_document(explored, breaches);
         if (options_.folder) leave_behind(explored, breaches, document);
-        streams_.out.print(options_.format == Format::json
-                               ? document
-                               : exploration_text(explored, breaches, streams_.look));
+        streams_.out.print(options_.format == Format::json ? document
+                           : options_.is_verbose
+                               ? exploration_text(explored, breaches, streams_.look)
+                               : exploration_summary(explored, breaches, streams_.look));
         if (options_.folder && options_.format == Format::text)
             streams_.out.print(opening_line(*options_.folder));
         return Interruption::has_come() ? Interruption::exit_code() : exit_code(explored.judgement);
@@ -132,16 +138,33 @@ private:
         case Way::exhaustive: return exhaustive();
         case Way::enumerate: break;
         }
-        scenarios::EnumerationOptions enumeration{
-            .faults = options_.faults.value_or(1), .seed = options_.seed, .variants = variants()};
+        scenarios::EnumerationOptions enumeration{.faults = options_.faults.value_or(1),
+                                                  .seed = options_.seed,
+                                                  .variants = variants(),
+                                                  .stops_at_broken_baseline = true};
         return enumerate(story_.scenario, enumeration);
+    }
+
+    /// `random` and `swarm` have only the story's faults, and `priority` has none by default.
+    scenarios::FaultChoice fault_choice() const {
+        const bool chooses_faults = options_.strategy == Way::enumerate ||
+                                    options_.strategy == Way::mutate || options_.faults > 0U;
+        return chooses_faults && options_.variants.empty() && options_.left_out.empty()
+                   ? scenarios::FaultChoice::all
+                   : scenarios::FaultChoice::narrowed;
     }
 
     /// The kinds of fault to try. None leaves the choice to the strategy.
     std::vector<scenarios::FaultVariant> variants() const {
         std::vector<scenarios::FaultVariant> kinds = options_.variants;
         const bool tries_few = options_.faults == 2u || options_.strategy == Way::exhaustive;
-        if (kinds.empty() && tries_few) kinds = scenarios::cutting_variants();
+        if (kinds.empty() && tries_few) {
+            kinds = scenarios::cutting_variants();
+            // Only a second failed step reaches the error branch of an error branch.
+            for (const scenarios::FaultVariant kind : variants_of(story_.scenario))
+                if (scenarios::info_of(kind).victim == scenarios::Victim::handler_step)
+                    kinds.push_back(kind);
+        }
         if (options_.left_out.empty()) return kinds;
         if (kinds.empty()) kinds = variants_of(story_.scenario);
         for (const scenarios::FaultVariant kind : options_.left_out) std::erase(kinds, kind);
@@ -169,6 +192,7 @@ private:
     std::uint64_t attempts() const {
         const scenarios::Scope scope = strategy_->scope();
         const bool is_counted = options_.strategy == Way::enumerate && scope.faults == 1;
+        if (scope.is_baseline_broken) return 1;
         if (!is_counted) return trials().value_or(0);
         const std::uint64_t all = scope.singles + scope.overlaps.value_or(0);
         return std::min(all, trials().value_or(all));
@@ -219,7 +243,9 @@ private:
                 breach.commands.insert(breach.commands.begin(),
                                        keep_case(promise->name, "case.json", found));
             const bool is_of_the_story = promise->expected != Expected::nothing;
-            if (!is_of_the_story || breaches.size() > most_explained) continue;
+            const bool shows_more =
+                options_.is_verbose || options_.folder || options_.format == Format::json;
+            if (!is_of_the_story || breaches.size() > (shows_more ? most_explained : 1)) continue;
             if (Interruption::has_come()) continue;
             if (const auto* const told = explained(promise->name, std::move(found)))
                 tell(*told, breach);
@@ -248,9 +274,12 @@ private:
     }
 
     const explore::ExplainedCase* explained(std::string_view promise, scenarios::Case found) {
-        auto explanation =
-            explore::explain_briefly(runner_, std::move(found), std::string(promise),
-                                     explore::brief, options_.hints, &story_.scenario);
+        scenarios::Patience patience = explore::brief;
+        // Shrinking, the seeds and the proof each get this time.
+        if (options_.seconds && std::chrono::seconds(*options_.seconds) < 3 * patience.length())
+            patience.time = std::chrono::milliseconds(std::chrono::seconds(*options_.seconds)) / 3;
+        auto explanation = explore::explain_briefly(runner_, std::move(found), std::string(promise),
+                                                    patience, options_.hints, &story_.scenario);
         if (!explanation) return nullptr;
         explanation->run_command = system_of(story_.scenario).program() + " explore " +
                                    reports::shell_word(story_.argument);

@@ -39,6 +39,7 @@ struct ExploreOptions {
     std::uint64_t minimum_hits = 0;
     std::vector<std::string> settings;
     Format format = Format::text;
+    bool is_verbose = false;
     scenarios::Hints hints = scenarios::Hints::given;
     /// Where to write; none writes nothing.
     std::optional<std::string> folder;

@@ -45,6 +45,7 @@ private:
     bool by_step_ = false;
     bool json_ = false;
     bool no_hints_ = false;
+    bool verbose_ = false;
 };
 
 }  // namespace redeliver::cli

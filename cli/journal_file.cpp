@@ -25,7 +25,7 @@ namespace redeliver::cli {
 
 namespace {
 
-constexpr std::string_view journal_version = "1";
+constexpr std::uint64_t journal_version = 2;
 constexpr std::string_view journal_end = "end";
 /// Each entry begins with its story, its next block and its milliseconds.
 constexpr std::ptrdiff_t entry_prefix = 3;
@@ -40,7 +40,7 @@ std::string header_line(const JournalHeader& header) {
     json::Value arguments = json::list_value();
     for (const std::string& word : header.arguments)
         arguments.children.push_back(json::text_value(word));
-    put("journal", json::number_value(1));
+    put("journal", json::number_value(journal_version));
     put("shard", json::number_value(header.shard));
     put("shards", json::number_value(header.shards));
     put("build", json::text_value(header.build));
@@ -61,7 +61,9 @@ JournalHeader read_header(const std::string& line, const std::string& path) {
         throw UsageError(
             fmt::format("{}: this is no journal: its first line has no '{}'", path, key));
     };
-    if (member("journal").text != journal_version)
+    // Version 1 has the same header. It is refused later, with the name of the build that reads it.
+    if (const std::string& found = member("journal").text;
+        found != "1" && found != std::to_string(journal_version))
         throw UsageError(fmt::format("{}: found a journal of version {}, allowed is {}", path,
                                      describe(member("journal")), journal_version));
     JournalHeader header{.build = member("build").text, .stories = member("stories").text};

@@ -263,6 +263,9 @@ private:
                 notes.push_back(
                     fmt::format("{} is ignored: it changes nothing in this story", key));
         const bool has_trials = result.seeds > 0;
+        if (has_trials && !story.seed && (is_file(story.argument) || !options_.settings.empty()))
+            for (std::string& note : design_notes(story.scenario, result.coverage))
+                notes.push_back(std::move(note));
         if (!is_file(story.argument) || story.seed || !has_trials || Interruption::has_come())
             return notes;
         // If all promises hold, the note shows that the story never tests the missing safeguard.

@@ -16,7 +16,7 @@ namespace redeliver::model {
 
 /// Identifies a kind of fault in the program. Random plans depend on the number, so it never
 /// changes. The engine's kinds are named here. New parts take numbers from `first_of_parts` to 255.
-enum class FaultKind : std::uint8_t {
+enum class FaultKind : std::uint16_t {
     crash_worker,
     crash_gateway,
     crash_broker,
@@ -44,7 +44,7 @@ enum class FaultKind : std::uint8_t {
 
 /// Identifies a fault with fixed lengths, which `explore` tries at every step in the order of these
 /// numbers. The engine's are named here. New parts take numbers from `first_of_parts` to 255.
-enum class FaultVariant : std::uint8_t {
+enum class FaultVariant : std::uint16_t {
     crash,
     lose_machine,
     under_request,
@@ -74,6 +74,9 @@ enum class FaultVariant : std::uint8_t {
     clock_slow,
     first_of_parts = 40
 };
+
+/// Users' parts may have any number up to 255, so further built-in kinds and variants start at 256.
+inline constexpr std::size_t fault_numbers = 320;
 
 /// Where in a trial a fault is placed: at a point of an operation, or (nothing) at an instant.
 using Phase = std::optional<sim::Point>;
@@ -169,23 +172,28 @@ enum class Placement : std::uint8_t {
     on_the_wire,    ///< At any request.
     at_instant,
     between_nodes,  ///< At an instant, between a worker and a server, in either direction.
-    rolling         ///< At each worker, one after the other.
+    rolling,        ///< At each worker, one after the other.
+    never           ///< Only a search or a pinned fault injects it.
 };
 
 /// The table of `explore` in which a variant is shown.
-enum class Victim : std::uint8_t { performer, connections, server, operated };
+enum class Victim : std::uint8_t { performer, connections, server, operated, handler_step };
 
 /// An operation at which a fault could be injected.
 struct InjectionPoint {
     enum class What : std::uint8_t {
         request,  ///< it was put on the wire
         refusal,  ///< no connection could be made: nothing was sent
-        work      ///< a process did it by itself
+        work,     ///< a process did it by itself
+        /// A step of a handler as a whole. Only the variants for Victim::handler_step see these.
+        handler_request,
+        handler_work
     };
     What what = What::request;
     sim::Point point{};
     Role performer = Role::nobody;
     Role server = Role::nobody;
+    bool has_tries = false;  ///< The handler repeats the step if it fails.
 
     bool is_at_server() const {
         return what == What::request &&

@@ -38,6 +38,27 @@ struct Recording {
     /// Columns such as `due`, and values such as `status=new`, that the user has not written.
     std::vector<std::string> hidden_fields = {};
 
+    /// One execution of a handler's step that can fail.
+    struct Execution {
+        std::string operation;  ///< As a pinned fault names the step.
+        std::string request;    ///< The operation that the step performs.
+        sim::Subject message = sim::Subject::none;
+        std::uint32_t occurrence = 0;
+        sim::NodeId node = sim::NodeId::none;
+        sim::StepNumber next_step = sim::no_step;
+        bool has_tries = false;
+    };
+    std::vector<Execution> executions = {};
+
+    /// A committed write or a call that was not taken back. Only a pipeline lists them.
+    struct Effect {
+        std::string place;  ///< The table or the service.
+        std::string noun;   ///< `call to card`
+        bool is_call = false;
+        sim::Instant at{};
+    };
+    std::map<sim::Subject, std::vector<Effect>> effects = {};
+
     std::string_view text(sim::Name name) const;
     /// `worker-1`; `the world` for none.
     std::string_view text(sim::NodeId node) const;

@@ -115,6 +115,7 @@ Json run_seeds(const Scenario& story, const Progress& progress) {
             {"trials", result.seeds},
             {"tried", std::vector{tried}},
             {"remarks", remarks},
+            {"notes", design_notes(story, result.coverage)},
             {"promises", promises_json(story, result.promises, first)},
             {"command", command_for("run", story)}};
 }
@@ -126,21 +127,24 @@ Json prove(const Scenario& story, std::vector<scenarios::FaultVariant> kinds,
     kinds.erase(std::ranges::unique(kinds).begin(), kinds.end());
     for (const scenarios::FaultVariant kind : kinds)
         command += fmt::format(" --only {}", scenarios::info_of(kind).name);
-    const auto strategy = scenarios::enumerate(story, {.variants = std::move(kinds)});
+    const auto choice =
+        kinds.empty() ? scenarios::FaultChoice::all : scenarios::FaultChoice::narrowed;
+    const auto strategy = scenarios::enumerate(
+        story, {.variants = std::move(kinds), .stops_at_broken_baseline = true});
     const std::uint64_t total = strategy->scope().singles + strategy->scope().overlaps.value_or(0);
     std::uint64_t begun = 0;
     const auto attend = [&](const scenarios::Whereabouts& trial) {
         if (trial.at == sim::Instant{}) progress(std::min(begun++, total), total);
     };
     const scenarios::Exploration result = scenarios::explore(story, *strategy, {.attend = attend});
-    const reports::Explored explored{story, "enumerate", result};
+    const reports::Explored explored{story, "enumerate", result, 0, choice};
     const auto first = [&](const scenarios::ExploredPromise& promise) {
         const scenarios::Finding& finding = promise.first.value();
         return TrialChoice{finding.seed, settings_to_replay(finding, story, *strategy)};
     };
     std::vector<std::string> tried;
     for (const reports::Fact& fact : reports::facts_of(explored)) {
-        if (fact.label == "singles") tried.push_back(fact.text);
+        if (fact.label == "singles" || fact.label == "coverage") tried.push_back(fact.text);
         if (fact.label == "races") tried.push_back("races: " + fact.text);
     }
     const bool is_explained = std::ranges::any_of(result.promises, [](const auto& each) {
@@ -150,6 +154,8 @@ Json prove(const Scenario& story, std::vector<scenarios::FaultVariant> kinds,
             {"trials", result.tried},
             {"tried", tried},
             {"remarks", is_explained ? Json::list() : Json(explored.judgement.sentences)},
+            {"notes", explored.judgement.notes},
+            {"has_all_faults", choice == scenarios::FaultChoice::all},
             {"promises", promises_json(story, result.promises, first)},
             {"command", command}};
 }

@@ -123,8 +123,17 @@ struct Order {
     bool operator==(const Order&) const = default;
 };
 
+/// A step of a handler fails. The world only fires this fault, and the system carries it out: at
+/// `before_send` the step has no effect, and at `after_apply` it has.
+struct Fail {
+    enum class With : std::uint8_t { error, no_answer } with = With::error;
+    /// Whether it goes on until the step's tries, or also the message's attempts, are used up.
+    enum class Repeat : std::uint8_t { never, each_try, each_attempt } repeat = Repeat::never;
+    bool operator==(const Fail&) const = default;
+};
+
 using What = std::variant<Crash, Pause, Drop, Reset, Slow, Partition, ClockStep, Failover, HalfOpen,
-                          Latency, ClockDrift, Order>;
+                          Latency, ClockDrift, Order, Fail>;
 
 /// How long a fault lasts. Zero for one that is over at once.
 Duration length_of(const What& what);

@@ -142,6 +142,10 @@ World::Struck World::strike_within(Process& self, const Address& address, Point 
         struck.because = strike.fired;
         if (std::holds_alternative<Drop>(fault->what)) {
             struck.dropped_by = strike.fault;
+        } else if (std::holds_alternative<Fail>(fault->what)) {
+            struck.failed_by = strike.fault;
+            note_effect(strike.fault);
+            self.last_step_ = strike.fired;
         } else {
             owe(strike);
         }
@@ -213,6 +217,7 @@ void World::strike(const Strike& strike) {
             [&](const Crash& how) { felt(crash(target, how)); },
             [&](const Pause& how) { pause(target, how.lasts, number); },
             [&](const Drop&) { ensure(false, "messages are dropped where they are sent"); },
+            [&](const Fail&) { ensure(false, "a step fails in the process that runs it"); },
             [&](const Reset&) { felt(network_.reset_node(target)); },
             [&](const Slow& how) { slow(target, how, number); },
             [&](const Partition& how) { felt(partition(target, fault.to, how, number)); },

@@ -233,6 +233,7 @@ public:
         bool drops_message() const { return dropped_by != no_fault; }
         bool breaks_server = false;
         StepNumber because = no_step;  // The fault that fired last.
+        std::uint32_t failed_by = no_fault;
     };
     /// Within a process: faults strike before this returns, or throw Killed.
     [[gnu::noinline]] Struck strike_within(Process& self, const Address& address, Point point);

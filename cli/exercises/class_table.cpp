@@ -59,6 +59,11 @@ std::string reason_lines(const Student& student, const reports::Look& look) {
     std::string lines;
     for (const std::string& reason : reasons_of(student))
         lines += reports::paragraph("-", "-", 2, student.folder + ", " + reason, look);
+    for (const Marks& marks : student.marks)
+        for (const std::string& note : marks.notes)
+            lines += reports::paragraph(
+                "-", "-", 2,
+                fmt::format("{}, {}: note: {}", student.folder, marks.exercise->name, note), look);
     return lines;
 }
 

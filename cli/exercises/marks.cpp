@@ -13,10 +13,12 @@ namespace redeliver::cli::exercises {
 namespace {
 
 Failure check_part(const Exercise& exercise, const Part& part, const Answer& answer,
-                   const Conditions& conditions) {
-    const auto run = exercise.story ? check_story : check_worker;
+                   const Conditions& conditions, AnswerCoverage& coverage) {
     for (const scenarios::json::Value& check : part.checks)
-        if (Failure failure = run(exercise, check, answer, conditions)) return failure;
+        if (Failure failure = exercise.story
+                                  ? check_story(exercise, check, answer, conditions, coverage)
+                                  : check_worker(exercise, check, answer, conditions))
+            return failure;
     return {};
 }
 
@@ -34,16 +36,19 @@ Marks no_points(const Exercise& exercise, const std::string& reason) {
 
 Marks grade_answer(const Exercise& exercise, const Answer& answer, const Conditions& conditions) {
     try {
+        AnswerCoverage coverage;
         if (exercise.keeps)
-            if (const Failure failure = check_part(exercise, *exercise.keeps, answer, conditions))
+            if (const Failure failure =
+                    check_part(exercise, *exercise.keeps, answer, conditions, coverage))
                 return no_points(exercise, fmt::format("{}. Required for any points: {}", *failure,
                                                        exercise.keeps->text));
         Marks marks{.exercise = &exercise};
         for (const Part& part : exercise.parts) {
-            const Failure failure = check_part(exercise, part, answer, conditions);
+            const Failure failure = check_part(exercise, part, answer, conditions, coverage);
             marks.points.push_back(failure ? 0 : part.points);
             if (failure) marks.reasons.push_back(fmt::format("part {}: {}", part.name, *failure));
         }
+        marks.notes = coverage.notes;
         return marks;
     } catch (const scenarios::BadInput& error) {
         return no_points(exercise, error.what());

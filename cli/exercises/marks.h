@@ -12,6 +12,7 @@ struct Marks {
     const Exercise* exercise = nullptr;
     std::vector<std::uint64_t> points = {};  ///< For each part.
     std::vector<std::string> reasons = {};   ///< Why points were lost.
+    std::vector<std::string> notes = {};     ///< These cost no points.
 
     std::uint64_t total() const;
 };

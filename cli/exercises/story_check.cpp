@@ -104,8 +104,14 @@ std::vector<scenarios::FaultVariant> faults_to_prove(const Value& check) {
     return kinds;
 }
 
+void AnswerCoverage::add(const scenarios::Scenario& story, const scenarios::Coverage& more) {
+    if (sum.trials.size() != more.trials.size()) sum = scenarios::Coverage::of(story);
+    sum.add(more);
+    notes = design_notes(story, sum);
+}
+
 Failure check_story(const Exercise& exercise, const Value& check, const Answer& answer,
-                    const Conditions& conditions) {
+                    const Conditions& conditions, AnswerCoverage& coverage) {
     Value story = system_with(exercise, answer);
     merge(story, exercise.grading);
     merge(story, check);
@@ -133,6 +139,7 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
             scenarios::explore(scenario, *strategy, {.attend = attend});
         conditions.attend();
         if (proof.scope.end == scenarios::Scope::End::ahead) return too_slow;
+        coverage.add(scenario, proof.coverage);
         return failure_of_proof(scenario, proof);
     }
     const scenarios::StoryResult result =
@@ -142,6 +149,7 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
     conditions.attend();  // run_story does not pass on what it throws.
 
     if (result.seeds < scenario.seeds) return too_slow;
+    coverage.add(scenario, result.coverage);
     if (Failure failure = failure_of(result)) return failure;
     const auto waited = result.outcomes.waits.percentile(100);
     if (longest_wait > sim::Duration{0} && (!waited || *waited > longest_wait))

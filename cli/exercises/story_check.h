@@ -1,16 +1,25 @@
 #pragma once
 
 #include "cli/exercises/answer.h"
+#include "explore/search/coverage.h"
 #include "scenarios/story/fault_kinds.h"
 
 #include <vector>
 
 namespace redeliver::cli::exercises {
 
+/// What all checks of one answer have reached together.
+struct AnswerCoverage {
+    scenarios::Coverage sum = {};
+    std::vector<std::string> notes = {};
+
+    void add(const scenarios::Scenario& story, const scenarios::Coverage& more);
+};
+
 /// Runs the student's settings under the workload, faults and promises of a check. Throws BadInput
 /// if the answer is no JSON, lacks a setting, or has a value that is not allowed.
 Failure check_story(const Exercise& exercise, const scenarios::json::Value& check,
-                    const Answer& answer, const Conditions& conditions);
+                    const Answer& answer, const Conditions& conditions, AnswerCoverage& coverage);
 
 /// The kinds of fault under "prove" in a check, or in the values that all checks share.
 std::vector<scenarios::FaultVariant> faults_to_prove(const scenarios::json::Value& check);

@@ -24,6 +24,9 @@ FaultClass class_with(const sim::What& what, Role target) {
         kind.detail = "machine";
     if (const auto* const order = std::get_if<sim::Order>(&what))
         kind.detail = order->words.substr(0, order->words.find(' '));
+    if (const auto* const fail = std::get_if<sim::Fail>(&what);
+        fail != nullptr && fail->repeat != sim::Fail::Repeat::never)
+        kind.detail = "repeated";
     if (model::is_server(target) && !std::holds_alternative<sim::Partition>(what))
         kind.target = target;
     return kind;
@@ -128,8 +131,11 @@ ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case&
                     .performer = group_of(recording.text(site.performer)),
                     .fires_by = (end == nullptr ? base.end : end->at).time_since_epoch() + 1s};
         entry.kind = class_of(entry.fault, members);
-        if (std::ranges::count(always_tried, single.variant) > 0 || of_case.contains(entry.kind) ||
-            of_story.contains(entry.kind))
+        // No story can ask for these at random: failed steps, and pauses past a timer.
+        const bool is_only_for_searches =
+            info_of(kind_of(single.variant)).placement == model::Placement::never;
+        if (is_only_for_searches || std::ranges::count(always_tried, single.variant) > 0 ||
+            of_case.contains(entry.kind) || of_story.contains(entry.kind))
             entries_.push_back(entry);
         // The case's faults on this server move to every request, with their own lengths.
         if (single.variant != FaultVariant::crash_server) continue;

@@ -33,9 +33,9 @@ public:
         Duration fires_by{};
     };
 
-    /// The faults are crashes, lost requests, lost replies, long pauses, and the kinds that the
-    /// story and the case have. Those of the case come first. `setting` may be empty. Throws
-    /// BadInput.
+    /// The faults are crashes, lost requests, lost replies, long pauses, failed steps, and the
+    /// kinds that the story and the case have. Those of the case come first. `setting` may be
+    /// empty. Throws BadInput.
     ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken,
                 const std::string& setting);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "explore/explain/side_effects.h"
 #include "explore/trial/judgement.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/bad_input.h"
@@ -29,7 +30,10 @@ bool outlasts_deadline(const Case& trial, std::string_view promise) {
     const auto& all = system_of(trial.scenario).promises_in(trial.scenario);
     const Duration deadline =
         std::ranges::find(all, promise, &properties::PromiseInfo::name)->deadline;
-    return deadline > 0s && length_of(trial.plan.faults.front().what) >= deadline;
+    const sim::What& fault = trial.plan.faults.front().what;
+    const auto* const fail = std::get_if<sim::Fail>(&fault);
+    const bool repeats = fail != nullptr && fail->repeat != sim::Fail::Repeat::never;
+    return deadline > 0s && (repeats || length_of(fault) >= deadline);
 }
 
 /// The length of a fault that makes a server unreachable, or null. With `any_pause`, that of a
@@ -76,6 +80,7 @@ bool Prover::prove(Variation& change) try {
     change.proof = {};
     if (!try_single_faults(change)) return false;
     find_longest_outage(change);
+    change.harm = harm_of(runner_, story_, broken_, change);
     change.only_retries_longer |= is_amount && change.proof.longest_outage;
     change.proof.is_finished = !proof_budget_.has_ended();
     return true;

@@ -25,6 +25,10 @@ std::string path_of_setting(const std::string& setting) {
     return setting.substr(0, setting.find('='));
 }
 
+const std::string& family_of(const Redesign& repair) {
+    return repair.family.empty() ? repair.says : repair.family;
+}
+
 Redesign combined(Redesign first, const Redesign& second) {
     for (const std::string& setting : second.settings) {
         std::erase_if(first.settings, [&](const std::string& earlier) {
@@ -33,6 +37,9 @@ Redesign combined(Redesign first, const Redesign& second) {
         first.settings.push_back(setting);
     }
     first.says += (first.says.empty() ? "" : "; and ") + second.says;
+    first.family += '[' + family_of(second) + ']';
+    first.guards.insert(first.guards.end(), second.guards.begin(), second.guards.end());
+    first.drops_messages |= second.drops_messages;
     first.only_retries_longer |= second.only_retries_longer;
     return first;
 }
@@ -47,7 +54,9 @@ std::optional<Variation> variation_of(const Redesign& redesign, Scenario story) 
     Variation change{.setting = redesign.settings.front(),
                      .was = {},
                      .says = redesign.says,
-                     .only_retries_longer = redesign.only_retries_longer};
+                     .only_retries_longer = redesign.only_retries_longer,
+                     .guards = redesign.guards,
+                     .drops_messages = redesign.drops_messages};
     for (const std::string& setting : redesign.settings) {
         apply_setting(story, setting);
         const std::string path = path_of_setting(setting);
@@ -74,6 +83,7 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
                             const Counterexample& violation) {
     Redesigned found;
     std::set<std::set<std::string>> seen;
+    std::set<std::string> accepted;  // Families, whose stronger forms are not tried.
     const auto has_fix = [&] { return std::ranges::any_of(found.changes, &Variation::is_fix); };
     std::vector<Unfinished> open = {{{}, violation}};
     for (int size = 1; size <= most_combined && !has_fix(); ++size)
@@ -84,22 +94,24 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
                 if (prover.has_ended() || (has_fix() && prover.has_spent_much())) return found;
                 // One repair in two strengths is no combination.
                 if (size > 1 &&
-                    (next.only_retries_longer || so_far.says.find(next.says) != std::string::npos))
-                    continue;
-                if (std::ranges::count(found.changes, next.says, &Variation::says) > 0 && size == 1)
+                    (next.only_retries_longer ||
+                     so_far.family.find('[' + family_of(next) + ']') != std::string::npos))
                     continue;
                 const Redesign both = combined(so_far, next);
+                if (accepted.contains(both.family)) continue;
                 auto change = variation_of(both, story);
                 if (!change) continue;
                 ++found.tried;
                 if (!prover.removes(rest, next.settings) ||
                     !seen.emplace(both.settings.begin(), both.settings.end()).second)
                     continue;
-                if (prover.prove(*change) &&
-                    (size == 1 || ((change->is_fix() || found.changes.empty()) &&
-                                   prover.removes(violation, both.settings))))
+                const bool helps = prover.prove(*change);
+                const bool does_harm = !change->harm.empty();
+                if (helps) accepted.insert(both.family);
+                if (helps && (size == 1 || ((change->is_fix() || found.changes.empty()) &&
+                                            prover.removes(violation, both.settings))))
                     found.changes.push_back(*std::move(change));
-                if (prover.counterexample() && !both.only_retries_longer)
+                if (prover.counterexample() && !both.only_retries_longer && !does_harm)
                     open.push_back({both, *prover.counterexample()});
             }
     return found;

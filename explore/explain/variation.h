@@ -76,10 +76,14 @@ struct Variation {
     };
     std::vector<Edit> edits = {};
     bool only_retries_longer = false;
+    std::vector<std::string> guards = {};
+    bool drops_messages = false;
+    /// What it does to healthy messages, as a clause. Empty if it does no harm.
+    std::string harm = {};
 
     bool is_fix() const {
         return proof.is_finished && !proof.still_broken_by && proof.newly_broken.empty() &&
-               !only_retries_longer;
+               !only_retries_longer && harm.empty();
     }
 };
 

@@ -67,6 +67,7 @@ AttemptCounts::AttemptCounts(const Scenario& story, const Strategy& strategy) {
     for (const properties::RarePathInfo& path : system_of(story).rare_paths())
         counts.reached.push_back({.name = path.name});
     for (const auto& what : strategy.drawable()) counts.hits[what] = {};
+    counts.coverage = Coverage::of(story);
     counts.operations = system_of(story).operations(story);
 }
 
@@ -82,6 +83,7 @@ void AttemptCounts::count(std::uint64_t number, const Attempt& attempt, const Tr
             count_verdict(counts.promises[index], number, attempt, result.verdicts[index].verdict);
     for (std::size_t index = 0; index < counts.reached.size(); ++index)
         if (result.reached[index].count > 0) ++counts.reached[index].count;
+    counts.coverage.count(result);
     count_hits(counts, attempt, result);
     if (!attempt.tried) return;
     Tally& tally = counts.tallies[*attempt.tried];
@@ -106,6 +108,7 @@ void AttemptCounts::pass(JournalEntry& entry) {
             promise.first = Finding{.attempt = *first, .plan = {}};
     }
     for (ReachedPath& path : counts.reached) entry.sum(path.count);
+    counts.coverage.pass(entry);
     pass_rows(entry, counts.tallies, [&](Tried tried) {
         const std::uint64_t operation = entry.pass(tried.operation);
         const Phase point = pass_one_of(entry, all_phases(), Phase{tried.point});

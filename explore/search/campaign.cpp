@@ -236,6 +236,7 @@ StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) 
                       .faults_struck = share.faults_struck,
                       .faults_cut_short = share.faults_cut_short,
                       .surprises = {}};
+    story.coverage = share.coverage;
     story.distinct_behaviours = share.behaviours.count();
     story.behaviours_are_estimated = share.behaviours.weight() > 1;
     check(story, scenario, share);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "explore/search/coverage.h"
 #include "explore/trial/judgement.h"
 #include "explore/trial/trial.h"
 #include "properties/delivery/outcomes.h"
@@ -99,6 +100,7 @@ struct StoryResult {
     double seconds = 0;                  ///< Of this machine, for display only.
     /// There were too many behaviours to count them exactly: see Behaviours.
     bool behaviours_are_estimated = false;
+    Coverage coverage = {};
 
     bool as_expected() const { return surprises.empty(); }
     /// Whether one of the surprises is.

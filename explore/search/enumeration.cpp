@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "explore/search/overlaps.h"
+#include "explore/trial/judgement.h"
 #include "sim/ensure.h"
 
 namespace redeliver::scenarios {
@@ -63,12 +64,51 @@ Reach reach_of(const Site& site, sim::Point point, const Single& first, sim::Ste
     return Reach::after;
 }
 
+/// A story that is meant to break is explored in any case, to show what it is there to show.
+bool fails_unexpectedly(const Scenario& story, const TrialResult& result) {
+    return story.expect.breaks.empty() &&
+           std::ranges::any_of(result.verdicts, [&](const PromiseVerdict& each) {
+               return each.verdict.holds == properties::Holds::violated &&
+                      expected_of(story, each.name) == Expected::holds;
+           });
+}
+
+/// A repeated failure brings its message to a dead-letter handler long after the baseline has
+/// ended. Faults must go on until then, or a second one would never fire there.
+Scenario with_time_for_pairs(Scenario story, std::uint64_t seed,
+                             const std::vector<FaultVariant>& variants) {
+    if (system_of(story).handler_steps().empty()) return story;
+    const BaseTrial base(story, seed);
+    std::vector<Site> sites = sites_of(base.recording());
+    // Each step once is enough, for the message that is the last to run it.
+    std::ranges::reverse(sites);
+    std::set<std::string> seen;
+    std::erase_if(sites, [&](const Site& site) {
+        return !site.is_handler_step() ||
+               !seen.insert(base.recording().executions[site.execution].operation).second;
+    });
+    TrialRunner runner;
+    Duration until = faults_until(base.scenario());
+    for (const Single& single : singles_at(sites, variants)) {
+        const Plan plan{.messages = base.messages(),
+                        .faults = {base.fault(sites[single.site], single)}};
+        const TrialResult result = runner.run(base.scenario(), plan, seed, Level::everything);
+        const Recording& recording = *result.recording;
+        if (const sim::Step* const last = recording.find(recording.executions.back().next_step))
+            until = std::max(until, last->at.time_since_epoch() + longest_variant(story));
+    }
+    story.faults.until = until;
+    return story;
+}
+
 class Enumeration final : public Strategy {
 public:
     Enumeration(const Scenario& scenario, const EnumerationOptions& options)
         : options_(options),
           variants_(options.variants.empty() ? variants_of(scenario) : options.variants),
-          base_(scenario, options.seed),
+          base_(options.faults == 2 ? with_time_for_pairs(scenario, options.seed, variants_)
+                                    : scenario,
+                options.seed),
           sites_(sites_of(base_.recording())),
           singles_(singles_at(sites_, variants_)),
           overlaps_(overlaps_of(scenario, base_.messages(), base_.recording(), options.seed)) {
@@ -79,7 +119,11 @@ public:
                   .singles = singles_.size()};
         scope_.strikes = Scope::Strikes::of_strategy;
         if (!system_of(scenario).shared_operations().empty()) scope_.overlaps = overlaps_.size();
+        scope_.baseline_points = std::ranges::count(base_.result().covered, 1);
+        scope_.is_baseline_broken =
+            options.stops_at_broken_baseline && fails_unexpectedly(scenario, base_.result());
         for (const Site& site : sites_) {
+            if (site.is_handler_step()) continue;
             scope_.operations += site.stands_for;
             scope_.folded_polls += site.stands_for - 1;
         }
@@ -95,6 +139,11 @@ public:
     }
 
     std::optional<Attempt> next() override {
+        if (scope_.is_baseline_broken) {
+            if (std::exchange(has_given_baseline_, true)) return {};
+            return Attempt{.seed = base_.seed(),
+                           .plan = {.messages = base_.messages(), .faults = {}}};
+        }
         // They come first, so that a race is shown without a fault that it does not need.
         if (next_overlap_ < overlaps_.size()) return std::move(overlaps_[next_overlap_++]);
         if (next_single_ < singles_.size()) return attempt(singles_[next_single_++]);
@@ -106,6 +155,7 @@ public:
     }
 
     void learn(const Attempt&, const TrialResult& result) override {
+        if (scope_.is_baseline_broken) return;
         if (scope_.overlaps_tried < overlaps_.size()) {
             ++scope_.overlaps_tried;
             return;
@@ -191,6 +241,7 @@ private:
     std::vector<Site> sites_;
     std::vector<Single> singles_;
     std::size_t next_single_ = 0;
+    bool has_given_baseline_ = false;
     std::vector<Attempt> overlaps_;
     std::size_t next_overlap_ = 0;
     std::vector<First> firsts_;

@@ -50,6 +50,8 @@ struct EnumerationOptions {
     std::vector<FaultVariant> variants;  ///< None is all.
     /// Whether pairs that cannot show anything new are left out.
     enum class Pruning : std::uint8_t { on, off } pruning = Pruning::on;
+    /// If the story fails without a fault, that trial is the only attempt.
+    bool stops_at_broken_baseline = false;
 };
 
 /// Every fault at every step, by itself: complete when it ends. With two faults, the second then

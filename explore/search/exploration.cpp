@@ -69,12 +69,15 @@ private:
     /// False when the strategy has no more.
     bool run_batch() {
         Batch taken = ahead_.attempts.empty() ? next_batch() : std::exchange(ahead_, {});
-        const std::vector<Attempt>& batch = taken.attempts;
+        std::vector<Attempt>& batch = taken.attempts;
         if (batch.empty()) return false;
         const std::vector<std::size_t> order = order_of(batch);
         const Level level = strategy_.level();
         std::vector<TrialResult> results(batch.size());
+        std::vector<std::uint8_t> has_run(batch.size());  // Bytes, which threads write apart.
         const auto run_one = [&](std::size_t thread, std::uint64_t at) {
+            if (taken.before + at > 0 && is_out_of_time()) return;
+            has_run[order[at]] = 1;
             if (!series_[thread]) series_[thread].emplace(strategy_.scenario(), options_.attend);
             const Attempt& attempt = batch[order[at]];
             results[order[at]] = series_[thread]->run(attempt.plan, attempt.seed, level);
@@ -85,6 +88,8 @@ private:
             if (!strategy_.adapts() && !options_.seconds) ahead_ = next_batch();
         });
         results_ = std::move(results);
+        // Attempts are numbered without gaps, so those after the first skipped one do not count.
+        batch.erase(batch.begin() + (std::ranges::find(has_run, 0) - has_run.begin()), batch.end());
         for (std::size_t index = 0; index < batch.size(); ++index)
             strategy_.learn(batch[index], results_[index]);
         if (taken.counts) uncounted_ = std::move(taken);

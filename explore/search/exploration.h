@@ -15,7 +15,7 @@ namespace redeliver::scenarios {
 struct ExplorationOptions {
     /// Ends after so many attempts, or when the strategy has no more.
     std::optional<std::uint64_t> trials = {};
-    /// Ends at the first batch that is over after so many seconds of this machine.
+    /// Starts no trial but the first after so many seconds of this machine. It excludes a journal.
     std::optional<std::uint64_t> seconds = {};
     std::uint32_t jobs = 1;
     /// Called now and then, from the calling thread.
@@ -73,6 +73,7 @@ struct Exploration {
     std::uint64_t behaviour_weight = 1;
     std::vector<ExploredPromise> promises;  ///< In the order of properties::promises().
     std::vector<ReachedPath> reached;       ///< Number of attempts that reached each rare path.
+    Coverage coverage;
     std::map<Tried, Tally> tallies;
     std::vector<std::string> operations;  ///< What they are called, by number.
     /// Of every kind and phase that the strategy can draw.

@@ -20,8 +20,9 @@ public:
     Bench(const Scenario& story, const Exploration& result, std::uint64_t minimum_hits)
         : story_(story), result_(result), minimum_hits_(minimum_hits) {}
 
-    ExplorationJudgement judge() {
+    ExplorationJudgement judge(FaultChoice faults) {
         if (result_.tried == 0) doubt("nothing was tried");
+        if (result_.scope.is_baseline_broken) return judge_baseline();
         for (const ExploredPromise& promise : result_.promises) judge(promise);
         if (uses_own_faults()) judge_reaches();
         if (minimum_hits_ > 0)
@@ -36,10 +37,36 @@ public:
                               counted(result_.inconclusive, "attempt")));
         if (uses_own_faults() && judgement_.outcome == ExplorationJudgement::Outcome::as_expected)
             if (const auto why = why_faults_miss_the_work(story_)) doubt(*why);
+        judge_coverage(faults);
         return std::move(judgement_);
     }
 
 private:
+    ExplorationJudgement judge_baseline() {
+        for (const ExploredPromise& promise : result_.promises)
+            if (promise.expected == Expected::holds && promise.violated > 0)
+                object(fmt::format("{} was expected to hold, but broke without any fault",
+                                   promise.name));
+        judgement_.notes = design_warnings(story_, result_.coverage);
+        return std::move(judgement_);
+    }
+
+    void judge_coverage(FaultChoice faults) {
+        // Beside a failure or a search that was cut short, a missed branch is no further verdict.
+        if (faults == FaultChoice::narrowed || judgement_.outcome == Conclusion::wrong ||
+            result_.scope.end == Scope::End::ahead || broke_as_stated()) {
+            judgement_.notes = design_notes(story_, result_.coverage);
+            return;
+        }
+        judgement_.notes = design_warnings(story_, result_.coverage);
+        for (const CoveragePoint& point : unreached_points(story_, result_.coverage)) {
+            doubt(sentence_of(point));
+            // A misspelt name is to be corrected, and not listed as expected.
+            if (point.mistake.empty()) judgement_.unreached.push_back(point.path);
+            judgement_.needs_two_faults |= point.needs_two_faults && result_.scope.faults == 1;
+        }
+    }
+
     bool uses_own_faults() const { return result_.scope.strikes == Scope::Strikes::of_story; }
     bool is_meant_to_break() const { return !story_.expect.breaks.empty(); }
     bool broke_as_stated() const {
@@ -106,8 +133,8 @@ private:
 }  // namespace
 
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
-                           std::uint64_t minimum_hits) {
-    return Bench(story, result, minimum_hits).judge();
+                           std::uint64_t minimum_hits, FaultChoice faults) {
+    return Bench(story, result, minimum_hits).judge(faults);
 }
 
 std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t least) {

@@ -18,10 +18,19 @@ struct ExplorationJudgement {
     Outcome outcome;
     /// One sentence each.
     std::vector<std::string> sentences;
+    /// What does not bear on the outcome.
+    std::vector<std::string> notes = {};
+    /// The paths of the coverage points that make it inconclusive, and show no mistake.
+    std::vector<std::string> unreached = {};
+    bool needs_two_faults = false;  ///< To reach one of those.
 };
+
+/// With only some kinds of fault, a branch that never ran is a note, and leaves the outcome alone.
+enum class FaultChoice : std::uint8_t { narrowed, all };
+
 /// `minimum_hits` is how many effective hits every kind of fault needs at every phase.
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
-                           std::uint64_t minimum_hits);
+                           std::uint64_t minimum_hits, FaultChoice faults = FaultChoice::narrowed);
 
 /// A sentence for each kind and phase that had fewer effective hits, or that there were none to
 /// count.

@@ -114,7 +114,8 @@ private:
 
 }  // namespace
 
-SeedCounts::SeedCounts(const Scenario& scenario) : pinned_struck(scenario.faults.pinned.size()) {
+SeedCounts::SeedCounts(const Scenario& scenario)
+    : coverage(Coverage::of(scenario)), pinned_struck(scenario.faults.pinned.size()) {
     for (const properties::PromiseInfo& promise : system_of(scenario).promises())
         promises.push_back({.name = promise.name,
                             .expected = expected_of(scenario, promise.name),
@@ -128,6 +129,7 @@ void SeedCounts::count(const Scenario& scenario, const Plan& plan, const TrialRe
                        std::uint64_t seed) {
     ++seeds;
     outcomes.add(result.outcomes);
+    coverage.count(result);
     faults += plan.faults.size();
     faults_struck += plan.faults.size() - result.inert_faults.size();
     faults_cut_short += result.faults_cut_short;
@@ -170,6 +172,7 @@ void SeedCounts::add(const SeedCounts& others) {
     for (std::size_t index = 0; index < reached.size(); ++index)
         reached[index].count += others.reached[index].count;
     outcomes.add(others.outcomes);
+    coverage.add(others.coverage);
     faults += others.faults;
     faults_struck += others.faults_struck;
     faults_cut_short += others.faults_cut_short;
@@ -196,6 +199,7 @@ void SeedCounts::pass(JournalEntry& entry) {
         for (std::uint64_t& seed : first) entry.sum(seed);
     }
     for (ReachedPath& path : reached) entry.sum(path.count);
+    coverage.pass(entry);
     for (std::uint64_t& count : pinned_struck) entry.sum(count);
     entry.least(wrong_total_seed);
     entry.least(inconclusive_seed);

@@ -16,6 +16,7 @@ struct SeedCounts {
     Behaviours behaviours;
     std::vector<PromiseResult> promises;
     std::vector<ReachedPath> reached;
+    Coverage coverage;
     properties::Outcomes outcomes;
     std::uint64_t faults = 0;
     std::uint64_t faults_struck = 0;

@@ -97,6 +97,10 @@ struct Scope {
     Priorities priorities = {};
     Orders orders = {};
     Corpus corpus = {};
+    /// A promise breaks without any fault, so only that trial was run.
+    bool is_baseline_broken = false;
+    /// The coverage points that the trial without faults has reached.
+    std::optional<std::uint64_t> baseline_points = {};
 };
 
 /// Decides what to try next, and may learn from what came of it.

@@ -16,6 +16,18 @@ bool targets_server(const VariantInfo& info) {
     return info.victim == Victim::server || info.victim == Victim::operated;
 }
 
+/// Whether it is a pause that takes its length from SystemKind::longest_timer.
+bool outlasts_timer(FaultVariant variant) {
+    const FaultInfo& kind = info_of(kind_of(variant));
+    return kind.placement == model::Placement::never && kind.written_as == "pause";
+}
+
+/// With a little time for the steps that the timer starts. Zero if there is no timer.
+Duration past_timer(const Scenario& scenario) {
+    const Duration timer = system_of(scenario).longest_timer();
+    return timer == 0s ? timer : timer + 5s;
+}
+
 /// The selector itself if the system has it, and otherwise the first that starts with it.
 std::string selector_for(const FaultInfo& info, const Scenario& scenario) {
     const std::vector<std::string> all = system_of(scenario).selectors(scenario);
@@ -39,6 +51,7 @@ std::vector<FaultVariant> variants_of(const SystemKind& system) {
 
 std::vector<FaultVariant> variants_of(const Scenario& scenario) {
     std::vector<FaultVariant> all = variants_of(system_of(scenario));
+    if (past_timer(scenario) == 0s) std::erase_if(all, outlasts_timer);
     if (!system_of(scenario).thresholds(scenario).lease)
         std::erase_if(all, [](FaultVariant each) { return info_of(each).needs_lease; });
     return all;
@@ -49,7 +62,10 @@ std::span<const Point> points_of(Site::What what) {
                                            Point::after_apply, Point::after_reply};
     static constexpr std::array refusal = {Point::before_send};
     static constexpr std::array work = {Point::start, Point::middle, Point::end};
+    static constexpr std::array handler_step = {Point::before_send, Point::after_apply};
     switch (what) {
+    case Site::What::handler_request:
+    case Site::What::handler_work: return handler_step;
     case Site::What::request: return request;
     case Site::What::refusal: return refusal;
     case Site::What::work: return work;
@@ -59,7 +75,8 @@ std::span<const Point> points_of(Site::What what) {
 
 bool applies(FaultVariant variant, const Site& site, Point point) {
     const VariantInfo& info = info_of(variant);
-    const model::InjectionPoint at{site.what, point, site.role, site.asked};
+    if (site.is_handler_step() != (info.victim == Victim::handler_step)) return false;
+    const model::InjectionPoint at{site.what, point, site.role, site.asked, site.has_tries};
     if (targets_server(info) && !(at.is_at_server() && applies_to(kind_of(variant), site.part)))
         return false;
     return info.applies == nullptr || info.applies(at);
@@ -79,10 +96,13 @@ sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const S
                                    : std::min(texts.first(Role::worker),
                                               texts.first(Role::actor));  // None is the largest.
 
-    model::Measures measures{.lasts = scenario.faults.longest};
+    model::Measures measures{.lasts = outlasts_timer(variant) ? past_timer(scenario)
+                                                              : scenario.faults.longest};
     if (info.measure != nullptr) info.measure(measures, fault_limits(scenario));
     sim::Fault fault{
-        .when = sim::AtStep{.operation = texts.operations[site.address.operation],
+        .when = sim::AtStep{.operation = site.is_handler_step()
+                                             ? texts.executions[site.execution].operation
+                                             : texts.operations[site.address.operation],
                             .subject = texts.text(site.address.subject),
                             .occurrence = site.address.occurrence,
                             .point = point},
@@ -102,7 +122,7 @@ sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const S
 Duration longest_variant(const Scenario& scenario) {
     const Thresholds thresholds = system_of(scenario).thresholds(scenario);
     const Duration lease = thresholds.lease ? *thresholds.lease + 1s : 0s;
-    return std::max({thresholds.idle + 1s, lease, scenario.faults.longest});
+    return std::max({thresholds.idle + 1s, lease, scenario.faults.longest, past_timer(scenario)});
 }
 
 }  // namespace redeliver::scenarios

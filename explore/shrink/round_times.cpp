@@ -31,6 +31,7 @@ struct VisitFault {
     void operator()(sim::Pause& pause) const { visit(pause.lasts); }
     void operator()(sim::Drop&) const {}
     void operator()(sim::Reset&) const {}
+    void operator()(sim::Fail&) const {}
     void operator()(sim::Slow& slow) const { visit(slow.lasts); }
     void operator()(sim::Partition& partition) const { visit(partition.lasts); }
     void operator()(sim::ClockStep& step) const { visit(step.by); }

@@ -122,6 +122,28 @@ bool is_like(const Surroundings& poll, const Surroundings& earlier) {
            poll.content == earlier.content;
 }
 
+void add_handler_steps(const Recording& recording, std::vector<Site>& sites) {
+    for (std::uint32_t index = 0; index < recording.executions.size(); ++index) {
+        const Recording::Execution& each = recording.executions[index];
+        // A baseline drops the steps that come after its own end.
+        if (recording.find(each.next_step) == nullptr) break;
+        const auto request = std::ranges::find(recording.operations, each.request);
+        sim::ensure(request != recording.operations.end(), "a step performs a known operation");
+        const auto operation =
+            static_cast<sim::OperationKind>(request - recording.operations.begin());
+        sites.push_back({.what = operation == model::work_operation ? Site::What::handler_work
+                                                                    : Site::What::handler_request,
+                         .address = {operation, each.message, each.occurrence},
+                         .performer = each.node,
+                         .role = recording.role(each.node),
+                         .server = sim::NodeId::none,
+                         .begun = each.next_step,
+                         .applied = each.next_step,
+                         .execution = index,
+                         .has_tries = each.has_tries});
+    }
+}
+
 }  // namespace
 
 bool is_background(const Recording& texts, sim::NodeId server, sim::OperationKind operation) {
@@ -151,6 +173,7 @@ std::vector<Site> sites_of(const Recording& recording) {
         at->second = {index, sites.size()};
         sites.push_back(site);
     }
+    add_handler_steps(recording, sites);
     return sites;
 }
 

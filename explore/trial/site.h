@@ -29,15 +29,23 @@ struct Site {
     /// equal to the first in all but time, between the first and last of which nothing happened
     /// anywhere but idle polls.
     std::uint32_t stands_for = 1;
+    /// If it is a step of a handler as a whole, its place in Recording::executions.
+    std::uint32_t execution = 0;
+    bool has_tries = false;
+
+    bool is_handler_step() const {
+        return what == What::handler_request || what == What::handler_work;
+    }
 };
 
 /// Whether the part of this server calls the operation background traffic, which has no sites.
 bool is_background(const Recording& texts, sim::NodeId server, sim::OperationKind operation);
 
 /// Every operation of a recorded trial, in order; of a stretch of identical idle polls the first.
+/// The steps of handlers follow them.
 std::vector<Site> sites_of(const Recording& recording);
 
-/// The same without any left out: each stands for itself.
+/// The operations without any left out: each stands for itself.
 std::vector<Site> all_sites_of(const Recording& recording);
 
 }  // namespace redeliver::scenarios

@@ -21,6 +21,7 @@
  * }} PromiseCounts
  * @typedef {{
  *     outcome: "as_expected" | "wrong" | "inconclusive", trials: number, tried: string[], remarks: string[],
+ *     notes: string[], has_all_faults?: boolean,
  *     promises: PromiseCounts[], command: string,
  * }} Search
  * @typedef {{fingerprint: string, command: string, broken: {name: string, is_required: boolean}[]}} Replayed

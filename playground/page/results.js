@@ -45,7 +45,8 @@ function searchResult(kind, search, open) {
     const failing = required.filter((each) => each.violated > 0);
     const rest = required.filter((each) => each.violated === 0);
     const broken = failing.length;
-    const passed = kind === "prove" ? "No single fault breaks a promise" : `No promise broke in ${counted(search.trials, "seed")}`;
+    const proven = search.has_all_faults ? "No single fault breaks a promise" : "No single fault of these kinds breaks a promise";
+    const passed = kind === "prove" ? proven : `No promise broke in ${counted(search.trials, "seed")}`;
     const isPass = search.outcome === "as_expected" && required.some((each) => each.held > 0);
     const [tone, headline] =
         broken > 0
@@ -63,6 +64,7 @@ function searchResult(kind, search, open) {
         tag("h2", {class: `headline ${tone}`}, headline),
         ...search.remarks.map((remark) => tag("p", {class: "warn"}, remark)),
         list(broken > 0 ? failing : rest),
+        ...search.notes.map((note) => tag("p", {class: "warn"}, `Note: ${note}.`)),
         broken > 0 &&
             rest.length > 0 &&
             tag("details", {}, tag("summary", {}, `${counted(rest.length, "promise")} did not break`), list(rest)),

@@ -21,7 +21,8 @@ struct Explored {
     const scenarios::Exploration& result;
     /// Effective hits that every kind of fault has to have at every phase.
     std::uint64_t minimum_hits = 0;
-    scenarios::ExplorationJudgement judgement = judge(story, result, minimum_hits);
+    scenarios::FaultChoice faults = scenarios::FaultChoice::narrowed;
+    scenarios::ExplorationJudgement judgement = judge(story, result, minimum_hits, faults);
 };
 
 /// A promise that broke, and the commands that show its first breach again; of some also why.
@@ -35,6 +36,13 @@ struct ReplayableBreach {
     /// none.
     std::string page = {};
 };
+
+/// The outcome, and what has led to it. One of the next two follows it.
+std::string exploration_verdict(const Explored& explored, const Look& look);
+
+/// The reason for the first breach with one fix, and what was tried.
+std::string exploration_summary(const Explored& explored,
+                                const std::vector<ReplayableBreach>& breaches, const Look& look);
 
 /// What was tried, where, what broke, what was reached, and whether new things still appeared.
 std::string exploration_text(const Explored& explored,

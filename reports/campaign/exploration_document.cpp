@@ -125,6 +125,12 @@ std::string exploration_document(const Explored& explored,
     document.add("hits", hits_json(result));
     document.add("promises", json_list(result.promises, explored_promise_json));
     document.add("reached", json_list(result.reached, reached_json));
+    if (!result.coverage.trials.empty()) {
+        const auto path_of = [](const scenarios::CoveragePoint& point) { return Json(point.path); };
+        document.add("unreached",
+                     json_list(unreached_points(explored.story, result.coverage), path_of));
+        document.add("notes", judgement.notes);
+    }
     document.add("breaches", json_list(breaches, breach_json));
     return json_text(document);
 }

@@ -122,6 +122,8 @@ std::string exploration_page(const Explored& explored,
     html += "<ul class=\"also\">\n";
     for (const std::string& sentence : judgement.sentences)
         html += fmt::format("<li>{}</li>\n", markup_text(sentence));
+    for (const std::string& note : judgement.notes)
+        html += fmt::format("<li>Note: {}</li>\n", markup_text(note));
     html += "</ul>\n";
     return overview_page(headline.sentence,
                          html + findings_section(explored, breaches, judgement.outcome) +

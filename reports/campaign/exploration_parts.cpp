@@ -123,7 +123,8 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     std::vector<Fact> facts = {
         {"steps",
          fmt::format("{} without a fault, of which {} are repeated idle polls that were skipped",
-                     counted(scope.operations, "operation"), grouped(scope.folded_polls))},
+                     counted(scope.operations, "operation"), grouped(scope.folded_polls)),
+         true},
         {"singles", singles_sentence(explored)}};
     if (scope.overlaps == 0U)
         facts.push_back({"races", "none was tried, because no two messages have the same session"});
@@ -214,8 +215,23 @@ Fact paths_fact(const Exploration& result) {
     std::vector<std::string> texts;
     for (const auto& path : result.reached)
         if (path.count > 0) texts.push_back(fmt::format("{} {}", path.name, grouped(path.count)));
-    return {"reached", fmt::format("{} of {} rare paths{}{}", texts.size(), result.reached.size(),
-                                   texts.empty() ? "" : ": ", fmt::join(texts, ", "))};
+    return {"reached",
+            fmt::format("{} of {} rare paths{}{}", texts.size(), result.reached.size(),
+                        texts.empty() ? "" : ": ", fmt::join(texts, ", ")),
+            true};
+}
+
+Fact coverage_fact(const Exploration& result) {
+    const std::vector<std::uint64_t>& points = result.coverage.trials;
+    const std::uint64_t ran =
+        points.size() - static_cast<std::size_t>(std::ranges::count(points, 0U));
+    std::string text = fmt::format("{} of {} handlers, steps and branches ran", ran, points.size());
+    const std::uint64_t in_baseline = result.scope.baseline_points.value_or(ran);
+    if (result.scope.faults == 1 && ran > in_baseline)
+        text +=
+            fmt::format("; {} of them only after a fault or in a race, so no fault was tried there",
+                        ran - in_baseline);
+    return {"coverage", text};
 }
 
 Fact behaviours_fact(const Exploration& result) {
@@ -224,7 +240,7 @@ Fact behaviours_fact(const Exploration& result) {
     const std::string last = counted(result.tried / 10, "attempt");
     const std::uint64_t late = result.new_of_late();
     if (result.scope.end == Scope::End::reached) {
-        text += ", and there is nothing left to try";
+        text += ", and the search is complete";
     } else if (result.tried < 10) {
         text += ", too few attempts to tell whether more would appear";
     } else if (late == 0) {
@@ -233,7 +249,7 @@ Fact behaviours_fact(const Exploration& result) {
         text +=
             fmt::format(", {} of them new in the last {}: more would appear", grouped(late), last);
     }
-    return {"behaviours", text};
+    return {"behaviours", text, result.scope.end != Scope::End::none};
 }
 
 }  // namespace
@@ -259,7 +275,10 @@ Columns promises_table(const Exploration& result) {
 }
 
 std::vector<Fact> facts_of(const Explored& explored) {
+    if (explored.result.scope.is_baseline_broken)
+        return {{"singles", "no fault was tried, because the story fails without one"}};
     std::vector<Fact> facts = scope_facts(explored);
+    if (!explored.result.coverage.trials.empty()) facts.push_back(coverage_fact(explored.result));
     facts.push_back(behaviours_fact(explored.result));
     facts.push_back(paths_fact(explored.result));
     return facts;
@@ -271,6 +290,7 @@ std::vector<TitledTable> tables_of(const Exploration& result) {
     add_tallies("on its connections", Victim::connections, result, tables);
     add_tallies("on the server that it calls", Victim::server, result, tables);
     add_tallies("admin commands on that server", Victim::operated, result, tables);
+    add_tallies("on the handler's step", Victim::handler_step, result, tables);
     if (auto hits = hits_table(result)) tables.push_back(*std::move(hits));
     return tables;
 }

@@ -12,6 +12,7 @@ namespace redeliver::reports {
 struct Fact {
     std::string label;
     std::string text;
+    bool is_detail = false;  ///< A summary leaves it out.
 };
 
 /// What was tried, how complete that is, and how much came of it.

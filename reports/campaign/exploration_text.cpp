@@ -1,15 +1,24 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "reports/campaign/exploration.h"
 #include "reports/campaign/exploration_parts.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
+#include "scenarios/json/nearest.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::reports {
 
 namespace {
 
-constexpr std::size_t label_width = 11;
+constexpr std::size_t label_width = 12;
+
+Look readable(Look look) {
+    look.width = std::min(look.width, readable_width);
+    return look;
+}
 
 std::string fact_text(const Fact& fact, const Look& look) {
     return paragraph(painted(Tone::strong, fact.label, look), fact.label, label_width, fact.text,
@@ -29,35 +38,135 @@ std::string breaches_text(const std::vector<ReplayableBreach>& breaches, const L
     return text.empty() ? text : text + "\n";
 }
 
-std::string judgement_text(const ExplorationJudgement& judgement, const Look& look) {
+/// The promises that the story expects to hold, and that did. An author's own come first.
+std::string held_text(const Explored& explored, const Look& look) {
+    if (explored.result.scope.is_baseline_broken) return {};
+    std::vector<std::string_view> names;
+    for (const scenarios::ExploredPromise& promise : explored.result.promises)
+        if (promise.expected == scenarios::Expected::holds && promise.violated == 0 &&
+            promise.held > 0)
+            names.push_back(promise.name);
+    std::ranges::stable_partition(
+        names, [&](std::string_view name) { return !system_of(explored.story).is_implied(name); });
+    return names.empty() ? "" : fact_text({"held", scenarios::json::joined(names, ", ")}, look);
+}
+
+/// Says that the author's promises held, if only those broke that the system has added.
+std::optional<std::string> own_promises_sentence(const Explored& explored) {
+    std::vector<std::string_view> own;
+    bool has_implied_broken = false;
+    for (const scenarios::ExploredPromise& promise : explored.result.promises) {
+        if (promise.expected != scenarios::Expected::holds) continue;
+        if (system_of(explored.story).is_implied(promise.name))
+            has_implied_broken |= promise.violated > 0;
+        else if (promise.violated > 0 || promise.held == 0)
+            return {};
+        else
+            own.push_back(promise.name);
+    }
+    if (!has_implied_broken || own.empty() || explored.result.scope.is_baseline_broken) return {};
+    return fmt::format(
+        "your own promises held ({}), but a dead letter excuses its message from them, so "
+        "redeliver also checks that it is deserved:",
+        scenarios::json::joined(own, ", "));
+}
+
+std::string unreached_advice(const Explored& explored, const Look& look) {
+    const ExplorationJudgement& judgement = explored.judgement;
+    if (judgement.unreached.empty()) return {};
+    std::vector<std::string_view> paths(explored.story.expect.unreached.begin(),
+                                        explored.story.expect.unreached.end());
+    paths.insert(paths.end(), judgement.unreached.begin(), judgement.unreached.end());
+    const std::string advice = fmt::format(
+        "What never ran has not passed. {}. To leave it untested, add this to the story:",
+        judgement.needs_two_faults
+            ? "A branch inside a branch can need two faults, so try --faults 2"
+        : explored.result.scope.faults == 1
+            ? "Reach it with another workload, more processes or --faults 2"
+            : "Reach it with another workload or more processes");
+    return fact_text({"next", advice}, look) +
+           fmt::format(R"({:{}}"expect": {{"unreached": ["{}"]}})", "", label_width,
+                       scenarios::printable(scenarios::json::joined(paths, R"(", ")"))) +
+           "\n";
+}
+
+std::string verdict_text(const Explored& explored, const Look& look) {
+    const ExplorationJudgement& judgement = explored.judgement;
     std::string_view label = "as expected";
     Tone tone = Tone::good;
     if (judgement.outcome == ExplorationJudgement::Outcome::wrong) label = "FAIL", tone = Tone::bad;
     if (judgement.outcome == ExplorationJudgement::Outcome::inconclusive)
         label = "UNPROVEN", tone = Tone::uncertain;
-    std::string text = painted(tone, label, look);
-    if (judgement.sentences.empty()) return text + "\n";
-    text += ":\n";
+    std::string text = painted(tone, label, look) + (judgement.sentences.empty() ? "\n" : ":\n");
+    if (const auto own = own_promises_sentence(explored))
+        text += paragraph("  ", "  ", 2, *own, look);
     for (const std::string& sentence : judgement.sentences)
         text += paragraph("  ", "  ", 2, sentence, look);
+    return text + "\n" + unreached_advice(explored, look);
+}
+
+std::string notes_text(const Explored& explored, const Look& look) {
+    std::string text;
+    for (const std::string& note : explored.judgement.notes)
+        text += fact_text({"note", note}, look);
     return text;
+}
+
+std::string totals_text(const Explored& explored) {
+    const scenarios::Exploration& result = explored.result;
+    return fmt::format("{} of {} in {:.1f} s, fingerprint {}", counted(result.tried, "attempt"),
+                       explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
+}
+
+/// A command is not wrapped, because it is to be copied.
+std::string command_text(std::string_view label, const std::string& command, const Look& look) {
+    return painted(Tone::strong, fmt::format("{:{}}", label, label_width), look) + command + "\n";
 }
 
 }  // namespace
 
+std::string exploration_verdict(const Explored& explored, const Look& look) {
+    return verdict_text(explored, readable(look));
+}
+
+std::string exploration_summary(const Explored& explored,
+                                const std::vector<ReplayableBreach>& breaches, const Look& look) {
+    const Look narrower = readable(look);
+    std::string text;
+    std::vector<std::string_view> unchecked;
+    for (const ReplayableBreach& breach : breaches) {
+        if (expected_of(explored.story, breach.promise) == scenarios::Expected::nothing) {
+            unchecked.push_back(breach.promise);
+        } else if (&breach == &breaches.front()) {
+            if (breach.explanation != nullptr)
+                text += reason_and_fix(*breach.explanation, narrower) + "\n";
+            text += command_text("replay", breach.commands.front(), look);
+            if (breach.explanation != nullptr && breach.explanation->page)
+                text +=
+                    command_text("its page", scenarios::printable(*breach.explanation->page), look);
+        }
+    }
+    text += held_text(explored, narrower);
+    if (!unchecked.empty())
+        text += fact_text({"also broke", scenarios::json::joined(unchecked, ", ") +
+                                             ", which the story does not require"},
+                          narrower);
+    text += notes_text(explored, narrower);
+    for (const Fact& fact : facts_of(explored))
+        if (!fact.is_detail) text += fact_text(fact, narrower);
+    return text + fact_text({"ran", totals_text(explored) + "; --verbose shows more"}, narrower);
+}
+
 std::string exploration_text(const Explored& explored,
                              const std::vector<ReplayableBreach>& breaches, const Look& look) {
     const scenarios::Exploration& result = explored.result;
-    std::string text = fact_text(
-        {"story", fmt::format("{}: {}", explored.story.name, explored.story.story)}, look);
+    std::string text = breaches_text(breaches, look);
+    text += fact_text({"story", fmt::format("{}: {}", explored.story.name, explored.story.story)},
+                      look);
     for (const Fact& fact : facts_of(explored)) text += fact_text(fact, look);
-    text += "\n";
+    text += notes_text(explored, look) + "\n";
     for (const TitledTable& table : tables_of(result)) text += table.text(look);
-    text += promises_table(result).render(look) + "\n";
-    text += breaches_text(breaches, look);
-    text += fmt::format("{} of {} in {:.1f} s, fingerprint {}\n", counted(result.tried, "attempt"),
-                        explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
-    return text + judgement_text(explored.judgement, look);
+    return text + promises_table(result).render(look) + "\n" + totals_text(explored) + "\n";
 }
 
 }  // namespace redeliver::reports

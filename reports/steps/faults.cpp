@@ -96,6 +96,13 @@ struct WhatText {
         return fmt::format("let the clock of {} gain {} a second for {}", whom, length(drift.gains),
                            length(drift.lasts));
     }
+    std::string operator()(const Fail& fail) const {
+        return fmt::format("{}{}",
+                           fail.with == Fail::With::error ? "fail with an error" : "get no answer",
+                           fail.repeat == Fail::Repeat::each_try       ? ", at each try"
+                           : fail.repeat == Fail::Repeat::each_attempt ? ", at each attempt"
+                                                                       : "");
+    }
     std::string operator()(const Order& order) const {
         const std::string told = fmt::format("tell {} \"{}\"", whom, order.words);
         if (order.lasts == Duration{}) return told;

@@ -188,22 +188,31 @@ std::string fix_lines(const ExplainedCase& explained, const Variation& fix, cons
     return text + command_line(explained, with_option(fix));
 }
 
+std::string changes_tried(const Explanation& explanation, const Look& look) {
+    std::string tried = fmt::format("{} tried", counted(explanation.variations, "change"));
+    const bool has_ended = explanation.extent == Explanation::Extent::budget_ended;
+    const bool has_fix = !explanation.passing.empty();
+    const bool does_harm = std::ranges::any_of(
+        explanation.partial, [](const Variation& each) { return !each.harm.empty(); });
+    if (explanation.variations == 0 && !has_ended)
+        tried = "none of the repairs that redeliver knows fits this design";
+    else if (!has_fix && does_harm)
+        tried += ", and none was shown to keep the promise without doing harm";
+    else if (!has_fix)
+        tried +=
+            ", and none was shown to keep the promise in the whole story and under every single "
+            "fault";
+    if (has_ended) tried += "; the budget ran out before all were tried";
+    return labelled(has_fix ? "" : "no fix", Tone::faint, tried, look);
+}
+
 std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     const Explanation& explanation = explained.explanation;
     if (explanation.hints == scenarios::Hints::hidden) return {};
     std::string text;
     for (const Variation& each : explanation.suggestions())
         text += fix_lines(explained, each, look);
-    std::string tried = fmt::format("{} tried", counted(explanation.variations, "change"));
-    const bool has_ended = explanation.extent == Explanation::Extent::budget_ended;
-    const bool has_fix = !explanation.passing.empty();
-    if (!has_fix)
-        tried +=
-            ", and none was shown to keep the promise in the whole story and under every single "
-            "fault";
-    if (has_ended) tried += "; the budget ran out before all were tried";
-    return with_arrows(text, look.charset) +
-           labelled(has_fix ? "" : "no fix", Tone::faint, tried, look);
+    return with_arrows(text, look.charset) + changes_tried(explanation, look);
 }
 
 // ------------------------------------------------------------------ the last chance
@@ -249,15 +258,9 @@ std::string how_to_keep(const ExplainedCase& explained, const Look& look) {
                narrower);
 }
 
-std::string lines_at_margin(const ExplainedCase& explained, const Look& look) {
+std::string need_lines(const ExplainedCase& explained, const Look& look) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
-    std::string text = labelled("shrunk", Tone::plain,
-                                sizes(explained, look) + "; " + minimality_text(explained), look);
-    text += command_line(explained, "") + "\n";
-    text +=
-        sentence_lines(sentences(trial_of(explained), explained.broken(), explained.explanation),
-                       "", label_width, look);
-    text += "\n";
+    std::string text;
     for (std::size_t fault = 0; fault < explained.explanation.faults.size(); ++fault)
         text += fault_lines(explained, fault, explained.explanation.faults[fault], look);
     if (explained.explanation.schedule)
@@ -266,6 +269,18 @@ std::string lines_at_margin(const ExplainedCase& explained, const Look& look) {
         text += labelled("needed", Tone::plain, "no fault: the system breaks its promise by itself",
                          look) +
                 command_line(explained, "");
+    return text;
+}
+
+std::string lines_at_margin(const ExplainedCase& explained, const Look& look) {
+    std::string text = labelled("shrunk", Tone::plain,
+                                sizes(explained, look) + "; " + minimality_text(explained), look);
+    text += command_line(explained, "") + "\n";
+    text +=
+        sentence_lines(sentences(trial_of(explained), explained.broken(), explained.explanation),
+                       "", label_width, look);
+    text += "\n";
+    text += need_lines(explained, look);
     text += variation_lines(explained, look) + chance_lines(explained, look);
     if (explained.page) text += "\nopen        " + scenarios::printable(*explained.page) + "\n";
     return text;
@@ -321,6 +336,23 @@ std::string explanation_lines(const ExplainedCase& explained, const Look& look,
         end = std::min(lines.find('\n', begin), lines.size());
         text.append(begin == end ? 0 : margin, ' ').append(lines, begin, end - begin).append("\n");
     }
+    return text;
+}
+
+std::string reason_and_fix(const ExplainedCase& explained, const Look& look) {
+    const Explanation& explanation = explained.explanation;
+    std::string text = sentence_lines(
+        sentences(trial_of(explained), explained.broken(), explanation), "why ", label_width, look);
+    text += need_lines(explained, look);
+    if (explanation.hints == scenarios::Hints::hidden) return text;
+    text += "\n";
+    if (explanation.passing.empty()) text += changes_tried(explanation, look);
+    for (const Variation& each : explanation.suggestions())
+        if (each.harm.empty())
+            return text + with_arrows(fix_lines(explained, each, look), look.charset);
+    // A harmful change gets no command to paste.
+    if (!explanation.partial.empty())
+        text += labelled("helps", Tone::uncertain, fix_summary(explanation.partial.front()), look);
     return text;
 }
 

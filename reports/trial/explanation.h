@@ -40,6 +40,9 @@ std::string explanation_text(const ExplainedCase& explained, const Look& look);
 /// there is no file.
 std::string explanation_lines(const ExplainedCase& explained, const Look& look, std::size_t margin);
 
+/// Only the sentences, the faults that are needed, and the best suggestion.
+std::string reason_and_fix(const ExplainedCase& explained, const Look& look);
+
 /// `explain --json`, without commands where there is no file; docs/schemas/explanation.schema.json
 /// describes it.
 std::string explanation_document(const ExplainedCase& explained);

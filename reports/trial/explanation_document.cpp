@@ -117,6 +117,7 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
                   {"single_faults", proof.trials},
                   {"seeds", variation.price.seeds},
                   {"newly_broken", proof.newly_broken.empty() ? Json() : Json(proof.newly_broken)},
+                  {"harm", variation.harm.empty() ? Json() : Json(variation.harm)},
                   {"beyond_deadline", proof.beyond_deadline},
                   {"still_broken_by",
                    proof.still_broken_by ? Json(fault_text(*proof.still_broken_by)) : Json()},

@@ -16,9 +16,9 @@ constexpr NumberRange intensities = {0, max_intensity};
 
 // ------------------------------------------------------------------ what
 
-constexpr std::array<std::string_view, 12> what_keys = {
-    "crash",      "pause",    "drop",      "reset",   "slow",        "partition",
-    "clock_step", "failover", "half_open", "latency", "clock_drift", "order"};
+constexpr std::array<std::string_view, 13> what_keys = {
+    "crash",    "pause",     "drop",    "reset",       "slow",  "partition", "clock_step",
+    "failover", "half_open", "latency", "clock_drift", "order", "fail"};
 static_assert(std::variant_size_v<sim::What> == what_keys.size());
 
 void fields_of(Fields& in, sim::Crash& crash, const CastNames&) {
@@ -67,6 +67,10 @@ void fields_of(Fields& in, sim::Order& order, const CastNames&) {
     in.duration("lasts", order.lasts);
     in.require({"words"});
 }
+void fields_of(Fields& in, sim::Fail& fail, const CastNames&) {
+    in.word("with", fail.with);
+    in.word("repeat", fail.repeat);
+}
 
 /// Gives the variant the alternative of this number, unless it has it.
 template <std::size_t... number>
@@ -78,7 +82,11 @@ void make_alternative(sim::What& what, std::size_t which, std::index_sequence<nu
 }
 
 void what_fields(Fields& in, sim::What& what, const CastNames& names) {
-    const std::size_t which = in.alternative(what_keys, what.index());
+    // The last key, `fail`, needs the steps of handlers.
+    const bool has_handlers =
+        std::holds_alternative<sim::Fail>(what) || !names.handler_steps().empty();
+    const std::size_t which = in.alternative(
+        Words(what_keys).first(what_keys.size() - (has_handlers ? 0 : 1)), what.index());
     make_alternative(what, which, std::make_index_sequence<what_keys.size()>{});
     std::visit(
         [&](auto& one) {
@@ -200,7 +208,28 @@ void reject_misunderstood(Fields& in, const std::string& target, const sim::Orde
                         : fmt::format("\"{}\" is done at once: without \"lasts\"", order.words));
 }
 
+void reject_impossible_failure(Fields& in, const sim::Fault& fault, const CastNames& names) {
+    const auto* const fail = std::get_if<sim::Fail>(&fault.what);
+    if (fail == nullptr) return;
+    const auto* const step = std::get_if<sim::AtStep>(&fault.when);
+    if (step == nullptr || !step->operation.starts_with(handler_step_prefix))
+        return in.reject("fail", R"(found no step; name one with "before" or "after", and "in")");
+    if (!fault.target.empty())
+        in.reject("target", R"(found a target, but "fail" applies to the step itself; remove it)");
+    for (const HandlerStep& each : names.handler_steps()) {
+        if (step->operation != operation_of(each)) continue;
+        if (!each.can_fail)
+            in.reject("fail", fmt::format("found a failure of '{}'; allowed are work, statements, "
+                                          "begin, commit, marks, call and publish",
+                                          each.step));
+        if (each.step == "work" && fail->with == sim::Fail::With::no_answer)
+            in.reject("fail",
+                      R"(found "no_answer", but work sends no request; allowed is "error")");
+    }
+}
+
 void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& names) {
+    reject_impossible_failure(in, fault, names);
     const auto* const step = std::get_if<sim::AtStep>(&fault.when);
     if (std::holds_alternative<sim::Drop>(fault.what) &&
         (step == nullptr || step->operation == "work"))

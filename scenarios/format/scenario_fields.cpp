@@ -127,6 +127,13 @@ void expectation_fields(Fields& in, Expectations& expect, const SystemKind& syst
         });
     }
     in.word("excuse", expect.excuse);
+    const auto has_unreached =
+        expect.unreached.empty() ? Fields::Presence::absent : Fields::Presence::present;
+    // A repair can move a step, so a path that names nothing is a warning, and no error.
+    constexpr std::size_t longest_path = 500;
+    if (!system.coverage_points().empty() &&
+        in.has("unreached", has_unreached) == Fields::Presence::present)
+        in.texts("unreached", expect.unreached, longest_path);
 }
 
 namespace {

@@ -406,7 +406,9 @@ scenarios::Judged Backstage::judge(sim::Ending ending) {
     scenarios::Judged judged;
     judged.verdicts =
         promises_.conclude(was_cut_off, std::ranges::all_of(messages_, &NamedMessage::is_planned));
-    if (retry_loops_.last_retry() > last_progress_)
+    judged.covered = covered_;
+    judged.has_endless_retry = retry_loops_.last_retry() > last_progress_;
+    if (judged.has_endless_retry)
         for (scenarios::PromiseVerdict& each : judged.verdicts)
             if (each.verdict.holds == properties::Holds::violated &&
                 each.verdict.breach == properties::Breach::owed)

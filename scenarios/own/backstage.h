@@ -120,6 +120,10 @@ public:
     void count_repeated_work_with(std::function<std::uint64_t()> count) {
         count_repeated_work_ = std::move(count);
     }
+    /// See Judged::covered. The system gives it its size.
+    std::vector<std::uint8_t>& covered() { return covered_; }
+    /// From now on, the promises treat the message as one that can never succeed.
+    void count_as_poison(MessageId message) { inputs_.messages[message].always_fails = true; }
     void hide_fields(std::vector<std::string> fields) { hidden_fields_ = std::move(fields); }
     /// Null unless the steps of this trial are kept.
     model::Recording* annotated() { return annotated_; }
@@ -239,6 +243,7 @@ private:
     PromiseBook promises_{world_, inputs_};
     std::deque<std::uint64_t> totals_;
     std::deque<std::uint64_t> paths_;
+    std::vector<std::uint8_t> covered_;
     std::uint64_t noted_ = 0;
     std::uint64_t sent_ = 0;  // Named messages only.
     std::uint64_t throws_ = 0;

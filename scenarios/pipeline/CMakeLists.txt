@@ -14,15 +14,20 @@ add_folder_library(pipeline
         triggers.cpp
     COLD
         children.cpp
+        coverage_points.cpp
         design.cpp
+        faults.cpp
         kind.cpp
+        mistakes.cpp
         read_design.cpp
         read_promises.cpp
         read_steps.cpp
         repairs.cpp
         section.cpp
         state_repairs.cpp
+        status_repairs.cpp
         step_edits.cpp
+        step_lists.cpp
         step_repairs.cpp
     USES system)
 

@@ -10,6 +10,37 @@ std::uint32_t most_processes(const Design& design, std::size_t handler) {
     return most;
 }
 
+std::uint32_t attempt_limit(const Design& design, const Queue& queue) {
+    constexpr std::uint32_t rabbitmq_default = 21;
+    constexpr std::uint32_t rocketmq_default = 17;
+    if (queue.attempts > 0) return queue.attempts;
+    if (design.broker.kind == BrokerKind::rabbitmq) return rabbitmq_default;
+    // An orderly listener tries for ever.
+    return design.broker.kind == BrokerKind::rocketmq && !queue.is_ordered ? rocketmq_default : 0;
+}
+
+Duration longest_timer(const Design& design) {
+    Duration age{};
+    Duration delay{};
+    Duration poll{};
+    for (const Handler& handler : design.handlers) {
+        // Any retention is shorter than some outage, so outlasting a clean-up would show nothing.
+        const bool only_cleans_up = std::ranges::all_of(handler.steps, [](const Step& step) {
+            return step.verb == Verb::remove && !step.undoes;
+        });
+        const bool redrives =
+            handler.trigger == Trigger::queue && design.queues[handler.queue].is_dead_letter_queue;
+        if (only_cleans_up || redrives) continue;
+        age = std::max(age, handler.poll.older_than);
+        poll = std::max(poll, handler.poll.every);
+        // A delay in a branch is a retry of the message itself, which races with nothing.
+        for (const Step& step : handler.steps)
+            if (step.verb == Verb::insert || step.verb == Verb::publish)
+                delay = std::max(delay, step.after);
+    }
+    return age + delay == Duration{} ? Duration{} : age + delay + poll;
+}
+
 std::uint32_t children_at(const Design& design, std::string_view effect) {
     const Table* const table = find_named(design.tables, effect);
     return table != nullptr ? table->children : find_named(design.services, effect)->children;

@@ -119,8 +119,15 @@ struct Condition {
     std::int64_t amount = 0;
 };
 
+/// An index in Design::coverage_points.
+using PointIndex = std::optional<std::size_t>;
+
 struct Step;
-using Steps = std::vector<Step>;
+struct Steps : std::vector<Step> {
+    using vector::vector;
+    /// Nothing for steps that the story does not write, such as the default `nack`.
+    PointIndex point = {};
+};
 
 /// What follows a step that fails. If `on_no_answer` is absent, `on_error` covers that case too.
 struct ErrorBranches {
@@ -164,6 +171,7 @@ struct Step {
     /// On a keyed table and in a `join`, the story calls it `else`.
     std::optional<Steps> if_missing = {};
     ErrorBranches errors = {};
+    PointIndex point = {};
 };
 
 /// `ack`, `insert orders`
@@ -179,6 +187,13 @@ inline bool is_statement(const Step& step) {
 /// Whether it can change a table.
 inline bool is_write(const Step& step) {
     return is_statement(step) && step.verb != Verb::read && step.verb != Verb::join;
+}
+
+/// Whether it can have `on_error`.
+inline bool can_fail(const Step& step) {
+    using enum Verb;
+    const Verb verb = step.verb;
+    return verb != rollback && verb != ack && verb != nack && verb != reply && verb != pause;
 }
 
 /// The back-off doubles up to this.
@@ -310,10 +325,18 @@ struct Design {
     std::vector<scenarios::Setting> settings;
     /// The keys that the story sets and that its broker does not have.
     std::vector<std::string> ignored;
+    std::vector<scenarios::CoveragePoint> coverage_points;
+    std::vector<std::string> warnings;
 };
 
 /// How many processes of this handler run at some time in a trial.
 std::uint32_t most_processes(const Design& design, std::size_t handler);
+
+/// The attempts after which the broker dead-letters a message of this queue. 0 if it never does.
+std::uint32_t attempt_limit(const Design& design, const Queue& queue);
+
+/// See SystemKind::longest_timer. Zero if the design has none.
+Duration longest_timer(const Design& design);
 
 /// The queue, table, service or handler with this name, or null.
 template <class Named>
@@ -327,6 +350,32 @@ auto* find_named(Named& all, std::string_view name) {
 std::uint32_t children_at(const Design& design, std::string_view effect);
 /// `row in orders`, `update of stock`, `call to card`
 std::string noun_of(const Design& design, const Effect& effect);
+
+/// Calls `visit` with the key that the story uses and the steps, for each branch of the step.
+template <class Owner, class Visit>
+requires std::same_as<std::remove_const_t<Owner>, Step>
+void for_each_branch(const Design& design, Owner& step, const Visit& visit) {
+    if (step.if_exists) visit("if_exists", *step.if_exists);
+    if (step.if_missing)
+        visit(
+            step.verb == Verb::join || design.tables[step.target].is_keyed ? "else" : "if_missing",
+            *step.if_missing);
+    if (step.errors.on_error) visit("on_error", *step.errors.on_error);
+    if (step.errors.on_no_answer) visit("on_no_answer", *step.errors.on_no_answer);
+}
+
+/// The same for the lists of a handler that the story writes, from `steps` on.
+template <class Owner, class Visit>
+requires std::same_as<std::remove_const_t<Owner>, Handler>
+void for_each_list(const Design& design, Owner& handler, const Visit& visit) {
+    const auto* const written = design.written.find("handlers")->find(handler.name);
+    if (written == nullptr) return;
+    visit("steps", handler.steps);
+    for (const auto& [key, steps] : {std::pair{"on_error", &handler.errors.on_error},
+                                     {"on_no_answer", &handler.errors.on_no_answer},
+                                     {"on_give_up", &handler.on_give_up}})
+        if (*steps && written->find(key) != nullptr) visit(key, **steps);
+}
 
 /// Calls `visit` for each step, also in branches.
 template <class List, class Visit>

@@ -38,6 +38,12 @@ std::optional<Occurrence> first_time(const Instance& entry, const Effect& effect
     return {};
 }
 
+bool is_taken_back(std::span<const Instance> entries, const Effect& effect, std::uint32_t child) {
+    return std::ranges::any_of(entries, [&](const Instance& each) {
+        return each.child == child && each.is_undone && first_time(each, effect);
+    });
+}
+
 bool are_related(const Instance& one, const Instance& other) {
     return one.child == 0 || other.child == 0 || one.child == other.child;
 }
@@ -107,8 +113,12 @@ private:
     void check_relation(MessageId message, const std::vector<Instance>& entries) {
         const std::span<const Instance> others = entries_of(promise_.other, message);
         const std::string other_noun = noun_of(evidence_.design, promise_.other);
+        // A refund takes back the very charge that its own `only_if` asks for.
+        const Service* const service = find_named(evidence_.design.services, name_);
+        const bool undoes_other = promise_.kind == only_if && service != nullptr &&
+                                  service->undoes == promise_.other.name;
         const auto other_stands = [&](const Instance& other) {
-            return stands(other, promise_.other);
+            return undoes_other || stands(other, promise_.other);
         };
         for (const Instance& entry : entries) {
             const auto when = first_time(entry, promise_.effect);
@@ -128,8 +138,11 @@ private:
                 continue;
             } else if (promise_.kind == only_if) {
                 if (const auto child = missing(entry, others, other_stands))
-                    return owe(message,
-                               fmt::format("{}, but no {}{}", has, other_noun, for_child(*child)));
+                    return owe(message, is_taken_back(others, promise_.other, *child)
+                                            ? fmt::format("{}, but its {}{} was taken back", has,
+                                                          other_noun, for_child(*child))
+                                            : fmt::format("{}, but no {}{}", has, other_noun,
+                                                          for_child(*child)));
             } else if (std::ranges::any_of(others, [&](const Instance& other) {
                            return are_related(entry, other) && other_stands(other);
                        })) {
@@ -156,7 +169,10 @@ private:
             if (std::ranges::none_of(entries, [&](const Instance& entry) {
                     return entry.child == child && stands(entry, promise_.effect);
                 }))
-                return owe(message, "was accepted and has no " + event() + for_child(child));
+                return owe(message, is_taken_back(entries, promise_.effect, child)
+                                        ? fmt::format("was accepted, and its {}{} was taken back",
+                                                      event(), for_child(child))
+                                        : "was accepted and has no " + event() + for_child(child));
     }
 
     // ------------------------------------------------------------------ the row of a key

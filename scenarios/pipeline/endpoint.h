@@ -19,8 +19,8 @@ struct Request {
     std::uint32_t child = 0;
 };
 
-/// After `rejected`, it is no use to ask again.
-enum class Answer : std::uint8_t { ok, failed, rejected };
+/// After `rejected`, it is no use to ask again. `refused` means that no connection was made.
+enum class Answer : std::uint8_t { ok, failed, rejected, refused };
 
 /// A node that serves requests: a service, or a process of the handler that users call. It starts
 /// a thread only when all others are busy.
@@ -60,6 +60,7 @@ public:
                                            .subject = request.message,
                                            .timeout = timeout},
                                           request);
+        if (outcome.refused()) return Answer::refused;
         return outcome.arrived() ? std::optional(outcome.value()) : std::nullopt;
     }
     void answer(const Inbox::Received& request, Answer result) {

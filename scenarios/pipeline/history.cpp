@@ -61,9 +61,31 @@ KeyedRow History::row_of(const std::string& table, std::uint32_t key) const {
     return {.counter = find_named(design_.tables, table)->counter};
 }
 
+void History::record_effect(const Effect& effect, const own::Moment& moment) {
+    model::Recording* const recording = backstage_.annotated();
+    if (recording == nullptr || effect.name == inbox_table) return;
+    recording->effects[moment.subject].push_back(
+        {effect.name, noun_of(design_, effect),
+         find_named(design_.services, effect.name) != nullptr, moment.at});
+}
+
+void History::erase_effects(const std::string& place, MessageId message) {
+    if (model::Recording* const recording = backstage_.annotated();
+        recording != nullptr && !place.empty())
+        std::erase_if(recording->effects[message],
+                      [&](const model::Recording::Effect& each) { return each.place == place; });
+}
+
 void History::on_row(std::size_t table, RowChange change, model::database::RowView row,
                      const own::Moment& moment) {
-    const auto found = places_.find(design_.tables[table].name);
+    const std::string& name = design_.tables[table].name;
+    if (backstage_.annotated() != nullptr) {
+        if (change == RowChange::inserted) record_effect({name}, moment);
+        if (change == RowChange::updated) record_effect({name, std::string(row[1].text())}, moment);
+        if (change == RowChange::deleted || change == RowChange::lost)
+            erase_effects(name, moment.subject);
+    }
+    const auto found = places_.find(name);
     if (found == places_.end()) return;
     Place& place = found->second;
     if (place.is_keyed) return on_keyed_row(place, change, row, moment);
@@ -115,6 +137,8 @@ void History::on_keyed_row(Place& place, RowChange change, model::database::RowV
 }
 
 void History::on_call(const Service& service, std::uint32_t child, const own::Moment& moment) {
+    record_effect({service.name}, moment);
+    erase_effects(service.undoes, moment.subject);
     if (const auto place = places_.find(service.name); place != places_.end()) {
         place->second.entries[moment.subject].push_back({child, 0, {{"", occurrence_of(moment)}}});
         count(place->second, moment);

@@ -87,6 +87,9 @@ private:
 
     void on_keyed_row(Place& place, own::RowChange change, model::database::RowView row,
                       const own::Moment& moment);
+    /// These two keep Recording::effects, if the trial is recorded.
+    void record_effect(const Effect& effect, const own::Moment& moment);
+    void erase_effects(const std::string& place, MessageId message);
     /// Tells the promise book how many effects the message has now.
     void count(Place& place, const own::Moment& moment);
 

@@ -56,9 +56,17 @@ struct PublishRejected {
     static constexpr std::string_view sentence =
         "{who} cannot publish {message}, which is rejected";
 };
+struct ErrorInjected {
+    static constexpr std::string_view timeline_words = "gets an error";
+    static constexpr std::string_view sentence = "{who} gets an error for {message}";
+};
+struct AnswerWithheld {
+    static constexpr std::string_view timeline_words = "gets no answer";
+    static constexpr std::string_view sentence = "{who} gets no answer for {message}";
+};
 
 Result result_of(const sim::Outcome<SqlAnswer>& answer) {
-    if (!answer.arrived()) return Result::no_answer;
+    if (!answer.arrived()) return answer.refused() ? Result::refused : Result::no_answer;
     return answer->ok() ? Result::done : Result::failed;
 }
 
@@ -136,16 +144,10 @@ Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
 }
 
 Result Interpreter::run(const Steps& steps, bool is_error_branch) {
+    system_.cover(steps.point);
     for (const Step& step : steps) {
-        Outcome outcome = execute(step);
-        Duration backoff = step.backoff;
-        for (std::uint32_t tries = 1; outcome.result != Result::done && tries < step.tries;
-             ++tries) {
-            remark_on_failure(step, nullptr);
-            System::sleep_for(backoff);
-            backoff = std::min(2 * backoff, longest_backoff(step));
-            outcome = execute(step);
-        }
+        system_.cover(step.point);
+        const Outcome outcome = execute_with_tries(step);
         if (outcome.result != Result::done) {
             system_.failed_steps.add();
             const bool has_own = branch_in(step.errors, outcome.result) != nullptr;
@@ -173,14 +175,15 @@ const Steps* Interpreter::branch_after(Result failure, const Step& step, bool is
 }
 
 void Interpreter::remark_on_failure(const Step& step, const Steps* branch) {
-    const bool gives_up = handler_.on_give_up && branch == &*handler_.on_give_up;
+    const auto is = [&](const std::optional<Steps>& steps) { return steps && branch == &*steps; };
     const auto text = [&] {
+        const std::string key = is(handler_.on_give_up) ? "on_give_up"
+                                : is(step.errors.on_no_answer) || is(handler_.errors.on_no_answer)
+                                    ? "on_no_answer"
+                                    : "on_error";
         std::string words = "; '" + words_of(step) + "' fails in " + handler_.name;
         for (std::size_t at = 0; branch != nullptr && at < branch->size(); ++at)
-            words += (at > 0     ? ", "
-                      : gives_up ? ", and on_give_up runs: "
-                                 : ", and on_error runs: ") +
-                     words_of((*branch)[at]);
+            words += (at > 0 ? ", " : ", and " + key + " runs: ") + words_of((*branch)[at]);
         return words;
     };
     system_.remark(message_, text, true);
@@ -193,14 +196,52 @@ void Interpreter::note_duplicate(const Step& step) {
                    [&] { return (step.sql.empty() ? " marked as " : " in ") + step.name; });
 }
 
+Interpreter::Outcome Interpreter::execute_with_tries(const Step& step) {
+    Outcome outcome = execute(step);
+    Duration backoff = step.backoff;
+    for (std::uint32_t tries = 1; outcome.result != Result::done && tries < step.tries; ++tries) {
+        remark_on_failure(step, nullptr);
+        System::sleep_for(backoff);
+        backoff = std::min(2 * backoff, longest_backoff(step));
+        const bool may_have_effect = outcome.result == Result::no_answer;
+        outcome = execute(step);
+        // A server that has crashed during the first try refuses the second, which proves nothing.
+        if (may_have_effect && outcome.result == Result::refused)
+            outcome.result = Result::no_answer;
+    }
+    return outcome;
+}
+
 Interpreter::Outcome Interpreter::execute(const Step& step) {
-    const std::optional<sim::Address> pinned = system_.pinned_steps.before(step, message_);
+    PinnedSteps::Execution execution{handler_, step, {message_, child_}};
+    if (const auto failure = system_.pinned_steps.before(execution)) {
+        // As with a poison message, the work takes its time before it fails.
+        if (step.verb == Verb::work)
+            System::work(message_, system_.time_for(message_, step.time),
+                         model::WorkResult::failed);
+        return {inject_failure(step, *failure)};
+    }
+    const Outcome outcome = perform_for_children(step);
+    if (const auto failure = system_.pinned_steps.after(execution))
+        return {inject_failure(step, *failure)};
+    return outcome;
+}
+
+Result Interpreter::inject_failure(const Step& step, sim::Fail::With failure) {
+    if (failure == sim::Fail::With::no_answer) {
+        system_.record(message_, AnswerWithheld{});
+        return Result::no_answer;
+    }
+    system_.record(message_, ErrorInjected{});
+    return step.verb == Verb::work ? Result::bad_message : Result::failed;
+}
+
+Interpreter::Outcome Interpreter::perform_for_children(const Step& step) {
     Outcome outcome = perform(step, step.children > 0 ? 1 : step.is_for_child ? child_ : 0);
     for (std::uint32_t child = 2; child <= step.children; ++child) {
         if (outcome.result != Result::done || (outcome.branch != nullptr && *outcome.branch)) break;
         outcome = perform(step, child);
     }
-    if (pinned) PinnedSteps::after(*pinned);
     return outcome;
 }
 
@@ -341,7 +382,7 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child
     if (step.verb == Verb::unmark) system_.held_marks.erase(key);
     const auto answer =
         step.verb == Verb::mark ? redis_->set_if_absent(key, "1", step.after) : redis_->del(key);
-    if (!answer.arrived()) return {Result::no_answer};
+    if (!answer.arrived()) return {answer.refused() ? Result::refused : Result::no_answer};
     if (step.verb == Verb::mark && answer.value() && system_.backstage().annotated() != nullptr &&
         !system_.held_marks.insert(key).second)
         system_.remark(
@@ -362,6 +403,7 @@ Result Interpreter::call(const Step& step, std::uint32_t child) {
     const auto answer = service.endpoint->call(*connection, service.operation,
                                                {message_, key, child}, step.timeout);
     if (!answer) return Result::no_answer;
+    if (answer == Answer::refused) return Result::refused;
     return answer == Answer::ok ? Result::done : Result::failed;
 }
 
@@ -380,8 +422,14 @@ Result Interpreter::publish(const Step& step, std::uint32_t child) {
     if (!shared_->publisher) shared_->publisher = system_.transport->publisher();
     const std::uint32_t key =
         step.key == Key::message ? sim::number_of(message_) + child : system_.key_of(message_);
-    return shared_->publisher->publish(step, {message_, child}, key) ? Result::done
-                                                                     : Result::no_answer;
+    const sim::NodeId node = sim::Process::current()->node();
+    const FailedSends::Counts before = system_.failed_sends.of(node, message_);
+    if (shared_->publisher->publish(step, {message_, child}, key)) return Result::done;
+    const FailedSends::Counts after = system_.failed_sends.of(node, message_);
+    // Kafka's producer sends in batches until its delivery timeout, which leaves the outcome open.
+    const bool is_unsent = after.refused > before.refused && after.lost == before.lost &&
+                           system_.design.broker.kind != BrokerKind::kafka;
+    return is_unsent ? Result::refused : Result::no_answer;
 }
 
 Result Interpreter::send(std::string_view sql) { return result_of(database().query(sql)); }

@@ -40,6 +40,8 @@ public:
         done,
         failed,
         no_answer,
+        /// No connection was made, so nothing was sent.
+        refused,
         /// The work itself has failed.
         bad_message
     };
@@ -68,6 +70,10 @@ private:
     const Steps* branch_after(Result failure, const Step& step, bool is_error_branch);
     /// Fires the faults that are pinned before and after it.
     Outcome execute(const Step& step);
+    Outcome execute_with_tries(const Step& step);
+    Outcome perform_for_children(const Step& step);
+    /// Carries out a sim::Fail.
+    Result inject_failure(const Step& step, sim::Fail::With failure);
     /// `child` is 0 if the step is about the whole message.
     Outcome perform(const Step& step, std::uint32_t child);
     void remark_on_failure(const Step& step, const Steps* branch);

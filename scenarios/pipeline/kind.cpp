@@ -1,6 +1,5 @@
 #include "scenarios/pipeline/kind.h"
 
-#include <array>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -9,6 +8,7 @@
 #include "scenarios/format/writer.h"
 #include "scenarios/json/parse.h"
 #include "scenarios/own/own_kind.h"
+#include "scenarios/pipeline/faults.h"
 #include "scenarios/pipeline/pipeline.h"
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/repairs.h"
@@ -71,41 +71,6 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
   "seeds": 50
 )";
 
-constexpr std::array<model::Phase, 2> during_a_call = {sim::Point::before_apply,
-                                                       sim::Point::after_apply};
-
-constexpr auto service_faults = std::to_array<model::FaultInfo>({
-    {.kind = model::FaultKind{41},
-     .whom = model::Whom::service,
-     .name = "crash_service",
-     .sentence = "a service dies during a call, and starts again with its idempotency keys",
-     .parameters = "restart_after: 0 to faults.longest",
-     .written_as = "crash",
-     .story = "flaky-service",
-     .phases = during_a_call,
-     .effect = [](const model::Measures& measures, const model::Others&) -> sim::What {
-         return sim::Crash{.restart_after = measures.lasts};
-     },
-     .placement = model::Placement::while_serving},
-    {.kind = model::FaultKind{31},
-     .whom = model::Whom::service,
-     .name = "slow_service",
-     .sentence = "a service takes 2 to 100 times as long for each call",
-     .parameters = "percent: 200 to 10000; lasts: 0 to faults.longest",
-     .written_as = "slow",
-     .story = "flaky-service",
-     .phases = during_a_call,
-     .effect = [](const model::Measures& measures, const model::Others&) -> sim::What {
-         return sim::Slow{measures.amount, measures.lasts};
-     },
-     .draw =
-         [](model::Measures& measures, const model::Draws& draws, const model::FaultLimits&) {
-             measures.amount =
-                 100 * (2 + static_cast<std::uint32_t>(draws.below(sim::Label{"percent"}, 99)));
-         },
-     .placement = model::Placement::while_serving},
-});
-
 /// A pipeline counts repeated work itself, because a second delivery may be to another group.
 class PipelineMeter final : public properties::StrainMeter {
 public:
@@ -161,6 +126,14 @@ public:
     std::vector<scenarios::HandlerStep> handler_steps() const override {
         return steps_to_pin(*design_);
     }
+    std::span<const scenarios::CoveragePoint> coverage_points() const override {
+        return design_->coverage_points;
+    }
+    Duration longest_timer() const override { return pipeline::longest_timer(*design_); }
+    std::vector<std::string> warnings() const override { return design_->warnings; }
+    bool is_implied(std::string_view promise) const override {
+        return find_named(design_->promises, promise) == nullptr;
+    }
     std::vector<std::string> shared_operations() const override {
         std::vector<std::string> operations;
         for (const Table& table : design_->tables)
@@ -169,7 +142,7 @@ public:
                     operations.push_back(verb + table.name);
         return operations;
     }
-    std::span<const model::FaultInfo> faults() const override { return service_faults; }
+    std::span<const model::FaultInfo> faults() const override { return pipeline_faults(); }
     std::vector<std::string> ignored_keys(const Scenario& scenario) const override {
         std::vector<std::string> keys = OwnKind::ignored_keys(scenario);
         keys.insert(keys.end(), design_->ignored.begin(), design_->ignored.end());

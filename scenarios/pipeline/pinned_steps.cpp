@@ -32,50 +32,123 @@ std::string request_of(const Step& step, BrokerKind broker) {
     }
 }
 
+/// The attempts that a repeated failure lasts for in this handler.
+std::uint32_t attempts_in(const Design& design, const Handler& handler) {
+    constexpr std::uint32_t without_a_limit = 3;
+    std::uint32_t limit = 0;
+    if (handler.trigger == Trigger::request) limit = design.user_tries;
+    if (handler.trigger == Trigger::queue)
+        limit =
+            std::max(handler.gives_up_after, attempt_limit(design, design.queues[handler.queue]));
+    return limit == 0 ? without_a_limit : limit;
+}
+
+/// With `{"work": "5ms", "on_error": ["publish dead", "ack"]}`, one failure is all that the design
+/// allows: it stands for an invalid message, which deserves its dead letter.
+bool is_validation(const Step& step) {
+    return step.verb == Verb::work && step.tries == 1 && step.errors.on_error &&
+           std::ranges::count(*step.errors.on_error, Verb::nack, &Step::verb) == 0;
+}
+
+/// `update orders` to `failed` is not the step that sets `paid`, and must not fail with it.
+bool does_the_same(const Step& one, const Step& other) {
+    return one.verb == other.verb && one.name == other.name && one.status == other.status &&
+           one.add == other.add && one.time.mean() == other.time.mean();
+}
+
 }  // namespace
 
 std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design) {
     std::vector<scenarios::HandlerStep> all;
     for (const Handler& handler : design.handlers)
         for_each_step(handler, [&](const Step& step) {
-            all.push_back(
-                {handler.name, words_of(step), !request_of(step, design.broker.kind).empty()});
+            all.push_back({handler.name, words_of(step),
+                           !request_of(step, design.broker.kind).empty(), can_fail(step)});
         });
     return all;
 }
 
-void PinnedSteps::find(const Design& design, const sim::FaultPlan& faults, sim::World& world) {
-    for (const sim::Fault& fault : faults) {
+void PinnedSteps::find() {
+    sim::World& world = backstage_.world();
+    for (const sim::Fault& fault : backstage_.plan().faults) {
         const auto* const when = std::get_if<sim::AtStep>(&fault.when);
         if (when == nullptr || !when->operation.starts_with(scenarios::handler_step_prefix))
             continue;
         const sim::OperationKind operation = world.operation(when->operation);
-        for (const Handler& handler : design.handlers)
+        for (const Handler& handler : design_.handlers)
             for_each_step(handler, [&](const Step& step) {
                 if (scenarios::operation_of({handler.name, words_of(step)}) != when->operation)
                     return;
                 Pinned& pinned = steps_[&step] = {operation};
-                if (const std::string request = request_of(step, design.broker.kind);
+                if (const std::string request = request_of(step, design_.broker.kind);
                     !request.empty())
                     pinned.request = world.operation(request);
             });
     }
 }
 
-std::optional<sim::Address> PinnedSteps::before(const Step& step, MessageId message) const {
-    const auto found = steps_.find(&step);
-    if (found == steps_.end()) return {};
-    const auto& [operation, request] = found->second;
-    sim::Process& self = *sim::Process::current();
-    const sim::Address address{operation, message, self.world().count(message, operation)};
-    if (request) self.world().redirect_drops(address, *request);
-    self.world().strike_within(self, address, sim::Point::before_send);
-    return address;
+PinnedSteps::Failure PinnedSteps::before(Execution& execution) {
+    if (model::Recording* const recording = backstage_.annotated())
+        add_to_recording(execution, *recording);
+    if (const auto found = steps_.find(&execution.step); found != steps_.end()) {
+        const auto& [operation, request] = found->second;
+        sim::World& world = backstage_.world();
+        const MessageId message = execution.item.message;
+        execution.address = {operation, message, world.count(message, operation)};
+        if (request) world.redirect_drops(*execution.address, *request);
+    }
+    return fire(execution, sim::Point::before_send);
 }
 
-void PinnedSteps::after(const sim::Address& address) {
-    sim::Process& self = *sim::Process::current();
-    self.world().strike_within(self, address, sim::Point::after_apply);
+PinnedSteps::Failure PinnedSteps::fire(const Execution& execution, sim::Point point) {
+    const std::uint32_t fired =
+        execution.address ? backstage_.world()
+                                .strike_within(*sim::Process::current(), *execution.address, point)
+                                .failed_by
+                          : sim::no_fault;
+    if (fired != sim::no_fault) {
+        const auto& fault = std::get<sim::Fail>(backstage_.plan().faults[fired].what);
+        const bool repeats = fault.repeat != sim::Fail::Repeat::never;
+        if (repeats || is_validation(execution.step))
+            backstage_.count_as_poison(execution.item.message);
+        if (!repeats) return fault.with;
+        repeated_.push_back({fault, point, execution});
+    }
+    for (Repeated& each : repeated_) {
+        if (each.point != point || !each.covers(execution)) continue;
+        const std::uint32_t attempts = each.fault.repeat == sim::Fail::Repeat::each_try
+                                           ? 1
+                                           : attempts_in(design_, execution.handler);
+        if (each.failures[execution.handler.name]++ < attempts * execution.step.tries)
+            return each.fault.with;
+    }
+    return {};
+}
+
+bool PinnedSteps::Repeated::covers(const Execution& execution) const {
+    if (execution.item != first.item) return false;
+    if (&execution.step == &first.step) return true;
+    // The failure follows the message into a retry queue, whose handler has a copy of the step.
+    // Two commits look alike but are no copies: the second may only record the failure.
+    const Verb verb = first.step.verb;
+    return fault.repeat == sim::Fail::Repeat::each_attempt && verb != Verb::begin &&
+           verb != Verb::commit && does_the_same(execution.step, first.step);
+}
+
+void PinnedSteps::add_to_recording(const Execution& execution, model::Recording& recording) {
+    const Step& step = execution.step;
+    if (!can_fail(step)) return;
+    const std::string operation = scenarios::operation_of({execution.handler.name, words_of(step)});
+    recording.executions.push_back(
+        {.operation = operation,
+         .request = step.verb == Verb::work    ? "work"
+                    : step.verb == Verb::begin ? "BEGIN"
+                                               : request_of(step, design_.broker.kind),
+         .message = execution.item.message,
+         .occurrence = ++occurrences_[{operation, execution.item.message}],
+         .node = sim::Process::current()->node(),
+         .next_step = backstage_.world().recorder().last() + 1,
+         .has_tries = step.tries > 1});
 }
 
 }  // namespace redeliver::pipeline

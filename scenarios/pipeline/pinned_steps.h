@@ -2,10 +2,12 @@
 
 #include <map>
 #include <optional>
+#include <string>
+#include <utility>
 #include <vector>
 
+#include "scenarios/own/backstage.h"
 #include "scenarios/pipeline/design.h"
-#include "sim/world.h"
 
 namespace redeliver::pipeline {
 
@@ -14,12 +16,26 @@ std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design);
 /// Fires the faults that a plan pins before or after the steps of handlers.
 class PinnedSteps {
 public:
-    /// Gives each such step an operation in the world. Call it after all servers have theirs.
-    void find(const Design& design, const sim::FaultPlan& faults, sim::World& world);
+    /// One execution of a step.
+    struct Execution {
+        const Handler& handler;
+        const Step& step;
+        Item item;
+        /// `before` sets it if a fault is pinned to the step.
+        std::optional<sim::Address> address = {};
+    };
+    /// How the step has to fail, if it has to.
+    using Failure = std::optional<sim::Fail::With>;
 
-    /// Both are for the process that runs the step. Nothing if no fault is pinned to it.
-    std::optional<sim::Address> before(const Step& step, MessageId message) const;
-    static void after(const sim::Address& address);
+    PinnedSteps(const Design& design, own::Backstage& backstage)
+        : design_(design), backstage_(backstage) {}
+
+    /// Gives each such step an operation in the world. Call it after all servers have theirs.
+    void find();
+
+    // Both are for the process that runs the step.
+    Failure before(Execution& execution);
+    Failure after(const Execution& execution) { return fire(execution, sim::Point::after_apply); }
 
 private:
     struct Pinned {
@@ -27,7 +43,25 @@ private:
         /// What the step sends, which a fault can drop.
         std::optional<sim::OperationKind> request = {};
     };
+    /// A failure that has fired, and goes on.
+    struct Repeated {
+        sim::Fail fault;
+        sim::Point point;
+        Execution first;
+        std::map<std::string_view, std::uint32_t> failures = {};  ///< By handler.
+
+        bool covers(const Execution& execution) const;
+    };
+
+    Failure fire(const Execution& execution, sim::Point point);
+    void add_to_recording(const Execution& execution, model::Recording& recording);
+
+    const Design& design_;
+    own::Backstage& backstage_;
     std::map<const Step*, Pinned> steps_;
+    std::vector<Repeated> repeated_;
+    /// By operation and message. It stays empty unless the trial is recorded.
+    std::map<std::pair<std::string, MessageId>, std::uint32_t> occurrences_;
 };
 
 }  // namespace redeliver::pipeline

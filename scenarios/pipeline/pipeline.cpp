@@ -72,6 +72,14 @@ Duration longest_redis_delay(const Design& design) {
     return longest;
 }
 
+bool has_consumer(const Design& design) {
+    return std::ranges::count(design.handlers, Trigger::queue, &Handler::trigger) > 0;
+}
+
+bool has_final_queue(const Design& design) {
+    return std::ranges::any_of(design.queues, &Queue::is_final);
+}
+
 /// Whether every message gets to this handler, or only one that has failed.
 bool gets_all_messages(const Design& design, const Handler& handler) {
     return handler.trigger != Trigger::queue ||
@@ -100,7 +108,8 @@ Pipeline::Pipeline(const Design& of) : design(of) {
     add_promises();
     declare_times();
     if (backstage().is_declaring()) declare_capacity();
-    pinned_steps.find(design, backstage().plan().faults, world());
+    pinned_steps.find();
+    backstage().covered().resize(design.coverage_points.size());
     backstage().count_repeated_work_with([this] { return worked_twice_.size(); });
     backstage().hide_fields({"message", "due", "status=new"});
 }
@@ -238,7 +247,7 @@ void Pipeline::add_promises() {
         if (promise.kind == Promise::Kind::in_order) turns_.emplace();
     }
     // A dead letter satisfies the other promises, so it must not hide a healthy message.
-    if (std::ranges::count(design.handlers, Trigger::queue, &Handler::trigger) > 0)
+    if (has_consumer(design) || has_final_queue(design))
         backstage().add_promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters,
                                  .is_excused = [this](MessageId message) {
                                      return dead_letters_->is_given_up(message);
@@ -369,6 +378,10 @@ void Pipeline::run_user(MessageId message) {
         if (answer == Answer::ok) {
             accepted_.add();
             record(message, Accepted{});
+            // Without a consumer, no delivery would put dead_letters_are_deserved to the test.
+            if (dead_letters_ && !has_consumer(design) && has_final_queue(design))
+                backstage().promises().on_broker(
+                    model::Meaning::delivered, {world().recorder().last(), world().now(), message});
             return record_accepted(message);
         }
         if (answer == Answer::rejected || tries == design.user_tries) {

@@ -14,6 +14,7 @@
 #include "scenarios/own/waiting_line.h"
 #include "scenarios/pipeline/design.h"
 #include "scenarios/pipeline/endpoint.h"
+#include "scenarios/pipeline/failed_sends.h"
 #include "scenarios/pipeline/history.h"
 #include "scenarios/pipeline/pinned_steps.h"
 #include "scenarios/pipeline/server_load.h"
@@ -56,12 +57,16 @@ public:
         if (const std::string more = text(); !added.text.ends_with(more)) added.text += more;
         added.is_trouble |= is_trouble;
     }
+    void cover(PointIndex point) {
+        if (point) backstage().covered()[*point] = 1;
+    }
     /// Call these around each piece of work. Handlers of one group share their pieces.
     void note_work(const Handler& handler, std::size_t piece, Item item);
     void note_failed_work(const Handler& handler, std::size_t piece, Item item);
 
     const Design& design;
-    PinnedSteps pinned_steps;
+    PinnedSteps pinned_steps{design, backstage()};
+    FailedSends failed_sends{world()};
     History history{design, backstage()};
     // For remarks, so both stay empty unless the trial is recorded.
     std::set<std::tuple<const Handler*, Item, std::int64_t>> polled_rows;

@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "scenarios/pipeline/children.h"
+#include "scenarios/pipeline/coverage_points.h"
 #include "scenarios/pipeline/dead_letters.h"
+#include "scenarios/pipeline/mistakes.h"
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/statements.h"
 
@@ -431,9 +433,12 @@ Design read_design(json::Reader& system) {
     read_operations(in, design);
     check_whole(in, design);
     trace_children(in, design);
-    write_statements(design);
     find_final_queues(design);
     read_promises(in, design);
+    write_statements(design);
+    add_coverage_points(design);
+    warn_of_idle_dead_letter_queues(design);
+    warn_of_hidden_races(design);
     return design;
 }
 

@@ -11,7 +11,7 @@
 
 #include "scenarios/json/units.h"
 #include "scenarios/pipeline/reading.h"
-#include "scenarios/pipeline/step_edits.h"
+#include "scenarios/pipeline/step_lists.h"
 
 namespace redeliver::pipeline {
 
@@ -99,8 +99,8 @@ public:
                 "key", json::text_value("session"), "publish with the session as the key");
     }
 
-    void add_pauses() {
-        for (const Duration pause : {5s, 30s, 120s, 600s}) add_pause(pause);
+    void add_pauses(bool only_help) {
+        for (const Duration pause : {1s, 5s, 30s, 120s, 600s}) add_pause(pause, only_help);
     }
 
     void add_for_calls() {
@@ -141,7 +141,8 @@ public:
         const std::string redriver = free_name(design_, "redriver");
         for (const Queue& queue : design_.queues) {
             // A redrive would give the message to all groups again, or to the wrong queue.
-            if (queue.groups.size() != 1 || queue.is_dead_letter_queue ||
+            if (attempt_limit(design_, queue) == 0 || queue.groups.size() != 1 ||
+                queue.is_dead_letter_queue ||
                 std::ranges::count(design_.queues, queue.dead, &Queue::dead) > 1 ||
                 find_named(design_.queues, queue.dead) != nullptr)
                 continue;
@@ -156,6 +157,20 @@ public:
                 R"(handlers.{}={{"on":"{}","steps":[{{"publish":"{}","after":"5m"}},"ack"]}})",
                 redriver, dead, queue.name));
             all_.push_back(std::move(repair));
+        }
+    }
+
+    void add_parking() {
+        for (const Handler& handler : design_.handlers) {
+            if (!handler.on_give_up || handler.on_give_up->size() != 1 ||
+                !is_answer(handler.on_give_up->front()))
+                continue;
+            const std::string dead = handler.name + "_failed";
+            all_.push_back({{fmt::format(R"(queues.{}={{"dead_letters":true}})", dead),
+                             steps_setting(handler, one_step("publish " + dead) + one_step("ack"),
+                                           "on_give_up")},
+                            fmt::format("when {} gives up, keep the message in a dead-letter queue",
+                                        handler.name)});
         }
     }
 
@@ -183,42 +198,17 @@ private:
         all_.push_back({{std::move(setting)}, std::move(says)});
     }
 
-    /// Also in branches. Returns whether any step was wanted.
-    static bool set_in(WrittenSteps& written, const Steps& steps, const Wanted& is_wanted,
-                       const std::string& key, const json::Value& value) {
-        bool has_changed = false;
-        for (std::size_t at = 0; at < written.size(); ++at) {
-            const Step& step = steps[at];
-            for (json::Value& member : written[at].children)
-                for (const auto& [name, branch] : {std::pair{"if_exists", &step.if_exists},
-                                                   {"if_missing", &step.if_missing},
-                                                   {"else", &step.if_missing},
-                                                   {"on_error", &step.errors.on_error},
-                                                   {"on_no_answer", &step.errors.on_no_answer}})
-                    if (member.key == name && *branch)
-                        has_changed |= set_in(member.children, **branch, is_wanted, key, value);
-            if (!is_wanted(step)) continue;
-            set_option(written[at], key, value);
-            has_changed = true;
-        }
-        return has_changed;
-    }
-
     void add_option(const Wanted& is_wanted, const std::string& key, const json::Value& value,
                     std::string says) {
-        scenarios::Redesign repair{{}, std::move(says)};
-        for (const Handler& handler : design_.handlers) {
-            const auto set = [&](std::string_view list, const Steps& steps) {
-                if (WrittenSteps written = written_steps(design_, handler, list);
-                    set_in(written, steps, is_wanted, key, value))
-                    repair.settings.push_back(steps_setting(handler, written, list));
-            };
-            set("steps", handler.steps);
-            if (handler.errors.on_error) set("on_error", *handler.errors.on_error);
-            if (handler.errors.on_no_answer) set("on_no_answer", *handler.errors.on_no_answer);
-            if (handler.on_give_up) set("on_give_up", *handler.on_give_up);
-        }
-        if (!repair.settings.empty()) all_.push_back(std::move(repair));
+        auto settings =
+            rewrite_lists(design_, [&](const StepList& list) -> std::optional<WrittenSteps> {
+                if (std::ranges::none_of(list.steps, is_wanted)) return {};
+                WrittenSteps written = list.written;
+                for (std::size_t at = 0; at < written.size(); ++at)
+                    if (is_wanted(list.steps[at])) set_option(written[at], key, value);
+                return written;
+            });
+        if (!settings.empty()) all_.push_back({std::move(settings), std::move(says)});
     }
 
     void add_queue_timeout(const Handler& handler, const Queue& queue) {
@@ -248,21 +238,32 @@ private:
     }
 
     /// An outage meets all consumers, so they all get the pause.
-    void add_pause(Duration pause) {
+    void add_pause(Duration pause, bool only_helps) {
         scenarios::Redesign repair{
             {},
             fmt::format("pause before nack for {}, so that an outage does not use up the attempts",
                         whole_seconds(pause))};
+        repair.family = "pause";
+        repair.only_retries_longer = only_helps;
+        const WrittenSteps wait = one_step("pause " + whole_seconds(pause));
+        repair.settings =
+            rewrite_lists(design_, [&](const StepList& list) -> std::optional<WrittenSteps> {
+                const Steps& steps = list.steps;
+                if (steps.empty() || steps.back().verb != Verb::nack ||
+                    std::ranges::count(steps, Verb::pause, &Step::verb) > 0)
+                    return {};
+                return slice(list.written, 0, steps.size() - 1) + wait + one_step("nack");
+            });
+        const auto has_no_branch = [](const Step& step) {
+            return can_fail(step) && !step.errors.on_error;
+        };
         for (const Handler& handler : design_.handlers) {
-            if (!handler.errors.on_error) continue;
-            const Steps& steps = *handler.errors.on_error;
-            if (steps.empty() || steps.back().verb != Verb::nack ||
-                std::ranges::count(steps, Verb::pause, &Step::verb) > 0)
-                continue;
-            WrittenSteps written = written_steps(design_, handler, "on_error");
-            if (written.empty()) written.push_back(json::text_value("nack"));
-            written.insert(written.end() - 1, json::text_value("pause " + whole_seconds(pause)));
-            repair.settings.push_back(steps_setting(handler, written, "on_error"));
+            const bool has_default = handler.errors.on_error && !handler.errors.on_error->point;
+            // It would take two faults to run a pause in a handler of dead letters.
+            if (has_default && !design_.queues[handler.queue].is_dead_letter_queue &&
+                std::ranges::any_of(handler.steps, has_no_branch))
+                repair.settings.push_back(
+                    steps_setting(handler, wait + one_step("nack"), "on_error"));
         }
         if (!repair.settings.empty()) all_.push_back(std::move(repair));
     }
@@ -279,18 +280,25 @@ std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_v
     options.add_keys();
     options.add_durability();
     for (scenarios::Redesign& each : state_repairs(design)) all.push_back(std::move(each));
+    const Promise* const broken = find_named(design.promises, promise);
+    const bool is_of_state = broken != nullptr && is_about_state(*broken);
+    if (is_of_state)
+        for (scenarios::Redesign& each : status_repairs(design, *broken))
+            all.push_back(std::move(each));
     for (scenarios::Redesign& each : step_repairs(design)) all.push_back(std::move(each));
+    options.add_parking();
     options.add_for_handlers(promise.ends_with("_in_order"));
     // Unless the broker limits the attempts, a pause only shifts a half-done change to another
     // time.
-    const Promise* const broken = find_named(design.promises, promise);
     const bool limits_attempts =
         design.broker.kind == BrokerKind::rabbitmq || design.broker.kind == BrokerKind::rocketmq ||
         std::ranges::any_of(design.queues, [](const Queue& each) { return each.attempts > 0; });
-    if (broken == nullptr || !is_about_state(*broken) || limits_attempts) options.add_pauses();
+    // With a limit, a longer outage still leaves it half done.
+    if (!is_of_state || limits_attempts) options.add_pauses(is_of_state);
     options.add_for_calls();
     if (promise.ends_with("_between") || promise.ends_with("_recovers")) options.add_capacity();
-    if (promise == "dead_letters_are_deserved") options.add_redrive();
+    // A dead letter also leaves the change of its message half done.
+    if (promise == "dead_letters_are_deserved" || is_of_state) options.add_redrive();
     options.add_longer_retries();
     return all;
 }

@@ -15,5 +15,7 @@ std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_v
 std::vector<scenarios::Redesign> step_repairs(const Design& design);
 /// Those for keyed rows, and for compensations.
 std::vector<scenarios::Redesign> state_repairs(const Design& design);
+/// Those that let a status change only from the one before it.
+std::vector<scenarios::Redesign> status_repairs(const Design& design, const Promise& broken);
 
 }  // namespace redeliver::pipeline

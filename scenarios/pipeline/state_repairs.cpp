@@ -10,7 +10,7 @@
 
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/repairs.h"
-#include "scenarios/pipeline/step_edits.h"
+#include "scenarios/pipeline/step_lists.h"
 
 namespace redeliver::pipeline {
 
@@ -23,12 +23,6 @@ bool has_condition(const Step& step) {
     return step.condition.kind != Condition::Kind::none || !step.where.empty();
 }
 
-/// The step that tells the broker or the user that the message is dealt with.
-WrittenSteps answer_of(const Handler& handler) {
-    if (handler.trigger == Trigger::rows) return {};
-    return one_step(handler.trigger == Trigger::queue ? "ack" : "reply");
-}
-
 /// All updates of a message have its version, so with "if newer" only its first would be made.
 bool has_one_kind_of_write(const Design& design, const Table& table) {
     std::set<std::pair<std::string, std::int64_t>> kinds;
@@ -39,11 +33,28 @@ bool has_one_kind_of_write(const Design& design, const Table& table) {
     return kinds.size() == 1;
 }
 
-/// How one handler uses one table: its first write, and the last read before that.
+/// Says what still happens for an older message. To skip it would lose it after a crash, because a
+/// redelivered message is not newer than its own update.
+std::string stale_effects(const Design& design, const Table& table) {
+    for (const Handler& handler : design.handlers) {
+        bool has_written = false;
+        for (const Step& step : handler.steps) {
+            if (has_written && (step.verb == Verb::call || step.verb == Verb::publish))
+                return fmt::format(
+                    "; '{}' still runs for an older message, so its receiver must compare versions "
+                    "too",
+                    words_of(step));
+            has_written |= is_write(step) && step.name == table.name;
+        }
+    }
+    return {};
+}
+
+/// How one list of steps uses one table: its first write, and the last read before that.
 class Use {
 public:
-    Use(const Design& design, const Handler& handler, const Table& table)
-        : handler_(handler), steps_(handler.steps), written_(written_steps(design, handler)) {
+    Use(const StepList& list, const Table& table)
+        : list_(list), handler_(list.handler), steps_(list.steps), written_(list.written) {
         for (std::size_t at = 0; at < written_.size() && !write_; ++at) {
             if (!is_statement(steps_[at]) || steps_[at].name != table.name) continue;
             (is_write(steps_[at]) ? write_ : read_) = at;
@@ -151,13 +162,7 @@ private:
                (steps_[*write_].verb == Verb::write || has_condition(steps_[*read_]));
     }
 
-    bool is_in_transaction(std::size_t position) const {
-        bool is_open = handler_.poll.locks;
-        for (std::size_t at = 0; at < position; ++at)
-            if (steps_[at].verb == Verb::begin || steps_[at].verb == Verb::commit)
-                is_open = steps_[at].verb == Verb::begin;
-        return is_open;
-    }
+    bool is_in_transaction(std::size_t position) const { return list_.is_in_transaction(position); }
 
     std::ptrdiff_t count_between(Verb verb) const {
         return std::count_if(steps_.begin() + static_cast<std::ptrdiff_t>(*read_),
@@ -187,6 +192,7 @@ private:
     }
     WrittenSteps rest(std::size_t after) const { return part(after + 1, written_.size()); }
 
+    const StepList& list_;
     const Handler& handler_;
     const Steps& steps_;
     WrittenSteps written_;
@@ -200,13 +206,28 @@ std::vector<scenarios::Redesign> state_repairs(const Design& design) {
     std::vector<scenarios::Redesign> all;
     // A race is only gone if every handler of the table changes.
     const auto add = [&](const Table& table, const std::function<WrittenSteps(const Use&)>& change,
-                         std::string says, std::vector<std::string> settings = {}) {
-        // A repair that brings a table of its own needs both of its sides.
-        const std::size_t least = settings.empty() ? 1 : 3;
-        for (const Handler& handler : design.handlers)
-            if (const WrittenSteps steps = change(Use(design, handler, table)); !steps.empty())
-                settings.push_back(steps_setting(handler, steps));
-        if (settings.size() >= least) all.push_back({std::move(settings), std::move(says)});
+                         const std::string& says, const std::vector<std::string>& new_table = {}) {
+        // The main steps alone are the smaller change, so they come first.
+        for (const bool with_branches : {false, true}) {
+            std::size_t lists = 0;
+            bool changes_a_branch = false;
+            auto settings =
+                rewrite_lists(design, [&](const StepList& list) -> std::optional<WrittenSteps> {
+                    if (!list.is_main() && !with_branches) return {};
+                    WrittenSteps steps = change(Use(list, table));
+                    if (steps.empty()) return {};
+                    ++lists;
+                    changes_a_branch |= !list.is_main();
+                    return steps;
+                });
+            // A repair that brings a table of its own needs both of its sides.
+            if (lists < (new_table.empty() ? 1U : 2U) || changes_a_branch != with_branches)
+                continue;
+            settings.insert(settings.begin(), new_table.begin(), new_table.end());
+            all.push_back({.settings = std::move(settings),
+                           .says = says + (with_branches ? " (branches included)" : ""),
+                           .guards = {table.name}});
+        }
     };
     for (const Table& table : design.tables) {
         const std::string& name = table.name;
@@ -223,7 +244,8 @@ std::vector<scenarios::Redesign> state_repairs(const Design& design) {
         }
         if (promises(design, name, {newest_wins, in_order}) && has_one_kind_of_write(design, table))
             add(table, &Use::only_if_newer,
-                "use a conditional update: change " + name + " only if the message is newer");
+                "use a conditional update: change " + name + " only if the message is newer" +
+                    stale_effects(design, table));
         add(table, &Use::in_one_statement,
             "use a conditional update: check and change " + name + " in one statement");
         add(table, &Use::locked, "lock the row of " + name + " from the read to the commit");
@@ -231,11 +253,14 @@ std::vector<scenarios::Redesign> state_repairs(const Design& design) {
             fmt::format("record before acting: check and change {} in one statement before the "
                         "call, so that a failure can skip the call",
                         name));
+        const std::size_t first_that_drops = all.size();
         if (promises(design, name, {never_negative}))
             add(table, &Use::only_if_enough,
                 fmt::format("use a conditional update: take from {} only if there is enough, and "
                             "drop the message otherwise",
                             name));
+        for (std::size_t each = first_that_drops; each < all.size(); ++each)
+            all[each].drops_messages = true;
     }
     return all;
 }

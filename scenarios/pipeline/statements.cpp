@@ -22,7 +22,31 @@ std::string condition_filter(const Condition& condition) {
     return {};
 }
 
-std::string keyed_statement(const Step& step) {
+bool checks_version(const Step& step) { return step.condition.kind == Condition::Kind::newer; }
+bool only_counts(const Step& step) {
+    return step.add != 0 && step.status.empty() && !checks_version(step);
+}
+
+/// Counting the views of a document must not make it look older or newer. If no other step saves
+/// the row, the counting step is the one that a version is about.
+bool leaves_version(const Design& design, const Step& step) {
+    if (!only_counts(step)) return false;
+    bool is_saved_elsewhere = false;
+    bool is_version_used = std::ranges::any_of(design.promises, [&](const Promise& each) {
+        return each.kind == Promise::Kind::newest_wins && each.effect.name == step.name;
+    });
+    for (const Handler& handler : design.handlers)
+        for_each_step(handler, [&](const Step& other) {
+            if (!is_statement(other) || other.name != step.name) return;
+            is_saved_elsewhere |= is_write(other) && !only_counts(other);
+            is_version_used |= checks_version(other);
+        });
+    // A version that nothing uses is still stored, so that released stories keep their
+    // fingerprints.
+    return is_saved_elsewhere && is_version_used;
+}
+
+std::string keyed_statement(const Design& design, const Step& step) {
     // No key equals a message. The comparison only tells the trace whose read this is.
     if (step.verb == Verb::read)
         return fmt::format(
@@ -31,11 +55,14 @@ std::string keyed_statement(const Step& step) {
     const std::string status = !step.status.empty() ? fmt::format(", status = '{}'", step.status)
                                : writes_back        ? ", status = $6"
                                                     : "";
-    return fmt::format(
-        "UPDATE \"{}\" SET message = $1, version = $5, counter = {}{}{} WHERE key = $4{}{}",
-        step.name, writes_back ? "$9" : fmt::format("counter + {}", step.add), status,
-        step.is_for_child ? ", child = $3" : "", status_filter(step.where),
-        condition_filter(step.condition));
+    const std::string_view version = !leaves_version(design, step) ? ", version = $5"
+                                     : writes_back                 ? ", version = $7"
+                                                                   : "";
+    return fmt::format("UPDATE \"{}\" SET message = $1{}, counter = {}{}{} WHERE key = $4{}{}",
+                       step.name, version,
+                       writes_back ? "$9" : fmt::format("counter + {}", step.add), status,
+                       step.is_for_child ? ", child = $3" : "", status_filter(step.where),
+                       condition_filter(step.condition));
 }
 
 std::string message_statement(const Step& step, const Table& table, const Poll& poll) {
@@ -74,7 +101,7 @@ void write_statements(Design& design) {
         for_each_step(handler, [&](Step& step) {
             if (!is_statement(step)) return;
             const Table& table = design.tables[step.target];
-            step.sql = table.is_keyed ? keyed_statement(step)
+            step.sql = table.is_keyed ? keyed_statement(design, step)
                                       : message_statement(step, table, handler.poll);
             if (step.locks) step.sql += " FOR UPDATE";
         });

@@ -50,6 +50,11 @@ WrittenSteps operator+(WrittenSteps some, const WrittenSteps& more) {
 
 WrittenSteps one_step(std::string text) { return {json::text_value(std::move(text))}; }
 
+WrittenSteps answer_of(const Handler& handler) {
+    if (handler.trigger == Trigger::rows) return {};
+    return one_step(handler.trigger == Trigger::queue ? "ack" : "reply");
+}
+
 WrittenSteps guarded(json::Value step, WrittenSteps if_exists) {
     set_option(step, "if_exists", json::list_value(std::move(if_exists)));
     return {std::move(step)};

@@ -37,6 +37,8 @@ std::string steps_setting(const Handler& handler, const WrittenSteps& steps,
 
 WrittenSteps operator+(WrittenSteps some, const WrittenSteps& more);
 WrittenSteps one_step(std::string text);
+/// The step that tells the broker or the user that the message is dealt with.
+WrittenSteps answer_of(const Handler& handler);
 /// The steps from `first` up to `last`, which is left out.
 WrittenSteps slice(const WrittenSteps& steps, std::size_t first, std::size_t last);
 /// Turns a step that is a text into an object.

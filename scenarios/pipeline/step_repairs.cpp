@@ -8,7 +8,7 @@
 #include "scenarios/json/parse.h"
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/repairs.h"
-#include "scenarios/pipeline/step_edits.h"
+#include "scenarios/pipeline/step_lists.h"
 
 namespace redeliver::pipeline {
 
@@ -26,12 +26,30 @@ WrittenSteps inbox_guard(WrittenSteps if_exists) {
     return guarded(text_value(fmt::format("insert {}", inbox_table)), std::move(if_exists));
 }
 
-json::Value without_error_branches(json::Value step) {
+/// Removes the branches whose key starts with `key`.
+json::Value without_error_branches(json::Value step, std::string_view key = "on_") {
     std::erase_if(step.children,
-                  [](const json::Value& each) { return each.key.starts_with("on_"); });
+                  [&](const json::Value& each) { return each.key.starts_with(key); });
+    if (step.children.size() == 1 && step.children.front().kind == json::Value::Kind::boolean)
+        return text_value(step.children.front().key);
     if (step.children.size() == 1 && step.children.front().kind == json::Value::Kind::text)
         return text_value(step.children.front().key + " " + step.children.front().text);
     return step;
+}
+
+/// The list without the error branches that only report success, either of its work or of the rest.
+std::optional<WrittenSteps> without_false_success(const StepList& list, bool of_work) {
+    std::optional<WrittenSteps> changed;
+    for (std::size_t at = 0; at < list.steps.size(); ++at) {
+        const Step& step = list.steps[at];
+        for (const auto& [key, branch] : {std::pair{"on_error", &step.errors.on_error},
+                                          {"on_no_answer", &step.errors.on_no_answer}}) {
+            if ((step.verb == Verb::work) != of_work || !only_answers(*branch)) continue;
+            if (!changed) changed = list.written;
+            (*changed)[at] = without_error_branches((*changed)[at], key);
+        }
+    }
+    return changed;
 }
 
 template <class Wanted>
@@ -42,14 +60,16 @@ std::size_t count_steps(const Design& design, const Wanted& is_wanted) {
     return count;
 }
 
-/// The repairs of one handler. A position equal to the number of steps means that there is none.
+/// The repairs of one list of steps. A position equal to the number of steps means that there is
+/// none.
 class StepRepairs {
 public:
-    StepRepairs(const Design& design, const Handler& handler, std::vector<scenarios::Redesign>& all)
+    StepRepairs(const Design& design, const StepList& list, std::vector<scenarios::Redesign>& all)
         : design_(design),
-          handler_(handler),
-          steps_(handler.steps),
-          written_(written_steps(design, handler)),
+          list_(list),
+          handler_(list.handler),
+          steps_(list.steps),
+          written_(list.written),
           end_(written_.size()),
           all_(all) {}
 
@@ -68,19 +88,21 @@ public:
                                      : fmt::format("do '{}' last", words_of(steps_[at])));
     }
 
+    /// It is a repair of its own, because the answer after failed work may reject an invalid
+    /// message on purpose.
+    void retry_failed_work() {
+        if (handler_.trigger != Trigger::queue) return;
+        if (const auto changed = without_false_success(list_, true))
+            add(*changed, "try failed work again, and do not drop its message");
+    }
+
+    /// One repair covers all branches of the handler.
     void report_failures() {
-        WrittenSteps changed = written_;
-        scenarios::Redesign repair{{}, "do not report success after a failure in " + handler_.name};
-        for (std::size_t at = 0; at < end_; ++at) {
-            const auto& [on_error, on_no_answer] = steps_[at].errors;
-            // After failed work, the answer rejects an invalid message on purpose.
-            if (steps_[at].verb == Verb::work || !has_error_branch(steps_[at]) ||
-                (on_error && !only_answers(on_error)) ||
-                (on_no_answer && !only_answers(on_no_answer)))
-                continue;
-            changed[at] = without_error_branches(changed[at]);
-            repair.settings = {steps_setting(handler_, changed)};
-        }
+        if (!list_.is_main()) return;
+        scenarios::Redesign repair{
+            rewrite_lists(design_, handler_,
+                          [](const StepList& each) { return without_false_success(each, false); }),
+            "do not report success after a failure in " + handler_.name};
         const WrittenSteps failure =
             handler_.trigger == Trigger::queue ? one_step("nack") : WrittenSteps{};
         if (only_answers(handler_.errors.on_error))
@@ -178,10 +200,10 @@ public:
                   fmt::format(
                       R"(handlers.{}={{"on":{{"rows":"{}"}},"rest_of_batch":"give_back","steps":{}}})",
                       free_name(design_, "relay"), table, setting_text(json::list_value(relay))),
-                  steps_setting(handler_, changed)},
+                  list_setting(design_, list_, changed)},
                  fmt::format("use an outbox: {} writes the message for {} in its transaction, and "
                              "a relay publishes it",
-                             handler_.name, publish.name)});
+                             list_.name, publish.name)});
         }
     }
 
@@ -217,7 +239,12 @@ private:
     std::size_t find(Verb verb) const {
         return find([=](const Step& step) { return step.verb == verb; });
     }
-    bool uses_inbox() const { return std::ranges::count(steps_, inbox_table, &Step::name) > 0; }
+    /// A handler has one inbox row for each message, whichever branch writes it.
+    bool uses_inbox() const {
+        bool does = false;
+        for_each_step(handler_, [&](const Step& step) { does |= step.name == inbox_table; });
+        return does;
+    }
 
     WrittenSteps part(std::size_t first, std::size_t last) const {
         return slice(written_, first, last);
@@ -225,7 +252,7 @@ private:
 
     void add(const WrittenSteps& changed, const std::string& says) {
         all_.push_back(
-            {{steps_setting(handler_, changed)}, fmt::format("in {}, {}", handler_.name, says)});
+            {{list_setting(design_, list_, changed)}, fmt::format("in {}, {}", list_.name, says)});
     }
 
     static void end_all_with(WrittenSteps& steps, const json::Value& last) {
@@ -289,6 +316,7 @@ private:
     }
 
     const Design& design_;
+    const StepList& list_;
     const Handler& handler_;
     const Steps& steps_;
     WrittenSteps written_;
@@ -339,12 +367,12 @@ void add_outbox_for_mark(const Design& design, const Step& mark, const Step& pub
 
 std::vector<scenarios::Redesign> step_repairs(const Design& design) {
     std::vector<scenarios::Redesign> all;
-    for (const auto repair :
-         {&StepRepairs::acknowledge_last, &StepRepairs::wait_for_lock,
-          &StepRepairs::one_transaction, &StepRepairs::inbox, &StepRepairs::outbox,
-          &StepRepairs::report_failures, &StepRepairs::record_before_acting})
-        for (const Handler& handler : design.handlers)
-            (StepRepairs(design, handler, all).*repair)();
+    const std::vector<StepList> lists = step_lists(design);
+    for (const auto repair : {&StepRepairs::acknowledge_last, &StepRepairs::wait_for_lock,
+                              &StepRepairs::one_transaction, &StepRepairs::inbox,
+                              &StepRepairs::outbox, &StepRepairs::report_failures,
+                              &StepRepairs::retry_failed_work, &StepRepairs::record_before_acting})
+        for (const StepList& list : lists) (StepRepairs(design, list, all).*repair)();
     for (const Handler& handler : design.handlers)
         for (std::size_t at = 0; at + 1 < handler.steps.size(); ++at)
             if (handler.steps[at].verb == Verb::mark && handler.steps[at + 1].verb == Verb::publish)

@@ -35,8 +35,8 @@ public:
 
     std::vector<FaultInfo> kinds;
     std::vector<VariantInfo> variants;
-    std::array<Row, 256> by_kind = {};
-    std::array<std::pair<const VariantInfo*, FaultKind>, 256> by_variant = {};
+    std::array<Row, model::fault_numbers> by_kind = {};
+    std::array<std::pair<const VariantInfo*, FaultKind>, model::fault_numbers> by_variant = {};
 
 private:
     template <class Info>
@@ -52,13 +52,13 @@ private:
     void add(std::span<const FaultInfo> faults, const model::PartInfo* part,
              const SystemKind* system) {
         for (const FaultInfo& info : faults) {
-            Row& row = by_kind[static_cast<std::size_t>(info.kind)];
+            Row& row = by_kind.at(static_cast<std::size_t>(info.kind));
             if (row.info == &info) continue;  // Another system has the same part.
             refuse_clash(info, row.info, kinds);
             row = {&info, part, system};
-            kinds.push_back(info);
+            if (info.placement != model::Placement::never) kinds.push_back(info);
             for (const VariantInfo& variant : info.variants) {
-                auto& known = by_variant[static_cast<std::size_t>(variant.variant)];
+                auto& known = by_variant.at(static_cast<std::size_t>(variant.variant));
                 refuse_clash(variant, known.first, variants);
                 known = {&variant, info.kind};
                 variants.push_back(variant);
@@ -159,6 +159,7 @@ std::string_view text(Victim victim) {
     case Victim::performer: return "to whoever performs it";
     case Victim::connections: return "to its connections";
     case Victim::server: return "to the server that it asks";
+    case Victim::handler_step: return "to a step of a pipeline's handler";
     case Victim::operated: return "to that server, by others";
     }
     return {};

@@ -21,7 +21,8 @@ using model::Whom;
 class SystemKind;
 struct Member;
 
-/// In the order of their numbers. `add_system` invalidates what these four return.
+/// In the order of their numbers. `add_system` invalidates what these four return. The
+/// kinds are those that a plan can draw.
 std::span<const FaultInfo> fault_kinds();
 std::span<const VariantInfo> fault_variants();
 const FaultInfo& info_of(FaultKind kind);

@@ -168,6 +168,7 @@ private:
         const auto what = [&] { return info.effect(measures(info, draws), {}); };
         switch (info.placement) {
         case Placement::spread: return spread(plan, kind, draws);
+        case Placement::never: return;
         case Placement::rolling: return roll(plan, info, draws);
         case Placement::between_nodes: return partition(plan, info, draws);
         case Placement::at_instant: return add(plan, instant(draws), target_of(kind, draws), what);

@@ -258,6 +258,8 @@ struct Expectations {
     std::map<std::string, std::uint64_t> totals;
     std::vector<Check> checks = {};
     properties::Terms::Excuse excuse = properties::Terms::Excuse::nothing;
+    /// The paths of the handlers, steps and branches that need not run.
+    std::vector<std::string> unreached = {};
 };
 
 struct Scenario;

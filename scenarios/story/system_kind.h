@@ -97,6 +97,10 @@ struct Judged {
     properties::Outcomes outcomes;
     /// Of all consumer groups, without the rebalance that first forms each group.
     std::uint64_t rebalances = 0;
+    /// For each of SystemKind::coverage_points, whether it ran.
+    std::vector<std::uint8_t> covered = {};
+    /// The trial ended while a message was retried without end.
+    bool has_endless_retry = false;
 };
 
 /// Watches a trial, says when it is over, and judges it. Made once, for one trial after the other,
@@ -151,6 +155,12 @@ struct Redesign {
     std::string says;                   ///< `acknowledge last in billing`
     /// It only waits longer for the end of an outage, so it is never called a fix.
     bool only_retries_longer = false;
+    /// Repairs with the same text here differ only in strength, and only the first is shown.
+    std::string family = {};
+    /// The tables whose writes it skips on purpose, such as stale updates.
+    std::vector<std::string> guards = {};
+    /// It adds a branch that ends a message before its later steps.
+    bool drops_messages = false;
 };
 
 /// A step to which a story can pin a fault.
@@ -158,10 +168,23 @@ struct HandlerStep {
     std::string handler;
     std::string step;  ///< `call card`
     bool sends_request = false;
+    bool can_fail = false;
 };
 std::string operation_of(const HandlerStep& step);
 /// The reverse. Both texts are empty for any other operation.
 HandlerStep handler_step_in(std::string_view operation);
+
+/// A handler, a step, a branch or a condition that some trial must reach.
+struct CoveragePoint {
+    std::string path;    ///< `handlers.pay.steps.0.on_error`
+    std::string missed;  ///< `on_error of 'work' in pay never ran`
+    /// The index of the point without which this one cannot be reached.
+    std::optional<std::size_t> follows = {};
+    /// Why nothing can reach it, if the design shows that.
+    std::string mistake = {};
+    /// It lies behind two failures.
+    bool needs_two_faults = false;
+};
 
 /// The most work that the workers of a system can do.
 struct Capacity {
@@ -248,6 +271,9 @@ public:
     /// How long after its arrival a message may still have to wait before it is due.
     virtual Duration work_delay(const Scenario&) const { return {}; }
 
+    /// How long a message must be held up for the design's own timers, such as an expiry, to fire.
+    virtual Duration longest_timer() const { return {}; }
+
     /// Reads or writes its settings.
     virtual void fields(json::Fields& in, Scenario& scenario) const = 0;
     /// What can be set of it, and stays as long as the program.
@@ -261,6 +287,11 @@ public:
         return {};
     }
     virtual std::vector<HandlerStep> handler_steps() const { return {}; }
+    virtual std::span<const CoveragePoint> coverage_points() const { return {}; }
+    /// What the design allows, but its author has probably not meant. One sentence each.
+    virtual std::vector<std::string> warnings() const { return {}; }
+    /// Whether the system adds this promise to those that the story's author has written.
+    virtual bool is_implied(std::string_view /*promise*/) const { return false; }
     /// The operations on rows that the messages of one session share, where they can race.
     virtual std::vector<std::string> shared_operations() const { return {}; }
     /// The keys that a story sets and that mean nothing to this system, such as `workload.flaky`.

@@ -47,6 +47,8 @@ constexpr auto appendfsync = std::to_array<std::string_view>({"always", "everyse
 constexpr auto unique_key = std::to_array<std::string_view>({"present", "absent"});
 constexpr auto synchronous_commit = std::to_array<std::string_view>({"on", "off"});
 constexpr auto replication = std::to_array<std::string_view>({"asynchronous", "synchronous"});
+constexpr auto fail_with = std::to_array<std::string_view>({"error", "no_answer"});
+constexpr auto fail_repeat = std::to_array<std::string_view>({"never", "each_try", "each_attempt"});
 constexpr auto ways = std::to_array<std::string_view>({"one", "both"});
 constexpr auto content = std::to_array<std::string_view>({"healthy", "poison", "killer", "flaky"});
 constexpr auto crash_of = std::to_array<std::string_view>({"process", "machine"});
@@ -86,6 +88,8 @@ Words words_of(model::Content) { return content; }
 Words words_of(sim::CrashOf) { return crash_of; }
 Words words_of(sim::Point) { return point; }
 Words words_of(sim::Ways) { return ways; }
+Words words_of(sim::Fail::With) { return fail_with; }
+Words words_of(sim::Fail::Repeat) { return fail_repeat; }
 Words words_of(properties::Terms::Excuse) { return excuse; }
 
 }  // namespace redeliver::scenarios::json

@@ -48,6 +48,8 @@ Words words_of(model::Content);
 Words words_of(sim::CrashOf);
 Words words_of(sim::Point);
 Words words_of(sim::Ways);
+Words words_of(sim::Fail::With);
+Words words_of(sim::Fail::Repeat);
 Words words_of(properties::Terms::Excuse);
 
 }  // namespace redeliver::scenarios::json

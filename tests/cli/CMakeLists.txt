@@ -24,7 +24,9 @@ add_layer_tests(cli
         explain_test.cpp
         explore_test.cpp
         lesson_test.cpp
+        pipeline_coverage_test.cpp
         pipeline_fixes_test.cpp
+        pipeline_property_test.cpp
         pipeline_search_test.cpp
         replay_test.cpp
         report_test.cpp

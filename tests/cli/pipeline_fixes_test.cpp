@@ -51,6 +51,59 @@ TEST(PipelineFixes, TheFirstIsSoundAndTheCauseIsNamed) {
     }
 }
 
+/// The changes that `explore` finds for the first promise that breaks.
+Json changes_for(const std::string& design, std::vector<std::string> options = {}) {
+    options.insert(options.begin(), {"explore", design + ".json", "--json"});
+    return Json::parse(command(options).out)["breaches"].at(0)["explanation"]["variations"];
+}
+
+TEST(PipelineFixes, TheFirstOfAnExplorationPassesAnother) {
+    struct Row {
+        std::string design, fix;
+        std::vector<std::string> options = {};
+    };
+    for (
+        const auto& [design, fix, options] : std::vector<Row>{
+            {"late-queued", "api sets enqueued only if the row is missing"},
+            {"reminder-copies", "give copies a unique key"},
+            {"parent-error-ignored", "do not report success after a failure in worker"},
+            {"refund-forgotten", "do not report success after a failure in saga"},
+            {"branch-never-run", "keep the message in a dead-letter queue"},
+            {"misspelt-status",
+             "reaper sets cancelled only from pending",
+             {"--set", "handlers.reaper.on.where=pending", "--set",
+              R"(handlers.ship.steps=["insert parcels",{"update":"orders","to":"sent"},"ack"])"}}}) {
+        const Json first = changes_for(design, options)["passing"].at(0);
+        EXPECT_THAT(first["summary"].dump(), HasSubstr(fix));
+        EXPECT_EQ(command({"explore", design + ".json", "--set", first["setting"]}).exit_code, 0)
+            << design;
+    }
+}
+
+TEST(PipelineFixes, APauseThatStallsHealthyMessagesIsNoFixAndComesOnce) {
+    const Json changes = changes_for("first-fix-stalls-the-queue", {"--only", "crash_server"});
+    EXPECT_THAT(changes["passing"].dump(), Not(HasSubstr("pause")));
+    std::vector<std::string> pauses;
+    for (const Json& each : changes["partial"])
+        if (const std::string says = each["summary"]; says.starts_with("pause"))
+            pauses.push_back(says);
+    ASSERT_EQ(pauses.size(), 1U);
+    // The poison message has 21 attempts, and the only worker pauses after each.
+    for (const char* const text :
+         {"for 1s", "outages of up to 20 seconds", "a healthy message then waits 21s"})
+        EXPECT_THAT(pauses.front(), HasSubstr(text));
+}
+
+TEST(PipelineFixes, DroppingAnOrderIsAFixOnlyIfNobodyHasPaid) {
+    const Json paid = changes_for("charge-then-stock");
+    EXPECT_THAT(paid["passing"], IsEmpty());
+    EXPECT_EQ(paid["partial"].at(0)["proof"]["harm"],
+              "a message then has its call to card, but no row in parcels");
+    const Json unpaid =
+        changes_for("charge-then-stock", {"--set", R"(handlers.pay.steps=["publish paid","ack"])"});
+    EXPECT_THAT(unpaid["passing"].dump(), HasSubstr("only if there is enough"));
+}
+
 TEST(PipelineFixes, NoneIsOfferedWhereNoRepairFits) {
     const Json changes = explained("validation")["variations"];
     EXPECT_THAT(changes["passing"], IsEmpty());

@@ -19,6 +19,7 @@ TARGETS = {
     "to its connections": "its connections",
     "to the server that it asks": "its server",
     "to that server, by others": "its server's data",
+    "to a step of a pipeline's handler": "a pipeline's step",
 }
 # The program does not print the sentences of its worker faults, so they are read from the source.
 WORKER_FAULTS = {

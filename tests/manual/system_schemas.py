@@ -215,6 +215,10 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
     if system == "pipeline":
         pinned["properties"] |= {key: {"type": "string"} for key in ("before", "after", "in")}
         pinned["oneOf"] += [{"required": [key, "in"]} for key in ("before", "after")]
+        repeats = ["never", "each_try", "each_attempt"]
+        fail = {"with": {"enum": ["error", "no_answer"]}, "repeat": {"enum": repeats}}
+        pinned["properties"]["fail"] = closed(fail)
+        pinned["allOf"][0]["oneOf"].append({"required": ["fail", "in"]})
     faults = {
         "random": closed(dict.fromkeys(random_faults(program, system), intensity)),
         "pinned": {"type": "array", "items": pinned},
@@ -226,6 +230,8 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
         "totals": closed({name: {"type": "integer", "minimum": 0} for name in totals(program, system)}),
         "checks": {"type": "array", "maxItems": 0},
     }
+    if system == "pipeline":
+        expect["unreached"] = {"type": "array", "items": {"type": "string"}}
     common = ("$schema", "name", "story", "workload", "schedule", "seeds", "quiet", "stream_bound")
     twin = {"scenario": shared("definitions/name"), "differs": {"type": "string", "pattern": "^/system/"}}
     properties = {

@@ -24,9 +24,9 @@ using testing::Contains;
 
 /// In the order of sim::What.
 constexpr std::string_view key_of(const sim::What& what) {
-    constexpr std::array<std::string_view, 12> keys = {
-        "crash",      "pause",    "drop",      "reset",   "slow",        "partition",
-        "clock_step", "failover", "half_open", "latency", "clock_drift", "order"};
+    constexpr std::array<std::string_view, 13> keys = {
+        "crash",    "pause",     "drop",    "reset",       "slow",  "partition", "clock_step",
+        "failover", "half_open", "latency", "clock_drift", "order", "fail"};
     static_assert(std::variant_size_v<sim::What> == keys.size());
     return keys[what.index()];
 }

@@ -1,0 +1,137 @@
+#include "explore/explain/side_effects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "scenarios/format/codec.h"
+#include "sim/words.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+using Effect = Recording::Effect;
+
+// A wait must pass both limits. An outbox takes it from 10 ms to a second, which is no harm.
+constexpr std::int64_t most_wait_factor = 10;
+constexpr Duration harmless_delay = 5s;
+
+constexpr std::uint64_t most_compared_seeds = 5;
+/// Each trial is recorded whole, so a large load gets fewer seeds, and only its first messages.
+constexpr std::size_t most_compared_messages = 2000;
+
+/// The first of each kind, by noun.
+using Effects = std::map<std::string, Effect>;
+
+/// What became of one message.
+struct Compared {
+    Message message;
+    Effects before;
+    Effects after;
+};
+
+std::map<std::uint32_t, Effects> effects_in(TrialRunner& runner, const Case& trial) {
+    const TrialResult result =
+        runner.run(trial.scenario, trial.plan, trial.seed, Level::everything);
+    std::map<std::uint32_t, Effects> by_message;
+    for (const auto& [message, effects] : result.recording->effects)
+        for (const Effect& effect : effects)
+            by_message[sim::number_of(message)].emplace(effect.noun, effect);
+    return by_message;
+}
+
+void compare(TrialRunner& runner, Case trial, const std::string& setting,
+             std::vector<Compared>& all) {
+    trial.scenario.faults.pinned.clear();
+    auto before = effects_in(runner, trial);
+    apply_setting(trial, setting);
+    auto after = effects_in(runner, trial);
+    for (const Message& message : trial.plan.messages)
+        all.push_back(
+            {message, std::move(before[message.number]), std::move(after[message.number])});
+}
+
+std::string longer_wait(const std::vector<Compared>& all) {
+    std::map<std::string, Duration> before;
+    std::map<std::string, Duration> after;
+    for (const auto& [message, old_effects, new_effects] : all) {
+        // Flaky messages count here: to keep the order, healthy ones must wait as long as they do.
+        for (const auto& [noun, effect] : old_effects)
+            before[noun] = std::max(before[noun], effect.at - message.at);
+        if (message.content != model::Content::healthy) continue;
+        for (const auto& [noun, effect] : new_effects)
+            if (old_effects.contains(noun))
+                after[noun] = std::max(after[noun], effect.at - message.at);
+    }
+    const auto rounded = [](Duration time) {
+        using std::chrono::ceil;
+        return sim::length(time < 2s ? ceil<std::chrono::milliseconds>(time)
+                                     : ceil<std::chrono::seconds>(time));
+    };
+    for (const auto& [noun, wait] : after)
+        if (wait > most_wait_factor * before[noun] && wait > before[noun] + harmless_delay)
+            return fmt::format(
+                "without any fault, a healthy message then waits {} for its {}, and not {}",
+                rounded(wait), noun, rounded(before[noun]));
+    return {};
+}
+
+/// Whether it matters that a message keeps one effect and loses the other.
+bool belong_together(const Effect& kept, const Effect& lost, const Variation& change) {
+    const auto is_guarded = [&](const Effect& each) {
+        return std::ranges::count(change.guards, each.place) > 0;
+    };
+    // A cancelled order without its parcel is what the guard is for.
+    if (is_guarded(kept) || kept.place == lost.place) return false;
+    // The author has written no branch for a message that the change drops.
+    if (change.drops_messages) return true;
+    // Otherwise the message takes a branch of the author's, and only a call cannot be left behind.
+    return kept.is_call && !is_guarded(lost);
+}
+
+std::string half_done(const std::vector<Compared>& all, const Variation& change) {
+    const auto happened_before = [&](const std::string& kept, const std::string& lost) {
+        return std::ranges::any_of(all, [&](const Compared& each) {
+            return each.message.content == model::Content::healthy && each.before.contains(kept) &&
+                   !each.before.contains(lost);
+        });
+    };
+    for (const Compared& each : all)
+        for (const auto& [lost_noun, lost] : each.before) {
+            if (each.after.contains(lost_noun) || each.message.content != model::Content::healthy)
+                continue;
+            for (const auto& [kept_noun, kept] : each.before)
+                if (kept.at <= lost.at && each.after.contains(kept_noun) &&
+                    belong_together(kept, lost, change) && !happened_before(kept_noun, lost_noun))
+                    return fmt::format("a message then has its {}, but no {}", kept_noun,
+                                       lost_noun);
+        }
+    return {};
+}
+
+}  // namespace
+
+std::string harm_of(TrialRunner& runner, const Scenario& story, const Case& broken,
+                    const Variation& change) {
+    if (system_of(story).handler_steps().empty()) return {};
+    std::vector<Compared> all;
+    Case trial;
+    trial.scenario = story;
+    for (trial.seed = 1; trial.seed <= most_compared_seeds && all.size() < most_compared_messages;
+         ++trial.seed) {
+        trial.plan.messages = draw_messages(story, trial.seed);
+        trial.plan.messages.resize(std::min(trial.plan.messages.size(), most_compared_messages));
+        compare(runner, trial, change.setting, all);
+    }
+    if (std::string harm = longer_wait(all); !harm.empty()) return harm;
+    // A new branch may run only in the case, with its race or its fault.
+    if (change.drops_messages ||
+        (broken.plan.faults.empty() && broken.plan.messages.size() <= most_compared_messages))
+        compare(runner, broken, change.setting, all);
+    return half_done(all, change);
+}
+
+}  // namespace redeliver::scenarios
