@@ -80,7 +80,9 @@ expectation was not tested.
 
 Examples:
   redeliver run
-      run all included stories, except the benchmark 'long'
+      run all included stories, except the benchmark 'long', and sum them up on one screen
+  redeliver run --verbose
+      the same, with a row for each story
   redeliver run crash-before-xack mine/story.json --seeds 1000
       run two stories with the seeds 1 to 1,000
   redeliver run orders

@@ -76,6 +76,10 @@ Merge::Merge(const std::vector<std::filesystem::path>& journals, const MergeOpti
         throw UsageError(fmt::format("{}: found the command `{}`, which no shard can have run",
                                      files_.front().path().string(), header().command()));
     if (options.format == Format::json) words_.insert(words_.begin() + 1, "--json");
+    if (options.is_verbose) {
+        std::erase(words_, "--quiet");
+        words_.insert(words_.begin() + 1, "--verbose");
+    }
     if (options.folder) words_.insert(words_.begin() + 1, {"--out", *options.folder});
 }
 

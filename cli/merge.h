@@ -18,6 +18,7 @@ struct MergeOptions {
     std::vector<std::string> places;
     Format format = Format::text;
     std::optional<std::string> folder;
+    bool is_verbose = false;
 };
 
 /// The files of the shards at these places, each once. One of the lists is empty.

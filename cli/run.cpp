@@ -20,6 +20,7 @@
 #include "explore/search/campaign.h"
 #include "explore/search/seed_counts.h"
 #include "reports/campaign/bug_bench.h"
+#include "reports/campaign/catalogue_screen.h"
 #include "reports/campaign/load_text.h"
 #include "reports/campaign/story_lines.h"
 #include "reports/campaign/suite.h"
@@ -65,9 +66,11 @@ public:
         if (options_.merge) options_.merge->check(stories_);
         warn_of_hours();
         if (options_.shard) return run_shard(*options_.shard, options_.folder.value());
-        if (talks()) say(lines_.heading());
-        for (const Selected& story : stories_)
-            if (!Interruption::has_come()) run(story);
+        if (shows_one_screen()) {
+            run_by_system();
+        } else {
+            run_by_story();
+        }
         if (Interruption::has_come()) tell_of_interruption();
         if (!results_.empty()) conclude();
         writing_.finish();
@@ -79,6 +82,45 @@ public:
     }
 
 private:
+    /// With `--set`, the stories no longer show what the screen says of them.
+    bool shows_one_screen() const {
+        return talks() && options_.talk == RunOptions::Talk::normal && options_.stories.empty() &&
+               options_.settings.empty() && scenarios::user_systems().empty();
+    }
+
+    void run_by_story() {
+        // Notes under hundreds of rows would hide the rows.
+        constexpr std::size_t few_stories = 12;
+        if (talks()) say(lines_.heading());
+        for (const Selected& story : stories_) {
+            if (!run(story)) break;
+            if (!talks()) continue;
+            const StoryResult& result = results_.back();
+            std::string lines = lines_.line(story.scenario, result);
+            if (stories_.size() <= few_stories)
+                lines += lines_.notes(reports::promise_notes(result));
+            if (!options_.stories.empty()) lines += lines_.notes(notes_of(story, result));
+            say(lines);
+        }
+    }
+
+    void run_by_system() {
+        say(reports::systems_heading(streams_.look));
+        std::string unexpected;
+        for (auto story = stories_.begin(); story != stories_.end() && !Interruption::has_come();) {
+            const std::string_view system = system_of(story->scenario).name();
+            const std::size_t first = results_.size();
+            for (; story != stories_.end() && system_of(story->scenario).name() == system; ++story)
+                if (run(*story) && !results_.back().as_expected())
+                    unexpected += lines_.line(story->scenario, results_.back());
+            if (results_.size() > first)
+                say(reports::system_line(system, std::span(results_).subspan(first),
+                                         streams_.look));
+        }
+        say("\n" + reports::headline_promises(results_, streams_.look) + "\n");
+        if (!unexpected.empty()) say(lines_.heading() + unexpected);
+    }
+
     ExitCode run_shard(const JournalHeader& shard, const std::string& folder) {
         JournalFile file(folder, with_stories(shard, stories_));
         tell_of_journal(file, streams_);
@@ -180,11 +222,11 @@ private:
     }
 
     bool talks() const {
-        return options_.format == Format::text && options_.talk == RunOptions::Talk::everything;
+        return options_.format == Format::text && options_.talk != RunOptions::Talk::surprises;
     }
 
     Progress::Watched watched() const {
-        return streams_.err_is_terminal && options_.talk == RunOptions::Talk::everything
+        return streams_.err_is_terminal && options_.talk != RunOptions::Talk::surprises
                    ? Progress::Watched::yes
                    : Progress::Watched::no;
     }
@@ -236,22 +278,18 @@ private:
         }
     }
 
-    void run(const Selected& story) {
+    /// Adds the story's result. Returns false if a signal came before its first trial was over.
+    bool run(const Selected& story) {
+        if (Interruption::has_come()) return false;
         progress_.begin(story.scenario.name);
         StoryResult result = campaign(story);
         progress_.end(result.seeds);
-        // Interrupted before its first trial was over.
-        if (result.seeds == 0 && result.as_expected()) return;
+        if (result.seeds == 0 && result.as_expected()) return false;
         guards_.push_back(guards_of(story, result));
-        if (talks()) {
-            std::string lines = lines_.line(story.scenario, result);
-            // Of the whole catalogue they would hide its lines.
-            if (!options_.stories.empty()) lines += lines_.notes(notes_of(story, result));
-            say(lines);
-        }
         findings_.keep(story, result);
         totals_.add(result);
         results_.push_back(std::move(result));
+        return true;
     }
 
     std::vector<std::string> notes_of(const Selected& story, const StoryResult& result) const {

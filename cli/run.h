@@ -16,7 +16,8 @@ namespace redeliver::cli {
 
 struct RunOptions {
     enum class Talk : std::uint8_t {
-        everything,
+        normal,
+        verbose,   ///< `--verbose`: a row for each story, even of the whole catalogue
         surprises  ///< `--quiet`: what is unexpected, and the last line
     };
 
@@ -29,7 +30,7 @@ struct RunOptions {
     Format format = Format::text;
     /// Where to write; none writes nothing.
     std::optional<std::string> folder;
-    Talk talk = Talk::everything;
+    Talk talk = Talk::normal;
     /// To find out why promises broke, of all stories together; 0 finds out nothing.
     scenarios::Patience explaining;
     scenarios::Hints hints = scenarios::Hints::given;

@@ -123,6 +123,35 @@ std::vector<std::string> notes_of(const StoryResult& result,
     return notes;
 }
 
+std::vector<std::string_view> broken_on_purpose(const StoryResult& result) {
+    std::vector<std::string_view> names;
+    for (const PromiseResult& promise : result.promises)
+        if (promise.expected == Expected::breaks && promise.violated > 0)
+            names.push_back(promise.name);
+    return names;
+}
+
+std::vector<std::string> promise_notes(const StoryResult& result) {
+    std::vector<std::string_view> held;
+    std::vector<std::string_view> untested;
+    // A story can be as expected only because it does not list the promise that it breaks.
+    bool is_safe =
+        result.as_expected() && result.outcomes.lost == 0 && result.outcomes.answered_twice == 0;
+    for (const PromiseResult& promise : result.promises) {
+        if (promise.violated > 0 && !promise.is_cost) is_safe = false;
+        if (promise.violated == 0 && promise.expected == Expected::holds)
+            (promise.held > 0 ? held : untested).push_back(promise.name);
+    }
+    std::vector<std::string> notes;
+    const auto add = [&](std::string_view label, const std::vector<std::string_view>& names) {
+        if (!names.empty()) notes.push_back(fmt::format("{}: {}", label, fmt::join(names, ", ")));
+    };
+    add("broken on purpose", broken_on_purpose(result));
+    add(is_safe ? "safe in these trials; held" : "held", held);
+    add("not tested", untested);
+    return notes;
+}
+
 StoryLines::StoryLines(const std::vector<Scenario>& stories, std::uint64_t seeds, const Look& look)
     : look_(look) {
     for (const Scenario& story : stories)
@@ -182,7 +211,7 @@ void RunTotals::add(const StoryResult& result) {
     ++(result.is_wrong() ? wrong : unproven);
 }
 
-std::string summary_line(const RunTotals& totals, const Look& look) {
+std::string totals_outcome(const RunTotals& totals, const Look& look) {
     std::string outcome = painted(Tone::good, "all as expected", look);
     if (!totals.as_expected()) {
         outcome.clear();
@@ -192,9 +221,14 @@ std::string summary_line(const RunTotals& totals, const Look& look) {
             outcome += (outcome.empty() ? "" : ", ") +
                        painted(Tone::uncertain, fmt::format("{} UNPROVEN", totals.unproven), look);
     }
+    return outcome;
+}
+
+std::string summary_line(const RunTotals& totals, const Look& look) {
     return fmt::format("{}, {}, {} in {:.1f} s, fingerprint {}\n",
                        counted(totals.stories, "story", "stories"), counted(totals.trials, "trial"),
-                       outcome, totals.seconds, fingerprint_text(totals.fingerprint));
+                       totals_outcome(totals, look), totals.seconds,
+                       fingerprint_text(totals.fingerprint));
 }
 
 }  // namespace redeliver::reports

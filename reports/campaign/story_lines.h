@@ -33,6 +33,12 @@ std::vector<std::string> notes_of(const scenarios::StoryResult& result,
                                   const std::optional<scenarios::Guards>& guards,
                                   Charset charset = Charset::utf8);
 
+/// The promises that the story expects to break, and that did.
+std::vector<std::string_view> broken_on_purpose(const scenarios::StoryResult& result);
+
+/// The story's promises by name: those that broke on purpose, that held, and that were not tested.
+std::vector<std::string> promise_notes(const scenarios::StoryResult& result);
+
 /// One line per story as `run` finishes it. The columns are fixed by what is going to run, so that
 /// each line can be printed as soon as its story is done and all align.
 class StoryLines {
@@ -67,6 +73,9 @@ struct RunTotals {
     void add(const scenarios::StoryResult& result);
     bool as_expected() const { return wrong == 0 && unproven == 0; }
 };
+
+/// `all as expected`, or `1 FAIL, 2 UNPROVEN`.
+std::string totals_outcome(const RunTotals& totals, const Look& look);
 
 /// `43 stories, 8,600 trials, all as expected in 12.3 s, fingerprint 0123456789abcdef`.
 std::string summary_line(const RunTotals& totals, const Look& look);

@@ -83,6 +83,24 @@ TEST(Run, PrintsOnlySurprisesAndTheLastLineWhenQuiet) {
     EXPECT_THAT(finished.out, HasSubstr("1 story, 2 trials, all as expected"));
 }
 
+TEST(Run, SumsUpTheCatalogueAndShowsWhatIsUnexpectedInFull) {
+    // One seed is too few for some stories. Merging prints the same trials in both forms.
+    const TemporaryFolder folder;
+    const std::string shards = folder.path().string();
+    run_program({.arguments = {"run", "--seeds", "1", "--shard", "1/1", "--out", shards}});
+    const Finished screen = run_program({.arguments = {"merge", shards}});
+    const Finished rows = run_program({.arguments = {"merge", shards, "--verbose"}});
+
+    const std::string summary = screen.out.substr(0, screen.out.find("\nstory "));
+    EXPECT_LT(std::ranges::count(summary, '\n'), 22) << summary;
+    EXPECT_THAT(summary, HasSubstr("after 3 deliveries  poison-to-dead-letter    held 1/1\n"));
+    EXPECT_THAT(screen.out, Not(HasSubstr("\nlab-check ")));
+    EXPECT_THAT(rows.out, HasSubstr("\nlab-check "));
+    const std::size_t blocks = rows.out.find("\n\n");
+    EXPECT_THAT(screen.out, HasSubstr(rows.out.substr(blocks, rows.out.rfind(" in ") - blocks)));
+    EXPECT_EQ(screen.exit_code, rows.exit_code);
+}
+
 TEST(Run, WritesNothingUnlessToldWhere) {
     const TemporaryFolder folder;
     run_program({.arguments = turned_back, .folder = folder.path()});

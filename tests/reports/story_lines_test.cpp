@@ -117,5 +117,18 @@ TEST(SummaryLine, CountsWhatIsWrongAndWhatIsUnproven) {
               "0000000000000006\n");
 }
 
+TEST(PromiseNotes, SaySafeOnlyIfNothingBroke) {
+    using testing::ElementsAre;
+    scenarios::StoryResult ran = result("short");
+    EXPECT_THAT(promise_notes(ran),
+                ElementsAre("broken on purpose: work_is_executed_once", "held: no_run_lost"));
+    ran.promises[1].expected = Expected::nothing;
+    EXPECT_THAT(promise_notes(ran), ElementsAre("held: no_run_lost"));
+    ran.promises[1].violated = 0;
+    EXPECT_THAT(promise_notes(ran), ElementsAre("safe in these trials; held: no_run_lost"));
+    ran.promises[0].held = 0;
+    EXPECT_THAT(promise_notes(ran), ElementsAre("not tested: no_run_lost"));
+}
+
 }  // namespace story_lines_test
 }  // namespace redeliver::reports
