@@ -55,6 +55,8 @@ Run 'redeliver <command> --help' for help with a command.)";
 const std::string_view after_list = R"(Examples:
   redeliver list                the included systems, and some stories of each
   redeliver list orders         all stories of one system
+  redeliver list dead letter    the stories about a subject
+  redeliver list jobs ordering  the same, in one system
   redeliver list --promises     the promises that a story can expect to hold or to break
   redeliver list --paths        the rare paths (coverage points) that a story can require
   redeliver list --faults       the kinds of random fault that a story can use

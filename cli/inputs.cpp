@@ -13,7 +13,9 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/program.h"
+#include "cli/story_search.h"
 #include "explore/shrink/shrink.h"
+#include "reports/text/words.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/setting_list.h"
@@ -36,6 +38,14 @@ Scenario named_story(const std::string& name) {
         throw UsageError(
             fmt::format("there is no story '{}'; to use the file, write {}.json", name, name));
     const std::string_view near = scenarios::json::nearest(name, scenarios::story_names());
+    // A word of a name is a subject. A name that lacks its last letters is a typing mistake.
+    constexpr std::size_t mistyped_letters = 2;
+    if (near.empty() || scenarios::json::edit_distance(name, near) > mistyped_letters)
+        if (const auto found = stories_about(name, scenarios::all_stories()); !found.empty())
+            throw UsageError(fmt::format(
+                "there is no story '{}'; to see {} about it, such as '{}', use: {} list {}", name,
+                reports::counted(found.size(), "story", "stories"), found.front().name,
+                program_name(), reports::shell_word(name)));
     const std::string advice = near.empty() ? "" : fmt::format("; the nearest is '{}'", near);
     throw UsageError(fmt::format(
         "there is no story '{}'{} (see '{} list'; a file name must contain a / or end in .json)",

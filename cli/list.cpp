@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 #include "cli/errors.h"
 #include "cli/program.h"
+#include "cli/story_search.h"
 #include "properties/checking/property.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/text_width.h"
@@ -129,6 +130,17 @@ std::string overview_text(const Systems& systems, const reports::Look& look) {
                program_name(), systems.front()->name());
 }
 
+[[noreturn]] void refuse_subject(const ListOptions& options) {
+    const std::string subject = scenarios::printable(options.subject, 60);
+    if (!options.system.empty())
+        throw UsageError(fmt::format("no story of {} mentions '{}'; try fewer or other words",
+                                     options.system, subject));
+    std::vector<std::string_view> names;
+    for (const auto* const system : scenarios::listed_systems()) names.push_back(system->name());
+    throw UsageError(fmt::format("no story mentions '{}', and there is no such system{}", subject,
+                                 scenarios::json::advice(options.subject, names)));
+}
+
 void list_stories(const ListOptions& options, const reports::Look& look, Output& out) {
     constexpr std::size_t fit_a_screen = 12;
     const Systems systems = systems_of(options);
@@ -136,8 +148,12 @@ void list_stories(const ListOptions& options, const reports::Look& look, Output&
     for (const auto* const system : systems)
         for (const std::string_view name : scenarios::story_names(*system))
             stories.push_back(scenarios::find_story(name).value());
+    if (!options.subject.empty()) {
+        stories = stories_about(options.subject, std::move(stories));
+        if (stories.empty()) refuse_subject(options);
+    }
     if (options.format == Format::json) return out.print(reports::stories_document(stories));
-    if (options.system.empty() && stories.size() > fit_a_screen)
+    if (options.system.empty() && options.subject.empty() && stories.size() > fit_a_screen)
         return out.print(overview_text(systems, look));
     std::vector<std::string> sentences;
     for (const scenarios::Scenario& story : stories) sentences.push_back(sentence_of(story));

@@ -19,7 +19,8 @@ struct ListOptions {
         settings
     } what = What::stories;
     Format format = Format::text;
-    std::string system = {};  ///< Empty for all.
+    std::string system = {};   ///< Empty for all.
+    std::string subject = {};  ///< Words to search the stories for.
 };
 
 /// `redeliver list`: every story with its sentence, or the words that stories are written with.

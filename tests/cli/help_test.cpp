@@ -114,5 +114,18 @@ TEST(List, ShowsTheWordsThatStoriesAreWrittenWith) {
     EXPECT_EQ(document["faults"].size(), scenarios::fault_kinds().size());
 }
 
+TEST(List, FindsOrderingButNotTheOrdersOfAShop) {
+    EXPECT_THAT(run_program({.arguments = {"list", "ordering"}}).out,
+                AllOf(HasSubstr("order-breaks-in-a-group  "), HasSubstr("one-worker-keeps-order  "),
+                      HasSubstr("shards-keep-order  "), testing::Not(HasSubstr("six-orders"))));
+}
+
+TEST(List, SearchesASystemForWordsWithOrWithoutQuotes) {
+    const std::string out = run_program({.arguments = {"list", "chat", "dead", "letter"}}).out;
+    EXPECT_THAT(out, AllOf(HasSubstr("poison-to-dead-letter  "),
+                           testing::Not(HasSubstr("outage-fills-dead-letters"))));
+    EXPECT_EQ(out, run_program({.arguments = {"list", "chat", "Dead letters"}}).out);
+}
+
 }  // namespace help_test
 }  // namespace redeliver::cli

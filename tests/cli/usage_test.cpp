@@ -121,7 +121,11 @@ const std::vector<Mistake> mistakes = {
     {{"replay", "crash-before-xack", "--at", "1000000"}, {"--at", "'1000000'", "from 1 to "}},
     {{"replay", "order-breaks-in-a-grup"}, {"'order-breaks-in-a-group'"}},
     {{"list", "--promises", "--paths"}, {"--promises", "--paths"}},
-    {{"list", "extra"}, {"extra"}},
+    {{"list", "shrads"}, {"no story mentions 'shrads'", "'shards'"}},
+    {{"list", "chat", "?"}, {"no story of chat mentions '?'"}},
+    {{"list", "--promises", "ordering"}, {"no system 'ordering'"}},
+    {{"list", "--promises", "chat", "ordering"}, {"only stories can be searched"}},
+    {{"run", "ordering"}, {"no story 'ordering'", "redeliver list ordering"}},
     {{"version", "--verbose"}, {"--verbose"}},
 };
 

@@ -1,0 +1,73 @@
+#include "cli/story_search.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+#include <string>
+
+namespace redeliver::cli {
+
+namespace {
+
+/// `Dead-lettered` becomes ` dead lettered `, so that each word follows a blank.
+std::string searchable(std::string_view text) {
+    std::string words = " ";
+    for (const char each : text) {
+        const auto byte = static_cast<unsigned char>(each);
+        words += std::ispunct(byte) != 0 ? ' ' : static_cast<char>(std::tolower(byte));
+    }
+    return words + " ";
+}
+
+/// How the stories may write a word. Each spelling is the start of a word or of a phrase.
+std::vector<std::string> spellings_of(const std::string& word) {
+    // The stem `order` would find every story about a shop.
+    if (word == "ordering")
+        return {"ordering",       "in order ",    "out of order", "reorder",
+                "overtak",        "keep order ",  "keeps order ", "key order ",
+                "session order ", "their order ", "order breaks"};
+    if (word == "dlq") return {"dlq", "dead letter"};
+    if (word == "retry" || word == "retries") return {"retry", "retrie"};
+    if (word == "loss") return {"loss", "lost", "lose"};
+    if (word.starts_with("duplicat")) return {"duplicat", "twice"};
+    if (word.starts_with("idempoten")) return {"idempoten", "dedup", "unique key"};
+    constexpr std::size_t shortest_stem = 4;
+    for (const std::string_view ending : {"ing", "ed", "es", "s"})
+        if (word.ends_with(ending) && word.size() >= shortest_stem + ending.size())
+            return {word.substr(0, word.size() - ending.size())};
+    return {word};
+}
+
+bool mentions(std::string_view text, std::string_view subject) {
+    const std::string searched = searchable(text);
+    const auto is_there = [&](const std::string& spelling) {
+        return searched.find(" " + spelling) != std::string::npos;
+    };
+    std::istringstream words(searchable(subject));
+    std::string word;
+    while (words >> word)
+        if (std::ranges::none_of(spellings_of(word), is_there)) return false;
+    return !word.empty();
+}
+
+/// The promises that hold are left out, because most stories list the same ones.
+std::string description_of(const scenarios::Scenario& story) {
+    std::string text = story.name + " " + story.story;
+    for (const std::string& promise : story.expect.breaks) text += " " + promise;
+    if (const auto broker = story.settings.find("broker"); broker != story.settings.end())
+        text += " " + broker->second;
+    return text;
+}
+
+}  // namespace
+
+std::vector<scenarios::Scenario> stories_about(std::string_view subject,
+                                               std::vector<scenarios::Scenario> stories) {
+    std::erase_if(stories,
+                  [&](const auto& story) { return !mentions(description_of(story), subject); });
+    std::ranges::stable_partition(stories,
+                                  [&](const auto& story) { return mentions(story.name, subject); });
+    return stories;
+}
+
+}  // namespace redeliver::cli
