@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -19,6 +20,19 @@ namespace {
 
 /// Blocks of one story; the others are only counted.
 constexpr std::size_t most_blocks = 3;
+
+/// A mistake that breaks a promise often cuts off a rare path too. The story's row says so, and a
+/// second verdict below the FAIL would only distract.
+bool is_overshadowed(const std::vector<scenarios::SurpriseReport>& group,
+                     const scenarios::StoryResult& result) {
+    using scenarios::Surprise;
+    constexpr auto what = &scenarios::SurpriseReport::what;
+    const auto is_a_gap = [](Surprise each) {
+        return each == Surprise::path_unreached || each == Surprise::promise_vacuous;
+    };
+    return std::ranges::all_of(group, is_a_gap, what) &&
+           std::ranges::count(result.surprises, Surprise::promise_broken, what) > 0;
+}
 
 }  // namespace
 
@@ -127,8 +141,8 @@ Told Findings::tell(const Selected& story, const scenarios::StoryResult& result,
                     const reports::Look& look) {
     Told told;
     bool is_explained = false;
-    const auto groups = explore::surprises_by_seed(result);
-    for (const auto& surprises : groups) {
+    std::size_t blocks = 0;
+    for (const auto& surprises : explore::surprises_by_seed(result)) {
         const scenarios::SurpriseReport& first = surprises.front();
         const reports::Replays replays = replays_of(story, result, first);
         explore::Diagnosis diagnosis = investigator_.diagnose(
@@ -142,13 +156,14 @@ Told Findings::tell(const Selected& story, const scenarios::StoryResult& result,
         reports::Rendered rendered =
             reports::render(diagnosis, story.scenario, result, replays, look);
         add_page(story, diagnosis, rendered.finding);
-        if (told.findings.size() < most_blocks) told.text += rendered.block + "\n";
+        if (!is_overshadowed(surprises, result) && ++blocks <= most_blocks)
+            told.text += rendered.block + "\n";
         told.findings.push_back(std::move(rendered.finding));
     }
-    if (groups.size() > most_blocks)
-        told.text += fmt::format("      and {} of {}; --json lists all\n\n",
-                                 reports::counted(groups.size() - most_blocks, "more seed"),
-                                 story.scenario.name);
+    if (blocks > most_blocks)
+        told.text +=
+            fmt::format("      and {} of {}; --json lists all\n\n",
+                        reports::counted(blocks - most_blocks, "more seed"), story.scenario.name);
     return told;
 }
 

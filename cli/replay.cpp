@@ -66,6 +66,21 @@ Wanted wanted_story(Scenario scenario, const ReplayOptions& options,
     return {std::move(scenario), std::move(plan), seed};
 }
 
+/// The description of a story may be untrue after `--set`, so the heading lists the changes
+/// instead.
+std::string replay_heading(const reports::Trial& trial, const std::vector<std::string>& settings,
+                           const Look& look) {
+    if (settings.empty()) return trial_heading(trial, look);
+    constexpr std::size_t longest = 60;
+    Scenario changed = trial.scenario;
+    changed.story.clear();
+    for (const std::string& setting : settings) {
+        changed.story += changed.story.empty() ? "Changed with --set: " : ", ";
+        changed.story += setting.size() <= longest ? setting : setting.substr(0, setting.find('='));
+    }
+    return reports::trial_heading({changed, trial.plan, trial.seed, trial.result}, look);
+}
+
 std::string this_build() {
     const scenarios::BuildInfo& build = scenarios::build_info();
     return fmt::format("{} {}", build.version, build.commit);
@@ -198,7 +213,7 @@ private:
             const auto states = runner.states_of(trial.scenario, trial.plan, trial.seed);
             streams_.out.print(chart(trace_of(trial, states), look.width) + "\n");
         } else {
-            streams_.out.print(trial_heading(trial, look) + "\n");
+            streams_.out.print(replay_heading(trial, options_.settings, look) + "\n");
             streams_.out.print(
                 timeline(*trial.result.recording, breaches_of(trial), options_.detail, look) +
                 "\n");

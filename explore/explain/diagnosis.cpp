@@ -6,6 +6,29 @@
 
 namespace redeliver::explore {
 
+namespace {
+
+/// Runs the trial without each of its faults, for as long as a brief explanation may take.
+std::vector<scenarios::FaultNeed> fault_needs(scenarios::TrialRunner& runner,
+                                              const scenarios::Case& whole,
+                                              const scenarios::PromiseVerdict& broken) {
+    using Need = scenarios::FaultNeed::Need;
+    std::vector<scenarios::FaultNeed> needs;
+    const std::uint64_t last_event = runner.events() + brief.events;
+    scenarios::Plan plan = whole.plan;
+    while (needs.size() < whole.plan.faults.size() && runner.events() < last_event) {
+        plan.faults = scenarios::without_faults(whole.plan.faults, {needs.size()});
+        const auto result = runner.run(whole.scenario, plan, whole.seed, scenarios::Level::ledger);
+        const properties::Verdict& without = verdict_of(result, broken.name);
+        const bool still_breaks = without.holds == properties::Holds::violated &&
+                                  without.subject == broken.verdict.subject;
+        needs.push_back({still_breaks ? Need::not_needed : Need::needed, without.holds});
+    }
+    return needs;
+}
+
+}  // namespace
+
 std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
     const scenarios::StoryResult& result) {
     std::map<std::pair<bool, std::uint64_t>, std::vector<scenarios::SurpriseReport>> sorted;
@@ -41,6 +64,9 @@ Diagnosis Investigator::diagnose(const scenarios::Scenario& story,
     spend(story, [&](scenarios::TrialRunner& runner) {
         found.explained = explain_briefly(runner, make_case(story, trial.plan, seed, trial.result),
                                           first.name, patience, hints_);
+        if (found.explained)
+            found.faults = fault_needs(runner, found.explained->original,
+                                       {first.name, verdict_of(trial.result, first.name)});
     });
     return found;
 }

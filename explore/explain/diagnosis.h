@@ -22,6 +22,9 @@ struct Diagnosis {
     std::vector<scenarios::SurpriseReport> surprises;  ///< At least one.
     std::optional<RecordedTrial> trial = {};           ///< Absent if no single seed shows them.
     std::optional<ExplainedCase> explained = {};       ///< Of the first surprise.
+    /// Which faults of `trial` the first surprise needs. Those in `explained` are of the shrunk
+    /// trial, which numbers them differently.
+    std::vector<scenarios::FaultNeed> faults = {};
 };
 
 /// A story's surprises, grouped by seed. Those that no single seed shows come last.

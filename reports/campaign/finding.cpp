@@ -101,8 +101,8 @@ Rendered render(const explore::Diagnosis& diagnosis, const scenarios::Scenario& 
         finding.objections.front().sentence = sentence(first, result, &smaller);
         add_explanation(*explained, finding);
     }
-    return {std::move(finding),
-            surprise_block(diagnosis.surprises, result, trial, replays, look, explained)};
+    return {std::move(finding), surprise_block(diagnosis.surprises, result, trial, replays, look,
+                                               explained, diagnosis.faults)};
 }
 
 void add_explanation(const ExplainedCase& explained, Finding& to) {

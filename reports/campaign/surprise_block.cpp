@@ -154,10 +154,28 @@ std::string why_lines(const SurpriseReport& surprise, const Trial* trial, const 
     return lines.render(look);
 }
 
+/// The trial that a block describes, with an explanation that numbers the faults as its plan does.
+struct DescribedTrial {
+    Trial trial;
+    scenarios::Explanation explanation;
+};
+
+std::optional<DescribedTrial> trial_to_describe(const Trial* whole, const ExplainedCase* explained,
+                                                std::span<const scenarios::FaultNeed> faults) {
+    if (explained == nullptr) return {};
+    if (explained->file || whole == nullptr)
+        return DescribedTrial{trial_of(*explained), explained->explanation};
+    DescribedTrial described{*whole, explained->explanation};
+    described.explanation.faults.assign(faults.begin(), faults.end());
+    return described;
+}
+
 /// The causal chain in sentences. The last one would say what the block begins with.
-std::string why_sentences(const ExplainedCase& explained, const Look& look) {
+std::string why_sentences(const DescribedTrial& described, std::string_view promise,
+                          const Look& look) {
     std::vector<Sentence> chain =
-        sentences(trial_of(explained), explained.broken(), explained.explanation);
+        sentences(described.trial, {promise, verdict_of(described.trial.result, promise)},
+                  described.explanation);
     if (chain.size() > 1) chain.pop_back();
     return sentence_lines(chain, std::string(story_indent, ' ') + "why ", story_indent + 13, look);
 }
@@ -167,9 +185,9 @@ std::string labelled_line(std::string_view label, const std::string& text) {
 }
 
 /// The best change that was found, or else a fault without which the promise holds.
-std::string nearest_pass(const ExplainedCase& explained) {
-    if (explained.explanation.hints == scenarios::Hints::hidden) return {};
-    if (const auto all = explained.explanation.suggestions(); !all.empty()) {
+std::string nearest_pass(const DescribedTrial& described) {
+    if (described.explanation.hints == scenarios::Hints::hidden) return {};
+    if (const auto all = described.explanation.suggestions(); !all.empty()) {
         const scenarios::Variation& nearest = all.front();
         const bool is_value = nearest.says.empty();
         std::string text = is_value ? fmt::format("{} (now {}){}", set_options(nearest),
@@ -180,17 +198,18 @@ std::string nearest_pass(const ExplainedCase& explained) {
         return labelled_line(fix_label(nearest), text) +
                (is_value ? "" : labelled_line("", set_options(nearest)));
     }
-    const auto& faults = explained.explanation.faults;
+    const auto& faults = described.explanation.faults;
     for (std::size_t fault = 0; fault < faults.size(); ++fault)
         if (faults[fault].need == scenarios::FaultNeed::Need::needed)
             return labelled_line("needed",
                                  fmt::format("fault {}: {}", fault + 1,
-                                             fault_text(explained.shrunk.best.plan.faults[fault])));
+                                             fault_text(described.trial.plan.faults[fault])));
     return {};
 }
 
 std::string replay_lines(const SurpriseReport& surprise, const std::optional<Replays>& replays,
-                         const ExplainedCase* explained) {
+                         const ExplainedCase* explained,
+                         const std::optional<DescribedTrial>& described) {
     std::string text;
     if (explained != nullptr && explained->page) text += labelled_line("open", *explained->page);
     if (explained != nullptr && explained->file) {
@@ -200,7 +219,7 @@ std::string replay_lines(const SurpriseReport& surprise, const std::optional<Rep
     }
     if (replays) text += labelled_line(surprise.seed ? "same seed" : "one seed", replays->by_seed);
     if (replays && replays->as_page) text += labelled_line("as a page", *replays->as_page);
-    if (explained != nullptr) text += nearest_pass(*explained);
+    if (described) text += nearest_pass(*described);
     if (replays && replays->explanation) text += labelled_line("explain", *replays->explanation);
     return text;
 }
@@ -230,22 +249,22 @@ std::string brief(const SurpriseReport& surprise, const StoryResult& result) {
 
 std::string surprise_block(std::span<const SurpriseReport> surprises, const StoryResult& result,
                            const Trial* trial, const std::optional<Replays>& replays,
-                           const Look& look, const ExplainedCase* explained) {
+                           const Look& look, const ExplainedCase* explained,
+                           std::span<const scenarios::FaultNeed> faults) {
     sim::ensure(!surprises.empty(), "a block tells of a surprise");
     const std::string margin(story_indent, ' ');
     const SurpriseReport& first = surprises.front();
     std::string text = heading(surprises, result, look, explained);
-    const std::optional<Trial> shrunk =
-        explained == nullptr ? std::nullopt : std::optional(trial_of(*explained));
-    const std::string breach = breach_text(first.name, shrunk ? &*shrunk : trial);
+    const auto described = trial_to_describe(trial, explained, faults);
+    const std::string breach = breach_text(first.name, described ? &described->trial : trial);
     text += breach.empty()
                 ? paragraph(margin, margin, story_indent, sentence(first, result, nullptr), look)
                 : breach_lines(breach, first.name, look);
     if (trial != nullptr)
         text += paragraph(margin, margin, story_indent,
                           "whole trial: " + outcomes_text(trial->result.outcomes), look);
-    text += explained == nullptr ? why_lines(first, trial, look) : why_sentences(*explained, look);
-    text += replay_lines(first, replays, explained);
+    text += described ? why_sentences(*described, first.name, look) : why_lines(first, trial, look);
+    text += replay_lines(first, replays, explained, described);
     for (const SurpriseReport& also : surprises.subspan(1))
         text += paragraph(margin + "also", margin + "also", story_indent + 12,
                           sentence(also, result, nullptr), look);

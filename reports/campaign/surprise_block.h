@@ -35,14 +35,16 @@ struct Replays {
 /// is wide enough: which trial, what is wrong, why (the causal chain from the first breach back to
 /// the fault or decision), and the commands that show it again.
 ///
-/// With an explanation all of that is about the smallest case of the first surprise, and its page
-/// and the nearest thing that keeps the promise are named.
+/// With an explanation, it also shows the nearest fix. The chain is always of the trial that the
+/// first command replays, because shrinking may change which worker does what: the shrunk trial if
+/// it was saved, and else `trial`, whose needed faults are in `faults`.
 ///
 /// The surprises are those of one seed, or those of none; there is at least one. `trial` is the one
 /// of that seed.
 std::string surprise_block(std::span<const scenarios::SurpriseReport> surprises,
                            const scenarios::StoryResult& result, const Trial* trial,
                            const std::optional<Replays>& replays, const Look& look,
-                           const ExplainedCase* explained = nullptr);
+                           const ExplainedCase* explained = nullptr,
+                           std::span<const scenarios::FaultNeed> faults = {});
 
 }  // namespace redeliver::reports

@@ -65,6 +65,19 @@ TEST(Run, EndsWith1AndSaysWhyWhenARepairIsTurnedBack) {
     EXPECT_THAT(finished.out, Not(HasSubstr("same trial")));
 }
 
+TEST(Run, GivesOneVerdictAndTheReasonsOfTheTrialThatItsCommandReplays) {
+    // In the shrunk trial, it is worker-1 that crashes.
+    EXPECT_THAT(run_program({.arguments = turned_back}).out,
+                AllOf(HasSubstr("0.265s   worker-2 crashes"), Not(HasSubstr("UNPROVEN"))));
+    const Finished replayed =
+        run_program({.arguments = {"replay", "ack-after-work", "--seed", "1", "--set",
+                                   "worker.acknowledge=before_work"}});
+    EXPECT_THAT(replayed.out,
+                AllOf(HasSubstr("0.265s  worker-2   ✂ crash"),
+                      HasSubstr("Changed with --set: worker.acknowledge=before_work\n"),
+                      Not(HasSubstr("acknowledges last"))));
+}
+
 TEST(Run, EndsWith2WhenSomethingWasNotShown) {
     const TemporaryFolder folder;
     const std::string story = folder.write("calm.json", R"({
