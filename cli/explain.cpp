@@ -115,23 +115,33 @@ private:
     }
 
     /// The case of the seed that was asked for, or of the first one in which something breaks. A
-    /// promise that a correct system may break counts only if no seed breaks another.
+    /// promise that a correct system may break counts only if no seed breaks another. One that the
+    /// system added counts only if no seed breaks one of the user's that should hold.
     std::optional<Case> find_case(Scenario scenario) {
         check_promise(options_.promise, scenario);
         scenarios::apply_settings(scenario, options_.settings);
         const std::uint64_t first = options_.seed.value_or(1);
         const std::uint64_t seeds = options_.seed ? 1 : scenario.seeds;
+        std::optional<Case> only_implied;
         std::optional<Case> only_a_cost;
         for (std::uint64_t tried = 0; tried < seeds; ++tried) {
             const std::uint64_t seed = first + tried;
             const scenarios::Plan plan = plan_of(runner_, scenario, seed);
             const TrialResult result = runner_.run(scenario, plan, seed, scenarios::Level::ledger);
             if (!is_broken(scenario, result, options_.promise)) continue;
-            if (options_.promise || !is_a_cost(scenario, first_broken(scenario, result).value()))
-                return make_case(scenario, plan, seed, result);
-            if (!only_a_cost) only_a_cost = make_case(scenario, plan, seed, result);
+            const auto found = [&] { return make_case(scenario, plan, seed, result); };
+            if (options_.promise) return found();
+            const std::string promise = first_broken(scenario, result).value();
+            if (is_a_cost(scenario, promise)) {
+                if (!only_a_cost) only_a_cost = found();
+            } else if (system_of(scenario).is_implied(promise)) {
+                if (!only_implied) only_implied = found();
+            } else if (!only_implied ||
+                       expected_of(scenario, promise) == scenarios::Expected::holds) {
+                return found();
+            }
         }
-        return only_a_cost;
+        return only_implied ? only_implied : only_a_cost;
     }
 
     void check_file() const {

@@ -142,7 +142,7 @@ Told Findings::tell(const Selected& story, const scenarios::StoryResult& result,
     Told told;
     bool is_explained = false;
     std::size_t blocks = 0;
-    for (const auto& surprises : explore::surprises_by_seed(result)) {
+    for (const auto& surprises : explore::surprises_by_seed(story.scenario, result)) {
         const scenarios::SurpriseReport& first = surprises.front();
         const reports::Replays replays = replays_of(story, result, first);
         explore::Diagnosis diagnosis = investigator_.diagnose(

@@ -30,13 +30,24 @@ std::vector<scenarios::FaultNeed> fault_needs(scenarios::TrialRunner& runner,
 }  // namespace
 
 std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
-    const scenarios::StoryResult& result) {
+    const scenarios::Scenario& story, const scenarios::StoryResult& result) {
     std::map<std::pair<bool, std::uint64_t>, std::vector<scenarios::SurpriseReport>> sorted;
     for (const scenarios::SurpriseReport& surprise : result.surprises)
         sorted[{!surprise.seed, surprise.seed.value_or(0)}].push_back(surprise);
     std::vector<std::vector<scenarios::SurpriseReport>> groups;
     groups.reserve(sorted.size());
     for (auto& [seed, surprises] : sorted) groups.push_back(std::move(surprises));
+
+    const auto is_implied = [&](const scenarios::SurpriseReport& each) {
+        return each.what == scenarios::Surprise::promise_broken &&
+               system_of(story).is_implied(each.name);
+    };
+    const auto is_own = [&](const scenarios::SurpriseReport& each) {
+        return each.what == scenarios::Surprise::promise_broken && !is_implied(each);
+    };
+    if (std::ranges::none_of(result.surprises, is_implied)) return groups;
+    for (auto& group : groups) std::ranges::stable_partition(group, is_own);
+    std::ranges::stable_partition(groups, [&](const auto& group) { return is_own(group.front()); });
     return groups;
 }
 

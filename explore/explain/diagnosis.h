@@ -27,9 +27,10 @@ struct Diagnosis {
     std::vector<scenarios::FaultNeed> faults = {};
 };
 
-/// A story's surprises, grouped by seed. Those that no single seed shows come last.
+/// A story's surprises, grouped by seed. Those that no single seed shows come last. If a promise
+/// broke that the system added, the broken promises that the user wrote come first.
 std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
-    const scenarios::StoryResult& result);
+    const scenarios::Scenario& story, const scenarios::StoryResult& result);
 
 /// Diagnoses the unexpected results of a run. All stories share one budget for explanations.
 class Investigator {

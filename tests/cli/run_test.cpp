@@ -147,6 +147,22 @@ TEST(Run, WritesTheReportAndACasePerUnexpectedSeed) {
                                   HasSubstr("broke      exactly_one_reply")));
 }
 
+TEST(Run, AndExplainPutTheUsersOwnPromiseFirst) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("own.json", R"({"name": "own",
+        "story": "A database crash uses up the deliveries, and a worker crash ships twice.",
+        "system": {"kind": "pipeline", "broker": "rabbitmq", "queues": {"jobs": {}},
+            "tables": {"parcels": "plain"}, "promises": {"parcels": "exactly_once"},
+            "handlers": {"ship": {"on": "jobs", "steps": ["insert parcels", "ack"]}}},
+        "faults": {"random": {"crash_database": [1, 1], "crash_worker": [0, 1]}},
+        "workload": {"runs": 2}, "seeds": 10})");
+    EXPECT_THAT(run_program({.arguments = {"run", story, "--no-hints"}}).out,
+                testing::ContainsRegex("seed 9 .*shrunk.*promise: parcels_exactly_once.*"
+                                       "seed 1 .*promise: dead_letters_are_deserved"));
+    EXPECT_THAT(run_program({.arguments = {"explain", story, "--no-hints"}}).out,
+                HasSubstr("seed 9: parcels_exactly_once breaks"));
+}
+
 TEST(Run, NamesTheCommandThatExplains) {
     const Finished finished = run_program({.arguments = turned_back});
     const std::string command =
