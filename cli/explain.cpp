@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "cli/errors.h"
+#include "cli/explain_search.h"
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
@@ -14,9 +15,11 @@
 #include "explore/trial/judgement.h"
 #include "reports/text/words.h"
 #include "reports/trial/explanation.h"
+#include "reports/trial/repair_stories.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/setting_list.h"
 #include "scenarios/json/nearest.h"
+#include "scenarios/json/printable.h"
 #include "sim/fault_table.h"
 
 namespace redeliver::cli {
@@ -69,15 +72,21 @@ public:
         if (!explained) return say_that_nothing_broke();
         keep(explained->shrunk.best);
         explained->file = options_.file;
-        explained->run_command =
-            system_of(broken->scenario).program() + " run " + reports::shell_word(options_.what);
-        for (const std::string& setting : options_.settings)
-            explained->run_command += " --set " + reports::shell_word(setting);
+        // Without the fault that the search added, `run` would pass with or without a fix.
+        explained->run_command = command(explored_ ? "explore" : "run", broken->scenario);
         const ExitCode code = tell(*explained);
         return Interruption::has_come() ? Interruption::exit_code() : code;
     }
 
 private:
+    std::string command(std::string_view name, const Scenario& story) const {
+        std::string line = fmt::format("{} {} {}", system_of(story).program(), name,
+                                       reports::shell_word(options_.what));
+        for (const std::string& setting : options_.settings)
+            line += " --set " + reports::shell_word(setting);
+        return line;
+    }
+
     /// After a signal it is the smallest case by then, with no reasons beyond what its trial shows.
     std::optional<explore::ExplainedCase> explained_so_far(const Case& broken) {
         Case smallest = broken;
@@ -88,12 +97,14 @@ private:
         try {
             return explore::explain_case(
                 runner_, broken,
-                {.promise = options_.promise, .patience = options_.patience, .improved = improve},
-                {.patience = options_.patience, .hints = options_.hints});
+                {.promise = promise_, .patience = options_.patience, .improved = improve},
+                {.patience = options_.patience,
+                 .story = explored_ ? &*explored_ : nullptr,
+                 .hints = options_.hints});
         } catch (const scenarios::Interrupted&) {
             runner_.attend({});
             return explore::explain_case(runner_, smallest,
-                                         {.promise = options_.promise, .patience = {.trials = 1}},
+                                         {.promise = promise_, .patience = {.trials = 1}},
                                          {.patience = {.trials = 0}, .hints = options_.hints});
         }
     }
@@ -102,7 +113,28 @@ private:
         Input input = read_input(options_.what);
         if (auto* const recorded = std::get_if<Case>(&input))
             return read_case(std::move(*recorded));
-        return find_case(std::get<Scenario>(std::move(input)));
+        auto& story = std::get<Scenario>(input);
+        check_promise(options_.promise, story);
+        scenarios::apply_settings(story, options_.settings);
+        if (auto found = find_case(story)) return found;
+        return search_further(story);
+    }
+
+    /// The seeds of a story without faults show little, so single faults are tried in it.
+    std::optional<Case> search_further(const Scenario& story) {
+        if (options_.seed || !story.faults.pinned.empty() || !story.faults.random.empty()) {
+            notes_ = {"to try every single fault: " + command("explore", story)};
+            return {};
+        }
+        progress_.end(0);
+        FailureSearch search = search_single_faults(story, options_, streams_);
+        notes_ = std::move(search.notes);
+        notes_.push_back("for a verdict on all single faults: " + command("explore", story));
+        if (search.broken) {
+            explored_ = story;
+            promise_ = search.promise;
+        }
+        return std::move(search.broken);
     }
 
     Case read_case(Case recorded) const {
@@ -117,9 +149,7 @@ private:
     /// The case of the seed that was asked for, or of the first one in which something breaks. A
     /// promise that a correct system may break counts only if no seed breaks another. One that the
     /// system added counts only if no seed breaks one of the user's that should hold.
-    std::optional<Case> find_case(Scenario scenario) {
-        check_promise(options_.promise, scenario);
-        scenarios::apply_settings(scenario, options_.settings);
+    std::optional<Case> find_case(const Scenario& scenario) {
         const std::uint64_t first = options_.seed.value_or(1);
         const std::uint64_t seeds = options_.seed ? 1 : scenario.seeds;
         std::optional<Case> only_implied;
@@ -169,14 +199,29 @@ private:
         const std::string verb = options_.promise ? " did not break" : " broke";
         streams_.err.print(fmt::format("redeliver: {}{}: there is nothing to explain in {}\n", what,
                                        verb, options_.what));
+        for (const std::string& note : notes_)
+            streams_.err.print("  " + scenarios::printable(note) + "\n");
         streams_.err.flush();
         return ExitCode::inconclusive;
+    }
+
+    std::string text_of(const explore::ExplainedCase& explained) const {
+        std::string text;
+        if (explored_)
+            text = "The story has no faults, so it was explored to find this failure.\n\n";
+        text += explanation_text(explained, streams_.look);
+        // The repairs are those of the included story as it stands.
+        if (options_.hints == scenarios::Hints::given && options_.settings.empty() &&
+            scenarios::user_systems().empty())
+            text +=
+                repair_story_lines(options_.what, explained.shrunk.breakage.promise, streams_.look);
+        return text;
     }
 
     ExitCode tell(const explore::ExplainedCase& explained) {
         streams_.out.print(options_.format == Format::json
                                ? reports::explanation_document(explained)
-                               : explanation_text(explained, streams_.look));
+                               : text_of(explained));
         return exit_code(explained);
     }
 
@@ -192,6 +237,9 @@ private:
 
     const ExplainOptions& options_;
     Streams& streams_;
+    std::optional<std::string> promise_ = options_.promise;
+    std::optional<Scenario> explored_;  ///< The story, if exploring it found the failure.
+    std::vector<std::string> notes_;    ///< Printed if nothing broke.
     const Interruption interruption_;
     Progress progress_{streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no, 0,
                        streams_.err_look, streams_.err};

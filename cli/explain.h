@@ -29,7 +29,7 @@ struct ExplainOptions {
 };
 
 /// `redeliver explain`: makes the case small, writes it where asked to, and says why it breaks its
-/// promise.
+/// promise. A story without faults is explored if its seeds break nothing.
 ///
 /// As expected when the story expects the promise to break, or nothing of it; not as expected when
 /// it was to hold; inconclusive when nothing broke or a budget ended first.

@@ -169,6 +169,9 @@ messages and actors, moves faults earlier, and rounds times. It then prints the 
 checks which faults are needed, and changes one setting at a time to find fixes. With --out, each
 result comes with the command that replays it.
 
+If a story has no faults and its seeds break nothing, explain first tries single faults in it, as
+'explore' does, within --budget-trials and --seconds.
+
 Examples:
   redeliver explain crash-before-xack
       explain the first seed that breaks a promise, without writing any file

@@ -268,8 +268,45 @@ TEST(Explain, EndsInconclusivelyWhereNothingBroke) {
     const Finished finished =
         run_program({.arguments = {"explain", "done-run-is-skipped"}, .folder = folder.path()});
     EXPECT_EQ(finished.exit_code, 2);
-    EXPECT_THAT(finished.err, HasSubstr("nothing to explain"));
+    EXPECT_THAT(finished.err, AllOf(HasSubstr("nothing to explain"),
+                                    HasSubstr("redeliver explore done-run-is-skipped\n")));
     EXPECT_THAT(folder.files(), testing::IsEmpty());
+}
+
+constexpr const char* no_faults = R"({"name": "pay", "story": "It has no faults.",
+    "system": {"kind": "pipeline", "broker": "sqs", "queues": {"jobs": {}},
+        "services": {"card": {"honours_keys": true}},
+        "handlers": {"pay": {"on": "jobs", "steps": ["call card", "ack"]}},
+        "promises": {"card": "exactly_once"}},
+    "workload": {"runs": 1}, "seeds": 2})";
+
+TEST(Explain, ExploresAStoryWithoutFaults) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("pay.json", no_faults);
+    const Finished finished = run_program({.arguments = {"explain", story}});
+    EXPECT_EQ(finished.exit_code, 1) << finished.err;
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("card_exactly_once breaks"),
+                                    HasSubstr("redeliver explore " + story + " --set ")));
+    EXPECT_EQ(run_program({.arguments = {"explain", story, "--seed", "1"}}).exit_code, 2);
+}
+
+TEST(Explain, SaysWhatItTriedAndWhatNeverRan) {
+    const TemporaryFolder folder;
+    const std::string steps = R"([{"call": "card", "key": "message", "on_error": ["ack"]}, "ack"])";
+    const Finished finished =
+        run_program({.arguments = {"explain", folder.write("pay.json", no_faults), "--set",
+                                   "handlers.pay.steps=" + steps, "--budget-trials", "3"}});
+    EXPECT_EQ(finished.exit_code, 2);
+    EXPECT_THAT(finished.err, AllOf(HasSubstr(" 3 of "), HasSubstr("before the budget ran out"),
+                                    HasSubstr("never ran")));
+}
+
+TEST(Explain, NamesTheStoriesThatRepairAHeadlineStoryUnlessHintsAreHidden) {
+    Call call{.arguments = {"explain", "order-breaks-in-a-group", "--budget-trials", "5"}};
+    EXPECT_THAT(run_program(call).out, AllOf(HasSubstr("repaired in shards-keep-order"),
+                                             HasSubstr("repaired in one-worker-keeps-order")));
+    call.arguments.emplace_back("--no-hints");
+    EXPECT_THAT(run_program(call).out, Not(HasSubstr("repaired in")));
 }
 
 TEST(Explain, EndsInconclusivelyWhereItsBudgetEnds) {

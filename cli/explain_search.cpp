@@ -1,0 +1,88 @@
+#include "cli/explain_search.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "cli/interruption.h"
+#include "cli/progress.h"
+#include "explore/search/enumeration.h"
+#include "explore/search/exploration.h"
+#include "reports/text/words.h"
+
+namespace redeliver::cli {
+
+namespace {
+
+using scenarios::Expected;
+using scenarios::Exploration;
+using scenarios::ExploredPromise;
+using scenarios::Scenario;
+
+/// The one that was asked for, or else one of the story's, with the user's own first.
+const ExploredPromise* promise_to_explain(const Scenario& story, const Exploration& result,
+                                          const std::optional<std::string>& asked_for) {
+    const ExploredPromise* implied = nullptr;
+    for (const ExploredPromise& promise : result.promises) {
+        const bool counts =
+            asked_for ? promise.name == *asked_for : promise.expected != Expected::nothing;
+        if (!promise.first || !counts) continue;
+        if (!system_of(story).is_implied(promise.name)) return &promise;
+        if (implied == nullptr) implied = &promise;
+    }
+    return implied;
+}
+
+std::vector<std::string> what_was_tried(const Scenario& story, const Exploration& result) {
+    const scenarios::Scope& scope = result.scope;
+    std::vector<std::string> notes = {fmt::format(
+        "the story has no faults, so {} of {} were tried{}", reports::grouped(scope.singles_tried),
+        reports::counted(scope.singles, "single fault"),
+        scope.singles_tried < scope.singles ? " before the budget ran out" : "")};
+    if (result.inconclusive > 0)
+        notes.push_back(reports::counted(result.inconclusive, "trial") +
+                        " hit a limit on steps or time");
+    for (const ExploredPromise& promise : result.promises)
+        if (promise.first && !is_a_cost(story, promise.name))
+            notes.push_back(
+                fmt::format("not judged, but broke: {0}; use --promise {0}", promise.name));
+    for (std::string& note : design_notes(story, result.coverage)) notes.push_back(std::move(note));
+    return notes;
+}
+
+}  // namespace
+
+FailureSearch search_single_faults(const Scenario& story, const ExplainOptions& options,
+                                   Streams& streams) {
+    // The enumeration records a whole trial and lists its faults before any budget applies.
+    constexpr std::uint64_t most_messages = 1000;
+    if (system_of(story).message_count(story) > most_messages)
+        return {.notes = {"the story has no faults, and too many messages to try single faults"}};
+
+    // Another promise that breaks without a fault must not end the search for the one asked for.
+    const auto strategy =
+        enumerate(story, {.variants = {}, .stops_at_broken_baseline = !options.promise});
+    Progress progress(streams.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no, 0,
+                      streams.err_look, streams.err);
+    progress.begin(story.name);
+    const Exploration result = scenarios::explore(
+        story, *strategy,
+        {.trials = options.patience.trials,
+         .seconds = static_cast<std::uint64_t>(options.patience.length().count()),
+         .jobs = std::max(std::thread::hardware_concurrency(), 1U),
+         .progress = [&](std::uint64_t done) { progress.update(done); },
+         .attend = [](const scenarios::Whereabouts&) { Interruption::check(); }});
+    progress.end(result.tried);
+    Interruption::check();
+
+    const ExploredPromise* const promise = promise_to_explain(story, result, options.promise);
+    if (promise == nullptr) return {.notes = what_was_tried(story, result)};
+    const scenarios::Finding& finding = promise->first.value();
+    const scenarios::TrialResult trial = scenarios::TrialRunner().run(
+        strategy->scenario(), finding.plan, finding.seed, scenarios::Level::ledger);
+    return {.broken = make_case(strategy->scenario(), finding.plan, finding.seed, trial),
+            .promise = std::string(promise->name)};
+}
+
+}  // namespace redeliver::cli
