@@ -131,7 +131,8 @@ If the backlog reaches 10 messages, a plot below the table shows it over time (t
 A condition is a name, one of = < <=, and a number, a share (0.5%) or a duration. redeliver
 recommends the cheapest values that meet all conditions: fewest actors, then least repeated work,
 then shortest waits. It first tests them with other seeds, and with each value 10 % lower and
-higher. If a condition says that something must never happen, it also tries every single fault.
+higher. They must also keep the story's promises under every single fault in which the servers keep
+their data. A condition that something must never happen is checked under all single faults.
 
 Examples:
   redeliver sweep standard --vary worker.idle_threshold=30s..10m
@@ -143,7 +144,8 @@ Examples:
   redeliver sweep delays-under-crashes --vary mechanism=redis,table --per-message requests
       compare two designs; 'redeliver list delays --settings' shows the settings of this system
 
-Exit codes: 0 done, and a combination meets the conditions, if any; 1 no combination meets them.
+Exit codes: 0 done, and a combination meets the conditions, if any; 1 no combination meets them
+and keeps the promises.
 Ctrl-C stops the sweep and keeps the results so far.)";
 
 const std::string_view after_replay = R"(Examples:

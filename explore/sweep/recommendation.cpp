@@ -67,22 +67,17 @@ public:
         choice.promising = promising.size();
         const std::size_t most_taken = has_many_ ? 1 : most_fit;
         std::optional<Candidate> first_failure;
-        std::vector<Candidate> flawed;
         for (std::size_t at = 0; at < std::min(promising.size(), most_looks); ++at) {
             Candidate candidate = look_at(promising[at]);
             const bool is_fit = candidate.fails == Candidate::Fails::nowhere;
             const bool is_over = candidate.fails == Candidate::Fails::not_checked;
-            if (is_fit && candidate.singles.broken_promise) {
-                if (flawed.size() < most_taken) flawed.push_back(std::move(candidate));
-            } else if (is_fit) {
+            if (is_fit) {
                 choice.fit.push_back(std::move(candidate));
             } else if (!first_failure || is_over) {
                 first_failure = std::move(candidate);
             }
             if (choice.fit.size() == most_taken || is_over) break;
         }
-        // If a crash violates a promise with all of them, the design is at fault, and no value.
-        if (choice.fit.empty()) choice.fit = std::move(flawed);
         if (!choice.fit.empty()) return choice;
         choice.nearest = first_failure ? std::move(first_failure) : nearest();
         return choice;
@@ -169,7 +164,7 @@ private:
         } catch (const Interrupted&) {
             return candidate;
         }
-        candidate.fails = candidate.singles.broke > 0 ? Fails::under_single_fault : Fails::nowhere;
+        candidate.fails = candidate.singles.passes() ? Fails::nowhere : Fails::under_single_fault;
         return candidate;
     }
 
@@ -179,7 +174,7 @@ private:
         SingleFaults some =
             try_single_faults(grid_.story_with(grid_.settings(candidate.combination)),
                               options_.wishes, suspects_, options_.workforce);
-        if (some.broke == 0) return false;
+        if (some.passes()) return false;
         candidate.singles = std::move(some);
         candidate.fails = Candidate::Fails::under_single_fault;
         return true;
@@ -188,9 +183,7 @@ private:
     SingleFaults single_faults(const Scenario& story) {
         std::vector<FaultVariant> variants = variants_without(story, options_.left_out);
         if (std::ranges::none_of(options_.wishes, &Wish::forbids))
-            std::erase_if(variants, [&](FaultVariant each) {
-                return story.expect.holds.empty() || each != FaultVariant::crash;
-            });
+            std::erase_if(variants, loses_data);
         SingleFaults all = try_single_faults(story, options_.wishes, variants, options_.workforce);
         if (all.broke > 0) suspects_ = all.by;
         return all;

@@ -21,6 +21,10 @@ std::vector<Attempt> attempts_of(Strategy& strategy) {
 
 }  // namespace
 
+bool loses_data(FaultVariant variant) {
+    return variant == FaultVariant::lose_server || variant == FaultVariant::fail_over_server;
+}
+
 std::vector<FaultVariant> variants_without(const Scenario& story,
                                            const std::vector<FaultVariant>& left_out) {
     std::vector<FaultVariant> variants = variants_of(story);
@@ -44,8 +48,7 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
         }
     }
     const std::unique_ptr<Strategy> strategy = enumerate(small, {.variants = variants});
-    std::vector<Attempt> attempts = attempts_of(*strategy);
-    std::erase_if(attempts, [](const Attempt& each) { return each.plan.faults.empty(); });
+    const std::vector<Attempt> attempts = attempts_of(*strategy);
     std::vector<std::uint8_t> broke(attempts.size(), 0);  // Bytes, which threads write apart.
     std::vector<std::optional<std::string>> promises(attempts.size());
     const bool is_complete =
@@ -53,14 +56,12 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
             Measurement measurement;
             const Attempt& attempt = attempts[at];
             const auto meter = system_of(story).make_meter();
-            // No value of a setting keeps every promise when a server loses data.
-            const bool checks_promises = !story.expect.holds.empty() && attempt.tried &&
-                                         attempt.tried->variant == FaultVariant::crash;
+            const bool checks_promises = !attempt.tried || !loses_data(attempt.tried->variant);
             const TrialResult result =
                 runner.run_measured(*meter, strategy->scenario(), attempt.plan, attempt.seed,
                                     checks_promises ? Level::ledger : Level::outcomes);
             measurement.add(attempt.seed, result, meter->conclude());
-            if (checks_promises) promises[at] = measurement.first_broken(story.expect.holds);
+            if (checks_promises) promises[at] = measurement.first_broken(to_hold(story));
             broke[at] = std::ranges::any_of(wishes, [&](const Wish& wish) {
                 return wish.forbids() && !wish.is_met_by(measurement);
             });
@@ -69,11 +70,12 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
     std::set<FaultVariant> by;
     for (std::size_t at = 0; at < attempts.size(); ++at) {
         if (!singles.broken_promise) singles.broken_promise = promises[at];
-        if (broke[at] == 0) continue;
+        if (attempts[at].plan.faults.empty()) continue;
+        ++singles.tried;
+        if (broke[at] == 0 && !promises[at]) continue;
         ++singles.broke;
         if (attempts[at].tried) by.insert(attempts[at].tried->variant);
     }
-    singles.tried = attempts.size();
     singles.by.assign(by.begin(), by.end());
     return singles;
 }

@@ -12,17 +12,23 @@
 
 namespace redeliver::scenarios {
 
-/// What every single fault did to the conditions that forbid something, and every crash to the
-/// promises that the story lists.
+/// What every single fault did to the conditions that forbid something, and to the promises that
+/// should hold.
 struct SingleFaults {
     std::uint64_t tried = 0;
     std::uint64_t broke = 0;
     std::vector<FaultVariant> by = {};  ///< The kinds that did.
     /// With these the story is small enough for every fault at every step.
     std::vector<std::string> settings = {};
-    /// The first of those promises that a crash violates. It does not count in `broke`.
+    /// The first promise that broke. If `broke` is 0, two overlapping messages broke it.
     std::optional<std::string> broken_promise = {};
+
+    bool passes() const { return broke == 0 && !broken_promise; }
 };
+
+/// Whether a server loses data that it had confirmed. Few designs keep their promises then, so
+/// these faults are checked only against conditions such as `lost=0`.
+bool loses_data(FaultVariant variant);
 
 /// Every kind of fault that can happen to a story, but those that are left out.
 std::vector<FaultVariant> variants_without(const Scenario& story,

@@ -95,6 +95,19 @@ std::string kinds_text(const std::vector<scenarios::FaultVariant>& kinds) {
     return text;
 }
 
+std::string single_faults_text(const scenarios::SingleFaults& singles) {
+    if (singles.broke == 0)
+        return singles.broken_promise.value() +
+               " breaks without a fault, when two messages overlap";
+    return fmt::format(
+        "{}{} of {} violate {} ({}); change the design, or use --without to exclude faults that "
+        "your system need not survive",
+        singles.broken_promise ? *singles.broken_promise + " breaks; " : "", grouped(singles.broke),
+        counted(singles.tried, "single fault"),
+        singles.broken_promise ? "a promise or a condition" : "a condition",
+        kinds_text(singles.by));
+}
+
 std::string reason_of(const Swept& swept, const Candidate& candidate) {
     using Fails = Candidate::Fails;
     switch (candidate.fails) {
@@ -105,12 +118,7 @@ std::string reason_of(const Swept& swept, const Candidate& candidate) {
     case Fails::beside_it:
         return fmt::format("it has no safety margin: with {}, {}", candidate.neighbour,
                            missed(swept, candidate.measurement));
-    case Fails::under_single_fault:
-        return fmt::format(
-            "{} of {} violate a condition ({}); use --without to exclude faults that your system "
-            "need not survive",
-            grouped(candidate.singles.broke), counted(candidate.singles.tried, "single fault"),
-            kinds_text(candidate.singles.by));
+    case Fails::under_single_fault: return single_faults_text(candidate.singles);
     case Fails::not_checked: return "it was interrupted before it was checked";
     }
     return {};
@@ -150,10 +158,9 @@ std::vector<ChoiceLine> choice_lines(const Swept& swept) {
         add_command(lines, swept, candidate);
     }
     if (!choice.fit.empty())
-        if (const auto& promise = choice.fit.front().singles.broken_promise)
-            lines.push_back({"but", fmt::format("a single crash violates {} with every combination "
-                                                "that passed the other checks; 'explore' shows it",
-                                                *promise)});
+        lines.push_back({"note",
+                         "promises were not checked under single faults in which a server loses "
+                         "data; 'explore' checks those too"});
     if (!choice.nearest) return lines;
     lines.push_back({"none", fmt::format("The nearest is {}: {}",
                                          joined_settings(swept, choice.nearest->combination),

@@ -111,7 +111,7 @@ TEST(RunJson, WithSurprisesIsAsItsSchemaSays) {
 TEST(SweepJson, IsAsItsSchemaSays) {
     const std::vector<std::string> arguments = {
         "sweep",  "ack-after-work",   "--vary", "worker.idle_threshold=5s,30s", "--seeds", "3",
-        "--want", "answered_twice=0", "--json"};
+        "--want", "answered_twice=0", "--set",  "republisher.republish=by_age", "--json"};
     const Json document = Json::parse(run_program({.arguments = arguments}).out);
     ASSERT_FALSE(document["wanted"]["fit"].empty());
     EXPECT_EQ(objections(document, schema_named("sweep-report.schema")), "");

@@ -54,9 +54,11 @@ TEST(SweepCommand, TriesFewerSeedsWhereItVariesHowManyMessagesThereAre) {
 }
 
 TEST(SweepCommand, PrintsTheSameBytesWhateverTheJobs) {
-    const std::vector<std::string> wanted = {
-        "--seeds",          "40",    "--want", "answered_twice=0, wait_p99<1m", "--without",
-        "fail_over_server", "--jobs"};
+    const std::vector<std::string> wanted = {"--seeds",   "40",
+                                             "--want",    "answered_twice=0, wait_p99<1m",
+                                             "--without", "fail_over_server",
+                                             "--set",     "republisher.republish=by_age",
+                                             "--jobs"};
     std::vector<std::string> one = wanted;
     one.emplace_back("1");
     std::vector<std::string> two = wanted;
@@ -64,9 +66,36 @@ TEST(SweepCommand, PrintsTheSameBytesWhateverTheJobs) {
     const Finished first = run_program(sweep_of(one));
     EXPECT_EQ(first.exit_code, 0) << first.out;
     EXPECT_THAT(first.out, HasSubstr("\ntake       worker.idle_threshold="));
-    // This story has no republisher, so a crash of its gateway loses a message with any threshold.
-    EXPECT_THAT(first.out, HasSubstr("\nbut        a single crash violates exactly_one_reply"));
     EXPECT_EQ(first.out, run_program(sweep_of(two)).out);
+}
+
+TEST(SweepCommand, RecommendsNoValueWithWhichASingleFaultBreaksAPromise) {
+    // This story has no republisher, so a crash of its gateway loses a message with any threshold.
+    const Finished finished = run_program(sweep_of({"--seeds", "2", "--want", "wait_p99<1m"}));
+    EXPECT_EQ(finished.exit_code, 1);
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("exactly_one_reply breaks"),
+                                    HasSubstr("redeliver explore "), Not(HasSubstr("\ntake "))));
+}
+
+TEST(SweepCommand, ChecksThePromisesOfAPipelineWhenItsWorkFails) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("pay.json", R"({"name": "pay", "story": "It drops work.",
+        "system": {"kind": "pipeline", "broker": "sqs", "queues": {"jobs": {}},
+            "services": {"card": {"honours_keys": true}},
+            "handlers": {"pay": {"on": "jobs", "steps": [
+                {"work": "50ms", "on_error": ["ack"]}, {"call": "card", "key": "message"}, "ack"]}},
+            "promises": {"card": "exactly_once"}},
+        "workload": {"runs": 1}, "seeds": 2})");
+    Call call{
+        .arguments = {"sweep", story, "--vary", "handlers.pay.count=1", "--want", "wait_p99<1m"}};
+    const Finished drops = run_program(call);
+    EXPECT_EQ(drops.exit_code, 1) << drops.err;
+    EXPECT_THAT(drops.out, AllOf(HasSubstr("card_exactly_once breaks"), HasSubstr("failed_work")));
+
+    call.arguments.insert(call.arguments.end(),
+                          {"--want", "lost=0", "--set", "handlers.pay.steps.0=work 50ms"});
+    const Finished retries = run_program(call);
+    EXPECT_EQ(retries.exit_code, 0) << retries.out << retries.err;
 }
 
 TEST(SweepCommand, TriesNoCombinationWhoseWorkersCannotKeepUp) {

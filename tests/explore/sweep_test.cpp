@@ -184,7 +184,10 @@ TEST(SweepWish, SaysWhatIsWrong) {
 }
 
 Recommendation recommended(std::string_view wishes, std::vector<FaultVariant> left_out = {}) {
-    const Grid grid = thresholds();
+    // These tests are about conditions. Without a republisher, a crash breaks the default promises.
+    Scenario story = constant_work();
+    story.expect.holds = {"no_acknowledgement_before_effect"};
+    const Grid grid(story, thresholds().axes());
     return recommend(grid, measured(grid).each,
                      {.wishes = parse_wishes(wishes),
                       .left_out = std::move(left_out),
