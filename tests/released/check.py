@@ -14,8 +14,11 @@ This folder is frozen: what is in it never changes, but more can come.
     cases/          cases that `run`, `explore` and `explain` wrote with --out
     traces/         traces that `report` wrote, in versions 2 to 4
     course/         lessons and course.json, as `course --copy-lessons` wrote them
-    class/          an exercise that `lesson --exercise` handed out, with the student's answer
+    course-0.5/     the same of release 0.5, with a lesson on a pipeline
+    class/          exercises that `lesson --exercise` handed out, with the students' answers
     journals/       journals of two shards, which every later build must refuse and leave as they are
+    shards/         the same for `redeliver test --shard`: the files that `merge` reads
+    links/          playground links from the # on, each with a story and a failing trial
     expected.json   what the released program said of each of them
     surface.json    command lines that it accepted, names that it knew, fields that it answered with
     corrected.json  released results that were wrong, and what is right
@@ -26,7 +29,7 @@ In a command line under "answers", CASES stands for cases/ and RELEASED for this
 commands of which the last one is measured. An entry never gains fields or names: to record new ones, add
 the command line again with its options in another order.
 
-The entries for the Procfile's application and for --host need user and network namespaces.
+The entries for applications and for --host need user and network namespaces.
 
 A result that was wrong is no promise. corrected.json says so, by name of the story, case or command line:
 
@@ -40,7 +43,9 @@ from __future__ import annotations
 
 import argparse
 import csv
+import hashlib
 import json
+import os
 import shlex
 import shutil
 import subprocess
@@ -57,8 +62,13 @@ HERE = Path(__file__).resolve().parent
 SEEDS = 5
 # Stands in command lines for what cannot be found, so that the program ends once it has read them.
 NOWHERE = "no-such-thing"
+# The commit of the build that wrote shards/.
+SHARD_WRITER = "4b986740fd38"
 # surface.json lists findings in this order, so add new ones at the end.
-FINDINGS = ("LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF", "LATE", "HALF DONE", "DIFFERENT")
+FINDINGS = (
+    "LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF", "LATE", "HALF DONE", "DIFFERENT",
+    "CHECK",
+)  # fmt: skip
 
 # What was measured, by field: "exit", "verdicts.no_run_lost", "fields.stories[].name".
 Answer = dict[str, Any]
@@ -102,14 +112,29 @@ def story(program: Program, file: Path) -> Answer:
     return answer
 
 
-def case(program: Program, file: Path) -> Answer:
-    said = program.run("replay", file, "--json")
+def case(program: Program, file: Path, *options: str) -> Answer:
+    said = program.run("replay", file, "--json", *options)
     result = said.json()
     answer: Answer = {"exit": said.exit}
     answer |= {key: result.get(key) for key in ("outcome", "ending", "fingerprint", "diverges")}
     for each in result.get("verdicts", []):
         answer[f"verdicts.{each['promise']}"] = each["verdict"]
     return answer
+
+
+def link(program: Program, file: Path) -> Answer:
+    """Decodes a link with today's playground, and replays its trial with the command that the page shows."""
+    said = Program(Path("node")).run(HERE / "read_link.mjs", file)
+    print(said.err, end="", file=sys.stderr)
+    shared = said.json()
+    text, trial = shared["text"].encode(), shared["trial"]
+    answer: Answer = {"text.sha256": hashlib.sha256(text).hexdigest(), "from": shared["from"]}
+    answer |= {f"trial.{key}": value for key, value in trial.items()}
+    settings = [word for setting in trial["set"] for word in ("--set", setting)]
+    with tempfile.TemporaryDirectory() as folder:
+        saved = Path(folder, "story.json")
+        saved.write_bytes(text)
+        return answer | case(program, saved, "--seed", trial["seed"], *settings)
 
 
 def trace(program: Program, file: Path) -> Answer:
@@ -200,11 +225,26 @@ def journals(program: Program) -> Answer:
     return answer
 
 
-def points(program: Program) -> Answer:
+def worker_shards(program: Program) -> Answer:
+    """Only the build that wrote the shards of a test merges them. Another build must say why it refuses."""
+
+    def contents(folder: Path) -> dict[Path, bytes]:
+        return {each: each.read_bytes() for each in folder.rglob("*") if each.is_file()}
+
+    with tempfile.TemporaryDirectory() as folder:
+        copy = shutil.copytree(HERE / "shards", Path(folder, "shards"))
+        before = contents(copy)
+        said = program.run("merge", "shards", folder=Path(folder))
+        kept = contents(copy) == before
+    says_why = SHARD_WRITER in said.err or "version 2" in said.err
+    return {"exit": said.exit, "names the build or version": says_why, "keeps the files": kept}
+
+
+def points(program: Program, student: str) -> Answer:
     """The columns of the grader's CSV file, and the points in them."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "points.csv")
-        said = program.run("grade", "class/ada", "--csv", file, folder=HERE)
+        said = program.run("grade", f"class/{student}", "--csv", file, folder=HERE)
         text = file.read_text(encoding="utf-8-sig") if file.exists() else ""
     rows = csv.DictReader(text.splitlines())
     answer: Answer = {f"columns.{name}": cell for row in rows for name, cell in row.items()}
@@ -333,6 +373,8 @@ def main() -> int:
     parser.add_argument("--prefix", type=Path, help="where redeliver is installed: builds the projects")
     parser.add_argument("--add", action="store_true", help="write down what is not there yet")
     options = parser.parse_args()
+    # Trials start python3 hundreds of times, and a shim such as pyenv's takes longer than the worker itself.
+    os.environ["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     program = Program(options.redeliver.resolve())
     corrected = json.loads((HERE / "corrected.json").read_text())
     expected, surface = Book("expected.json"), Book("surface.json")
@@ -366,6 +408,7 @@ def main() -> int:
         ("stories", "stories", story),
         ("cases", "cases", case),
         ("traces", "traces", trace),
+        ("links", "links", link),
     ):
         files = sorted((HERE / folder).iterdir())
         check(expected, group, {each.stem: partial(measure, program, each) for each in files})
@@ -377,7 +420,9 @@ def main() -> int:
     ):
         check(surface, group, {line: partial(ask, program, line) for line in surface.groups[group]})
     check(expected, "journals", {"version 1": partial(journals, program)})
-    check(expected, "class", {"ada": partial(points, program)})
+    if program.run("version", "--json").json().get("commit") != SHARD_WRITER:
+        check(expected, "shards", {"version 2": partial(worker_shards, program)})
+    check(expected, "class", {each: partial(points, program, each) for each in ("ada", "grace")})
     module = "node_modules/redeliver"
     helpers: dict[str, Callable[[], Answer]] = {
         "python": partial(helper, program, sys.executable, "use.py", "python/redeliver", "redeliver", "bin"),
