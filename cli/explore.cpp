@@ -289,8 +289,25 @@ private:
             keep_case(promise, "shrunk.json", explanation->shrunk.best);
             explanation->file = path_of(promise, "shrunk.json").string();
             write_page(runner_, *explanation);
+        } else if (options_.format == Format::text && !options_.is_verbose) {
+            describe_original(*explanation);
         }
         return &explained_.emplace_back(*std::move(explanation));
+    }
+
+    /// Without a file, no command replays the shrunk case. So the summary keeps its fixes, but
+    /// describes the trial that was found, with the same names and times as the replay.
+    void describe_original(explore::ExplainedCase& explained) {
+        const scenarios::Case& original = explained.shrunk.best = explained.original;
+        explained.result = runner_.run(original.scenario, original.plan, original.seed,
+                                       scenarios::Level::everything);
+        // The trial itself, and then one without each fault and without the schedule.
+        const scenarios::Patience patience{.trials = original.plan.faults.size() + 2};
+        const scenarios::Explanation needs =
+            scenarios::explain(runner_, original, explained.shrunk.breakage,
+                               {.patience = patience, .hints = scenarios::Hints::hidden});
+        explained.explanation.faults = needs.faults;
+        explained.explanation.schedule = needs.schedule;
     }
 
     std::filesystem::path path_of(std::string_view promise, std::string_view file) const {

@@ -200,7 +200,7 @@ const std::string_view after_explore =
 
 Examples:
   redeliver explore crash-before-xack
-      try all single faults, and print a table by operation, point and kind of fault
+      try all single faults, and print the verdict, the reason and a fix
   redeliver explore crash-before-xack --faults 2
       also try pairs of crash, lose_request, lose_reply and crash_server, or of the kinds in --only
   redeliver explore standard --strategy swarm --seconds 60 --out found

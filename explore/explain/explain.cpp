@@ -190,8 +190,6 @@ private:
         Redesigned redesigned =
             search_redesigns(prover, whole_story_, {broken_, breakage_.promise, breakage_.breach});
         explanation_.variations += redesigned.tried;
-        std::ranges::stable_partition(
-            redesigned.changes, [](const Variation& each) { return !each.proof.longest_outage; });
         for (Variation& each : redesigned.changes) {
             const std::uint64_t counted = explanation_.variations;
             const auto how = helps_the_case(each.setting);

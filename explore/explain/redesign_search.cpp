@@ -77,6 +77,16 @@ std::optional<Variation> variation_of(const Redesign& redesign, Scenario story) 
     return {};
 }
 
+/// A pause fixes undeserved dead letters, but in a combination it must not seem to fix a promise
+/// that a longer outage still breaks.
+bool only_helps(const Scenario& story, const Counterexample& violation, const Redesign& repair) {
+    if (repair.family.empty()) return false;
+    const std::vector<Redesign> all = system_of(story).redesigns(violation.promise).value();
+    return std::ranges::any_of(all, [&](const Redesign& each) {
+        return each.family == repair.family && each.only_retries_longer;
+    });
+}
+
 }  // namespace
 
 Redesigned search_redesigns(Prover& prover, const Scenario& story,
@@ -84,6 +94,7 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
     Redesigned found;
     std::set<std::set<std::string>> seen;
     std::set<std::string> accepted;  // Families, whose stronger forms are not tried.
+    std::ptrdiff_t preferred = 0;
     const auto has_fix = [&] { return std::ranges::any_of(found.changes, &Variation::is_fix); };
     std::vector<Unfinished> open = {{{}, violation}};
     for (int size = 1; size <= most_combined && !has_fix(); ++size)
@@ -97,6 +108,7 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
                     (next.only_retries_longer ||
                      so_far.family.find('[' + family_of(next) + ']') != std::string::npos))
                     continue;
+                if (size > 1 && only_helps(story, violation, next)) continue;
                 const Redesign both = combined(so_far, next);
                 if (accepted.contains(both.family)) continue;
                 auto change = variation_of(both, story);
@@ -109,8 +121,13 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
                 const bool does_harm = !change->harm.empty();
                 if (helps) accepted.insert(both.family);
                 if (helps && (size == 1 || ((change->is_fix() || found.changes.empty()) &&
-                                            prover.removes(violation, both.settings))))
-                    found.changes.push_back(*std::move(change));
+                                            prover.removes(violation, both.settings)))) {
+                    // A limit on outages puts a change last, unless a larger value would lift it.
+                    const bool comes_last = change->proof.longest_outage && next.family.empty();
+                    found.changes.insert(
+                        comes_last ? found.changes.end() : found.changes.begin() + preferred++,
+                        *std::move(change));
+                }
                 if (prover.counterexample() && !both.only_retries_longer && !does_harm)
                     open.push_back({both, *prover.counterexample()});
             }

@@ -90,14 +90,19 @@ std::string unreached_advice(const Explored& explored, const Look& look) {
            "\n";
 }
 
-std::string verdict_text(const Explored& explored, const Look& look) {
-    const ExplorationJudgement& judgement = explored.judgement;
+/// It is both the first and the last line, where scripts and a full terminal look for it.
+std::string outcome_word(const ExplorationJudgement& judgement, const Look& look) {
     std::string_view label = "as expected";
     Tone tone = Tone::good;
     if (judgement.outcome == ExplorationJudgement::Outcome::wrong) label = "FAIL", tone = Tone::bad;
     if (judgement.outcome == ExplorationJudgement::Outcome::inconclusive)
         label = "UNPROVEN", tone = Tone::uncertain;
-    std::string text = painted(tone, label, look) + (judgement.sentences.empty() ? "\n" : ":\n");
+    return painted(tone, label, look);
+}
+
+std::string verdict_text(const Explored& explored, const Look& look) {
+    const ExplorationJudgement& judgement = explored.judgement;
+    std::string text = outcome_word(judgement, look) + (judgement.sentences.empty() ? "\n" : ":\n");
     if (const auto own = own_promises_sentence(explored))
         text += paragraph("  ", "  ", 2, *own, look);
     for (const std::string& sentence : judgement.sentences)
@@ -114,7 +119,7 @@ std::string notes_text(const Explored& explored, const Look& look) {
 
 std::string totals_text(const Explored& explored) {
     const scenarios::Exploration& result = explored.result;
-    return fmt::format("{} of {} in {:.1f} s, fingerprint {}", counted(result.tried, "attempt"),
+    return fmt::format("{} ({}) in {:.1f} s, fingerprint {}", counted(result.tried, "attempt"),
                        explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
 }
 
@@ -140,7 +145,10 @@ std::string exploration_summary(const Explored& explored,
         } else if (&breach == &breaches.front()) {
             if (breach.explanation != nullptr)
                 text += reason_and_fix(*breach.explanation, narrower) + "\n";
-            text += command_text("replay", breach.commands.front(), look);
+            const bool is_shrunk = breach.explanation != nullptr && breach.explanation->file;
+            text += command_text(
+                "replay", is_shrunk ? replay_command(*breach.explanation) : breach.commands.front(),
+                look);
             if (breach.explanation != nullptr && breach.explanation->page)
                 text +=
                     command_text("its page", scenarios::printable(*breach.explanation->page), look);
@@ -154,7 +162,8 @@ std::string exploration_summary(const Explored& explored,
     text += notes_text(explored, narrower);
     for (const Fact& fact : facts_of(explored))
         if (!fact.is_detail) text += fact_text(fact, narrower);
-    return text + fact_text({"ran", totals_text(explored) + "; --verbose shows more"}, narrower);
+    return text + fact_text({"ran", totals_text(explored) + "; --verbose shows more"}, narrower) +
+           outcome_word(explored.judgement, look) + "\n";
 }
 
 std::string exploration_text(const Explored& explored,
@@ -166,7 +175,8 @@ std::string exploration_text(const Explored& explored,
     for (const Fact& fact : facts_of(explored)) text += fact_text(fact, look);
     text += notes_text(explored, look) + "\n";
     for (const TitledTable& table : tables_of(result)) text += table.text(look);
-    return text + promises_table(result).render(look) + "\n" + totals_text(explored) + "\n";
+    return text + promises_table(result).render(look) + "\n" + totals_text(explored) + "\n" +
+           outcome_word(explored.judgement, look) + "\n";
 }
 
 }  // namespace redeliver::reports

@@ -23,17 +23,21 @@ public:
     }
 
     Counts of(sim::NodeId node, sim::Subject message) const {
-        const auto found = counts_.find({node, message});
-        return found == counts_.end() ? Counts{} : found->second;
+        const auto refused = refused_.find(node);
+        const auto lost = lost_.find({node, message});
+        return {refused == refused_.end() ? 0 : refused->second,
+                lost == lost_.end() ? 0 : lost->second};
     }
 
 private:
     void observe(const sim::Step& step) override {
-        Counts& counts = counts_[{step.actor, step.subject}];
-        ++(step.kind == sim::Refused::kind ? counts.refused : counts.lost);
+        ++(step.kind == sim::Refused::kind ? refused_[step.actor]
+                                           : lost_[{step.actor, step.subject}]);
     }
 
-    std::map<std::pair<sim::NodeId, sim::Subject>, Counts> counts_;
+    // RabbitMQ's client is refused when it opens a channel, which is about no message.
+    std::map<sim::NodeId, std::uint32_t> refused_;
+    std::map<std::pair<sim::NodeId, sim::Subject>, std::uint32_t> lost_;
 };
 
 }  // namespace redeliver::pipeline

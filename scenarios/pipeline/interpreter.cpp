@@ -213,6 +213,7 @@ Interpreter::Outcome Interpreter::execute_with_tries(const Step& step) {
 }
 
 Interpreter::Outcome Interpreter::execute(const Step& step) {
+    if (system_.pinned_steps.is_idle()) return perform_for_children(step);
     PinnedSteps::Execution execution{handler_, step, {message_, child_}};
     if (const auto failure = system_.pinned_steps.before(execution)) {
         // As with a poison message, the work takes its time before it fails.

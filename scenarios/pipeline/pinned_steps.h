@@ -33,6 +33,8 @@ public:
     /// Gives each such step an operation in the world. Call it after all servers have theirs.
     void find();
 
+    /// True in most trials, which need not call `before` and `after`.
+    bool is_idle() const { return steps_.empty() && backstage_.annotated() == nullptr; }
     // Both are for the process that runs the step.
     Failure before(Execution& execution);
     Failure after(const Execution& execution) { return fire(execution, sim::Point::after_apply); }

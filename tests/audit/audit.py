@@ -165,7 +165,7 @@ def fewest_hits(log: str) -> int:
 def section(
     told: dict, promises: list, results: list, spared: list, singles: int, log: str
 ) -> list:
-    trials = re.search(r"^([\d,]+) attempts of random in", log, re.M)
+    trials = re.search(r"^([\d,]+) attempts .*random\)? in", log, re.M)
     assert trials is not None and log.rstrip().endswith("as expected")
     return [
         f"The repaired design keeps all {len(promises)} of its promises under {number(singles)} single faults and in "

@@ -41,7 +41,8 @@ std::vector<std::string> words(const std::string& command) {
 }
 
 TEST(Explore, EndsWith0WhenAStoryBreaksAsStatedAndSaysSo) {
-    const Finished finished = explore({"crash-before-xack", "--strategy", "enumerate"});
+    const Finished finished =
+        explore({"crash-before-xack", "--strategy", "enumerate", "--verbose"});
     EXPECT_EQ(finished.exit_code, 0);
     EXPECT_EQ(finished.err, "");
     EXPECT_THAT(finished.out, AllOf(HasSubstr("single faults were tried"),
@@ -50,7 +51,7 @@ TEST(Explore, EndsWith0WhenAStoryBreaksAsStatedAndSaysSo) {
 }
 
 TEST(Explore, ExplainsWhatTheStoryIsAboutFirst) {
-    const std::string out = explore({"crash-before-xack", "--only", "crash"}).out;
+    const std::string out = explore({"crash-before-xack", "--only", "crash", "--verbose"}).out;
     const std::size_t stated = out.find("\nwork_is_executed_once\n  redeliver replay");
     const std::size_t besides = out.find("\nno_run_lost\n  redeliver replay");
     ASSERT_NE(stated, std::string::npos);
@@ -60,6 +61,12 @@ TEST(Explore, ExplainsWhatTheStoryIsAboutFirst) {
                 AllOf(HasSubstr("  shrunk      1 fault, 3 → 1 message"),
                       HasSubstr("  needed      fault 1: at the start of work on run-1"),
                       HasSubstr("  last chance step ")));
+}
+
+TEST(Explore, DescribesTheTrialThatItsCommandReplays) {
+    // Shrinking rounds this pause up to 40 s.
+    EXPECT_THAT(explore({"crash-before-xack", "--only", "long_pause"}).out,
+                AllOf(HasSubstr("pauses for 31s"), HasSubstr(R"("pause":{"lasts":"31s"})")));
 }
 
 TEST(Explore, LeavesOutKindsOfFault) {
@@ -72,7 +79,7 @@ TEST(Explore, LeavesOutKindsOfFault) {
 }
 
 TEST(Explore, NamesCommandsThatExplain) {
-    const std::string out = explore({"crash-before-xack", "--only", "crash"}).out;
+    const std::string out = explore({"crash-before-xack", "--only", "crash", "--verbose"}).out;
     const std::size_t begin = out.find("redeliver explain ");
     ASSERT_NE(begin, std::string::npos);
     std::vector<std::string> command = words(out.substr(begin, out.find('\n', begin) - begin));

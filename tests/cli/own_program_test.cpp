@@ -90,9 +90,9 @@ TEST(OwnProgram, CountsNothingAsLostOrKeptThatNobodyAwaits) {
 }
 
 TEST(OwnProgram, NeedsNoNameForItsOnlyStory) {
-    const Told told = tell({"explore", "--only", "crash", "--jobs", "1"});
+    const Told told = tell({"explore", "--only", "crash", "--jobs", "1", "--verbose"});
     EXPECT_EQ(told.exit_code, 1);  // Before its XACK a label was printed.
-    EXPECT_THAT(told.out, AllOf(HasSubstr("story      printing: "), HasSubstr("XREADGROUP"),
+    EXPECT_THAT(told.out, AllOf(HasSubstr("story       printing: "), HasSubstr("XREADGROUP"),
                                 HasSubstr("printed_at_most_once was expected to hold, but broke")));
 }
 

@@ -62,17 +62,16 @@ TEST(PipelineFixes, TheFirstOfAnExplorationPassesAnother) {
         std::string design, fix;
         std::vector<std::string> options = {};
     };
-    for (
-        const auto& [design, fix, options] : std::vector<Row>{
-            {"late-queued", "api sets enqueued only if the row is missing"},
-            {"reminder-copies", "give copies a unique key"},
-            {"parent-error-ignored", "do not report success after a failure in worker"},
-            {"refund-forgotten", "do not report success after a failure in saga"},
-            {"branch-never-run", "keep the message in a dead-letter queue"},
-            {"misspelt-status",
-             "reaper sets cancelled only from pending",
-             {"--set", "handlers.reaper.on.where=pending", "--set",
-              R"(handlers.ship.steps=["insert parcels",{"update":"orders","to":"sent"},"ack"])"}}}) {
+    for (const auto& [design, fix, options] : std::vector<Row>{
+             {"late-queued", "api sets enqueued only if the row is missing"},
+             {"reminder-copies", "give copies a unique key"},
+             {"parent-error-ignored", "do not report success after a failure in worker"},
+             {"refund-forgotten", "do not report success after a failure in saga"},
+             {"late-payment", "payer sets paid only from pending"},
+             {"branch-never-run", "keep the message in a dead-letter queue"},
+             {"misspelt-status",
+              "ship does nothing unless it can set sent",
+              {"--set", "handlers.reaper.on.where=pending"}}}) {
         const Json first = changes_for(design, options)["passing"].at(0);
         EXPECT_THAT(first["summary"].dump(), HasSubstr(fix));
         EXPECT_EQ(command({"explore", design + ".json", "--set", first["setting"]}).exit_code, 0)

@@ -358,7 +358,8 @@ TEST(ScenarioJson, ForgetsNoMemberOfAnyStruct) {
     EXPECT_EQ(keys_under(members, "/workload"), arity<Workload>());
     EXPECT_EQ(keys_under(members, "/workload/messages/*"), arity<Message>());
     EXPECT_EQ(keys_under(members, "/faults"), arity<Faults>());
-    EXPECT_EQ(keys_under(members, "/expect"), arity<Expectations>());
+    // Only a pipeline has `unreached`.
+    EXPECT_EQ(keys_under(members, "/expect"), arity<Expectations>() - 1);
     // The story that a twin was found to be stands in a file of its own.
     EXPECT_EQ(keys_under(members, "/repaired_by") + 1, arity<Twin>());
 }

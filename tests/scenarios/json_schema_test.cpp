@@ -191,7 +191,8 @@ TEST(ScenarioSchema, DescribesEveryKindOfFault) {
         EXPECT_NO_THROW(read_scenario(scenario.dump(), "a.json")) << text;
         ++whats;
     }
-    EXPECT_EQ(whats, std::variant_size_v<sim::What>);
+    // Only a pipeline's schema has `fail`.
+    EXPECT_EQ(whats, std::variant_size_v<sim::What> - 1);
     EXPECT_EQ(fault.at("allOf").at(0).at("oneOf").size(), whats);
 }
 

@@ -25,6 +25,7 @@ class Shards(ProgramTest):
         report = self.call(
             0,
             "explore",
+            "--verbose",
             "shards-keep-order",
             *TWO_SHARDS,
             *each("--without", LOSES_DATA),
@@ -38,9 +39,8 @@ class Shards(ProgramTest):
         self.call(0, *story, *expect(holds=ORDER), "--set", "version_check=true")
 
     def test_single_pauses_find_the_missing_token(self):
-        report = self.call(
-            0, "explore", "paused-owner-writes-last", *TWO_SHARDS, "--only", "long_pause", "--no-hints"
-        )
+        options = ("--only", "long_pause", "--no-hints", "--verbose")
+        report = self.call(0, "explore", "paused-owner-writes-last", *TWO_SHARDS, *options)
         self.assertRegex(report, r"never_goes_back +breaks +[1-9]")
 
     def test_a_late_copy_of_an_xadd_needs_the_version_check(self):

@@ -81,9 +81,8 @@ class Settings(ShopTest):
     def test_pauses_are_tried_around_the_thresholds_only(self) -> None:
         # The pause makes the order late, so explore prints it. The retention is longer than both.
         for variant, lasts in (("long_pause", "301s"), ("over_lease", "46s")):
-            text = self.call(
-                0, "explore", "shop", "--only", variant, *sets("workload.runs=2", "workload.sessions=1")
-            )
+            load = sets("workload.runs=2", "workload.sessions=1")
+            text = self.call(0, "explore", "shop", "--verbose", "--only", variant, *load)
             self.assertIn(f'"pause":{{"lasts":"{lasts}"}}', text)
 
 
@@ -124,7 +123,8 @@ class Actors(ShopTest):
         self.assertRegex(self.replay(0, "scripted", "does=spawn"), "payer Charged order-2")
 
     def test_work_has_injection_points(self) -> None:
-        text = self.call(0, "explore", "shop", "--only", "crash", *sets("work.ms=10", "workload.runs=2"))
+        load = sets("work.ms=10", "workload.runs=2")
+        text = self.call(0, "explore", "shop", "--verbose", "--only", "crash", *load)
         for point in ("start", "middle", "end"):
             self.assertRegex(text, rf"work +{point} +2\b")
 
