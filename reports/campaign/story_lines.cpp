@@ -56,6 +56,7 @@ std::string expected_text(const StoryResult& result) {
 
 std::string surprises_text(const StoryResult& result) {
     std::vector<std::string> texts;
+    texts.reserve(result.surprises.size());
     for (const auto& surprise : result.surprises) texts.push_back(brief(surprise, result));
     return fmt::format("{}", fmt::join(texts, ", "));
 }
@@ -82,6 +83,7 @@ StoryCells cells_of(const Scenario& story, const StoryResult& result) {
 std::vector<std::string> notes_of(const StoryResult& result,
                                   const std::optional<scenarios::Guards>& guards, Charset charset) {
     std::vector<std::string> notes;
+    notes.reserve(result.checks.size());
     for (const scenarios::CheckLine& check : result.checks)
         notes.push_back(fmt::format("check {}  {}  {}", notes.size() + 1, check.text,
                                     tick(check.passes, charset)));

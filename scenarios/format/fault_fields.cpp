@@ -242,9 +242,9 @@ void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& nam
             in.reject("drop", fmt::format("found a drop at '{}'; allowed are statements, commit, "
                                           "marks, call, publish and ack",
                                           each.step));
-    if (const auto* const partition = std::get_if<sim::Partition>(&fault.what))
-        if (partition->to == fault.target)
-            in.reject("partition", "a partition lies between two different nodes");
+    if (const auto* const partition = std::get_if<sim::Partition>(&fault.what);
+        partition != nullptr && partition->to == fault.target)
+        in.reject("partition", "a partition lies between two different nodes");
     if (const auto* const order = std::get_if<sim::Order>(&fault.what))
         reject_misunderstood(in, fault.target, *order, names);
     if (std::holds_alternative<sim::Failover>(fault.what) && names.servers().words().empty())

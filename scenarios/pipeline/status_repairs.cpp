@@ -114,8 +114,8 @@ private:
         const auto [first, last] = unit_around(at);
         if (last > untouched_) return false;
         const bool is_alone = last == first + 1;
-        const bool has_later_effects =
-            std::ranges::any_of(steps_ | std::views::drop(last), has_effect);
+        const bool has_later_effects = std::any_of(
+            steps_.begin() + static_cast<std::ptrdiff_t>(last), steps_.end(), has_effect);
         const bool drops = !is_alone || has_later_effects;
         if (drops && !may_drop(path)) return false;
         if (!drops && !steps_[at].where.empty()) return false;
