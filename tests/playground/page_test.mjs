@@ -231,7 +231,7 @@ const tests = {
         await tab.choose('.form [name="key"]', "message");
         await until(tab, "playground.editor.text.includes('\"message\"')");
         await expectAccessible(tab);
-        assert.equal(await search(tab, "prove"), "No single fault breaks a promise");
+        assert.equal(await search(tab, "prove"), "No single fault of these kinds breaks a promise");
         await save(tab, "step-order.json");
         assert.match(run("redeliver grade .").stdout, /10\/10/);
         await finish(tab);
