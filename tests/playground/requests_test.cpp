@@ -56,6 +56,20 @@ TEST(Playground, FindsALossAndAppliesItsProvenFix) {
     EXPECT_EQ(ask(trial)["fixes"], Json::array());
 }
 
+TEST(Playground, AHandlerThatNeverRanIsNoPass) {
+    const std::string text = with(
+        opened("starter"),
+        Json::array(
+            {"workload.runs=1",
+             R"(handlers.audit={"on":{"rows":"receipts","where":"nwe"},"steps":["work 1ms"]})"}));
+    const Json whole = ask({{"do", "prove"}, {"text", text}, {"only", Json::array()}});
+    EXPECT_EQ(whole["outcome"], "inconclusive");
+    EXPECT_THAT(whole["remarks"].dump(), HasSubstr("the handler audit never ran"));
+    const Json narrowed = proof_of(text);
+    EXPECT_EQ(narrowed["outcome"], "as_expected");
+    EXPECT_THAT(narrowed["notes"].dump(), HasSubstr("the handler audit never ran"));
+}
+
 TEST(Playground, AStoryThatIsMeantToBreakFails) {
     for (const char* const name : {"lost-update", "ack-before-work"})
         EXPECT_EQ(ask({{"do", "run"}, {"text", opened(name)}})["outcome"], "wrong") << name;
