@@ -52,6 +52,11 @@ std::vector<FaultVariant> variants_of(const SystemKind& system) {
 std::vector<FaultVariant> variants_of(const Scenario& scenario) {
     std::vector<FaultVariant> all = variants_of(system_of(scenario));
     if (past_timer(scenario) == 0s) std::erase_if(all, outlasts_timer);
+    // Clients reconnect all the while that a server pauses, and a day of that takes minutes to run.
+    if (past_timer(scenario) > 2h)
+        std::erase_if(all, [](FaultVariant each) {
+            return outlasts_timer(each) && targets_server(info_of(each));
+        });
     if (!system_of(scenario).thresholds(scenario).lease)
         std::erase_if(all, [](FaultVariant each) { return info_of(each).needs_lease; });
     return all;

@@ -64,9 +64,15 @@ std::string text_to_edit(std::string_view text) {
     const Scenario story = read_scenario(text, edited_file);
     json::Value root = json::parse(text, edited_file);
     if (root.find("expect") == nullptr) return print(root);
+    json::Value expect = *root.find("expect");
     erase_member(root, "expect");
     // A pipeline expects all of its promises by default, and the user may add or remove some.
-    if (!system_of(story).handler_steps().empty()) return print(root);
+    if (!system_of(story).handler_steps().empty()) {
+        std::erase_if(expect.children,
+                      [](const json::Value& each) { return each.key != "unreached"; });
+        if (!expect.children.empty()) root.children.push_back(expect);
+        return print(root);
+    }
     const std::string plain = print(root);
     Scenario after = story;
     after.expect = {};

@@ -81,6 +81,7 @@ TEST(Playground, OpeningChangesOnlyWhatAStoryExpects) {
         scenarios::Scenario story = scenarios::read_scenario(opened(name), "opened");
         EXPECT_THAT(story.expect.breaks, testing::IsEmpty()) << name;
         const scenarios::Scenario included = scenarios::find_story(name).value();
+        EXPECT_EQ(story.expect.unreached, included.expect.unreached) << name;
         story.expect = included.expect;
         EXPECT_EQ(write_scenario(story), write_scenario(included)) << name;
     }
