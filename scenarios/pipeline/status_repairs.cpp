@@ -21,7 +21,7 @@ bool sets_status(const Step& step, const Table& table) {
     return is_write(step) && step.name == table.name && !step.status.empty();
 }
 
-bool has_effect(const Step& step) {
+bool changes_something(const Step& step) {
     return is_write(step) || step.verb == Verb::call || step.verb == Verb::publish;
 }
 
@@ -115,7 +115,7 @@ private:
         if (last > untouched_) return false;
         const bool is_alone = last == first + 1;
         const bool has_later_effects = std::any_of(
-            steps_.begin() + static_cast<std::ptrdiff_t>(last), steps_.end(), has_effect);
+            steps_.begin() + static_cast<std::ptrdiff_t>(last), steps_.end(), changes_something);
         const bool drops = !is_alone || has_later_effects;
         if (drops && !may_drop(path)) return false;
         if (!drops && !steps_[at].where.empty()) return false;
