@@ -154,9 +154,22 @@ private:
                    : scenarios::FaultChoice::narrowed;
     }
 
+    /// A pause past a timer that does not exist would last for no time, and pass.
+    void refuse_if_unsuitable(scenarios::FaultVariant kind) const {
+        // The other kinds are released, and `--only` has always taken them for any story.
+        if (scenarios::info_of(scenarios::kind_of(kind)).placement != model::Placement::never)
+            return;
+        if (std::ranges::count(variants_of(story_.scenario), kind) == 0)
+            throw UsageError(fmt::format(
+                "--only: found '{}', which does not apply to {}; it needs a pipeline, and a pause "
+                "also needs an older_than or a delay (under 2h for the broker)",
+                scenarios::info_of(kind).name, options_.story));
+    }
+
     /// The kinds of fault to try. None leaves the choice to the strategy.
     std::vector<scenarios::FaultVariant> variants() const {
         std::vector<scenarios::FaultVariant> kinds = options_.variants;
+        for (const scenarios::FaultVariant kind : kinds) refuse_if_unsuitable(kind);
         const bool tries_few = options_.faults == 2u || options_.strategy == Way::exhaustive;
         if (kinds.empty() && tries_few) {
             kinds = scenarios::cutting_variants();

@@ -145,6 +145,13 @@ TEST(PipelineCoverage, APauseOutlastsAnExpiry) {
     EXPECT_EQ(explored("late-payment", {}, {"--only", "long_pause"})["outcome"], "as_expected");
 }
 
+TEST(PipelineCoverage, APausePastATimerIsRefusedWithoutOne) {
+    const Finished finished =
+        command({"explore", "branch-never-run.json", "--only", "pause_past_timer"});
+    EXPECT_EQ(finished.exit_code, 64);
+    EXPECT_THAT(finished.err, HasSubstr("does not apply"));
+}
+
 TEST(PipelineCoverage, ASecondFaultFiresInAHandlerOfDeadLetters) {
     const Words refunds = {R"(queues.jobs={"attempts":5,"dead":"failed"})", "services.refund={}",
                            R"(handlers.undo={"on":"failed","steps":["call refund","ack"]})",
