@@ -21,16 +21,19 @@ std::string searchable(std::string_view text) {
 
 /// How the stories may write a word. Each spelling is the start of a word or of a phrase.
 std::vector<std::string> spellings_of(const std::string& word) {
-    // The stem `order` would find every story about a shop.
-    if (word == "ordering")
-        return {"ordering",       "in order ",    "out of order", "reorder",
-                "overtak",        "keep order ",  "keeps order ", "key order ",
-                "session order ", "their order ", "order breaks"};
-    if (word == "dlq") return {"dlq", "dead letter"};
-    if (word == "retry" || word == "retries") return {"retry", "retrie"};
-    if (word == "loss") return {"loss", "lost", "lose"};
-    if (word.starts_with("duplicat")) return {"duplicat", "twice"};
-    if (word.starts_with("idempoten")) return {"idempoten", "dedup", "unique key"};
+    // By the start of the word. The stem `order` would find every story about a shop.
+    static const std::vector<std::pair<std::string_view, std::vector<std::string>>> synonyms = {
+        {"ordering",
+         {"ordering", "in order ", "out of order", "reorder", "overtak", "keep order ",
+          "keeps order ", "key order ", "session order ", "their order ", "order breaks"}},
+        {"dlq", {"dlq", "dead letter"}},
+        {"retry", {"retry", "retrie"}},
+        {"retries", {"retry", "retrie"}},
+        {"loss", {"loss", "lost", "lose"}},
+        {"duplicat", {"duplicat", "twice"}},
+        {"idempoten", {"idempoten", "dedup", "unique key"}}};
+    for (const auto& [start, spellings] : synonyms)
+        if (word.starts_with(start)) return spellings;
     constexpr std::size_t shortest_stem = 4;
     for (const std::string_view ending : {"ing", "ed", "es", "s"})
         if (word.ends_with(ending) && word.size() >= shortest_stem + ending.size())

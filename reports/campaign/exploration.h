@@ -40,7 +40,7 @@ struct ReplayableBreach {
 /// The outcome, and what has led to it. One of the next two follows it.
 std::string exploration_verdict(const Explored& explored, const Look& look);
 
-/// The reason for the first breach with one fix, and what was tried.
+/// The reason for the first violation with one fix, and what was tried.
 std::string exploration_summary(const Explored& explored,
                                 const std::vector<ReplayableBreach>& breaches, const Look& look);
 
