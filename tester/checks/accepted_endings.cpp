@@ -153,7 +153,7 @@ bool AcceptedEndings::read(std::string_view text, const scenarios::Place& place)
             EndingLine{text, place}.refuse(
                 "'ending  the request succeeds' or 'ending  the request fails'");
         all_.push_back(
-            {{.has_failed = has_failed}, fmt::format("the ending in line {}", place.line)});
+            {{.has_failed = has_failed}, fmt::format("the ending in line {}", place.line), true});
         return true;
     }
     std::optional<RowDifference> row = line.take_row();
@@ -189,9 +189,9 @@ std::set<std::string> AcceptedEndings::unmatched(const std::set<Ending>& seen) c
 
 std::string AcceptedEndings::text() const {
     std::string text;
-    for (const auto& [ending, origin] : all_) {
-        text += fmt::format("\n# First seen with: {}\n{}  {}\n", scenarios::printable(origin),
-                            ending_word, outcome_words(ending.has_failed));
+    for (const auto& [ending, origin, is_from_file] : all_) {
+        if (!is_from_file) text += "\n# First seen with: " + scenarios::printable(origin);
+        text += fmt::format("\n{}  {}\n", ending_word, outcome_words(ending.has_failed));
         for (RowDifference row : ending.rows) {
             // Short cells tell the baseline's rows apart. A long text often has today's date.
             constexpr std::size_t longest = 100;

@@ -37,6 +37,7 @@ private:
         Ending ending;
         /// Its line in the file, or the faults that have led to it.
         std::string origin;
+        bool is_from_file = false;
     };
     std::vector<Entry> all_;
 };
