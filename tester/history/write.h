@@ -2,7 +2,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,6 +16,18 @@ namespace redeliver::tester {
 using TimeOfDay = std::chrono::system_clock::time_point;
 
 enum class Operation : std::uint8_t { insert, update, remove };
+
+/// What a store says about one of its columns.
+struct Column {
+    enum class Type : std::uint8_t { other, number, time };
+    Type type = Type::other;
+    /// The store gives each new row a value of its own, from a sequence or as a random id.
+    bool is_generated = false;
+    /// For a foreign key: the `Write::place` of the table that it refers to.
+    std::string references = {};
+    friend bool operator==(const Column&, const Column&) = default;
+};
+using Columns = std::map<std::string, Column>;
 
 /// One committed change of one row. An insert has no `before`, and a delete has no `after`.
 struct Write {
@@ -55,6 +70,31 @@ struct Write {
     /// How many steps had begun when it was made, and how many calls. 0 if that is not known.
     std::size_t step = 0;
     std::size_t call = 0;
+
+    /// Null if the source has no schema.
+    std::shared_ptr<const Columns> columns = {};
+    /// Those of an HTTP call, with names in lower case. A message has `message-id`, if its producer
+    /// has set that property.
+    Row headers = {};
+};
+
+/// The last HTTP reply to one run of a --request command.
+struct Answer {
+    /// The index of its call in `ApplicationResult::calls`, and which of the commands that is.
+    std::size_t call = 0;
+    std::uint32_t request = 0;
+    std::uint32_t status = 0;
+    /// Those of its body, and `@location` for that header.
+    Row cells = {};
+};
+
+/// A key that a trial has written in Redis, and has not deleted. It may have expired since.
+struct KeyExpiry {
+    std::string place = {};
+    /// The time to live that it was last given. Nothing if it stays for ever.
+    std::optional<std::chrono::milliseconds> lifetime = {};
+    /// It is a single number, which the trial has incremented or decremented.
+    bool is_counter = false;
 };
 
 struct TrialWrites {
@@ -68,6 +108,12 @@ struct TrialWrites {
     TimeOfDay machine_ended = {};
     /// The key of an overlapping request, if that has another one.
     std::string other_key = {};
+    /// At most one for each call: a retry replaces the answer of the attempt before it.
+    std::vector<Answer> answers = {};
+    std::vector<KeyExpiry> expiries = {};
+    /// The `ids_in` the messages that brokers have delivered to the services. Only trials without
+    /// faults have them.
+    std::set<std::string> delivered_ids = {};
 };
 
 }  // namespace redeliver::tester

@@ -37,6 +37,12 @@ public:
     /// Goes back to the last `begin` while clients stay connected. Sequences go on counting. False
     /// if only `reset` can.
     virtual bool undo() = 0;
+    /// Why the last `undo` has failed although it should have worked. Empty if it has met a known
+    /// limit: the application has changed the schema, or still holds a lock.
+    virtual std::string undo_failure() const { return {}; }
+    /// Advances each sequence that trials have used by another amount, so that the keys of two
+    /// tables are not equal by chance. Each call advances them by the same amounts.
+    virtual void spread_keys() {}
     /// No client is connected. Does nothing before the first `begin`. Falls back to loading the
     /// dump (the seed).
     virtual void reset(const std::string& dump) = 0;
