@@ -16,6 +16,8 @@ struct OutgoingMessage {
     /// Its routing key, record key or message group.
     std::string key = {};
     std::string body = {};
+    /// The id that its producer gave it, outside the body. Empty if there is none.
+    std::string message_id = {};
     /// The broker will pass it on by itself, as from a queue that delays retries.
     bool is_in_transit = false;
     /// Set if no queue took it. The reply to its publisher then has no `changed_data`.

@@ -176,6 +176,7 @@ public:
     void expect(const std::string& key) override { keys_.push_back(key); }
     void next_trial() override {
         calls_.clear();
+        headers_.clear();
         keys_.clear();
         fingerprints_.clear();
         done_.clear();
@@ -184,6 +185,8 @@ public:
     std::vector<std::string> refusals() const override {
         return {refusals_.begin(), refusals_.end()};
     }
+
+    const Row& headers_of(const model::Item& call) const { return headers_.at(call.sequence); }
 
 private:
     struct Client {
@@ -241,6 +244,7 @@ private:
         const bool is_idempotent = http.method == "PUT" || http.method == "DELETE";
         if (is_idempotent && !done_.insert(fingerprint_of(http)).second) return reply;
         record(client.request.name, text, json_of(cells_of_call(http)));
+        headers_[sequence_] = http.fields;
         reply.changed_data = true;
         return reply;
     }
@@ -272,6 +276,8 @@ private:
     std::vector<std::string> keys_;
     std::vector<model::Place> calls_;
     std::uint64_t sequence_ = 0;
+    /// By `Item::sequence`. They are not in the items, which reports show.
+    std::map<std::uint64_t, Row> headers_;
     /// The fingerprint of the first request with each Idempotency-Key.
     std::map<std::string, std::string> fingerprints_;
     std::set<std::string> running_keys_;
@@ -283,6 +289,11 @@ private:
 }  // namespace
 
 std::span<const model::WorkerFault> http_stub_faults() { return stub_faults; }
+
+Row headers_of_call(const model::Server& server, const model::Item& call) {
+    const auto* const stub = dynamic_cast<const HttpStub*>(&server);
+    return stub ? stub->headers_of(call) : Row();
+}
 
 std::unique_ptr<model::Server> http_stub(std::string answer, std::vector<StubAnswer> answers,
                                          std::set<std::string> hosts) {

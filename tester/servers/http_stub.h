@@ -26,5 +26,8 @@ std::unique_ptr<model::Server> http_stub(std::string answer = default_stub_answe
                                          std::vector<StubAnswer> answers = {},
                                          std::set<std::string> hosts = {});
 std::span<const model::WorkerFault> http_stub_faults();
+/// The headers of a call among the server's places. Empty if the server is not the HTTP stub.
+std::map<std::string, std::string> headers_of_call(const model::Server& server,
+                                                   const model::Item& call);
 
 }  // namespace redeliver::tester

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
+#include "tester/trial/write_recorder.h"
 
 namespace redeliver::tester {
 
@@ -101,6 +102,7 @@ void Caller::start(std::size_t position, std::string what) {
     worker->is_ready = true;
     trial_.record.logs.push_back(worker->log);
     running_[worker->index] = position;
+    if (trial_.writes) trial_.writes->forget_answer(position);
     sent.failure = never_ends;
     update_failure();
     sent_at_ = trial_.time();
@@ -115,6 +117,12 @@ void Caller::note_exit(const Worker& worker, const Child::End& end) {
     result.http_status = trial_.gate.http_status(worker.client);
     if (const auto running = running_.extract(worker.index)) {
         result.calls.at(running.mapped()).failure = failure;
+        if (trial_.writes && result.http_status != 0 && result.http_status != no_http_reply)
+            trial_.writes->add_answer(
+                {.call = running.mapped(),
+                 .request = result.calls.at(running.mapped()).call.request,
+                 .status = result.http_status,
+                 .cells = cells_of_answer(trial_.gate.http_reply(worker.client))});
         result.is_retried_in_vain = !failure.empty() && retries_ == timing::retry_delays.size();
         update_failure();
     } else {

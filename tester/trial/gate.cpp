@@ -30,6 +30,8 @@ using State = Gate::Connection::State;
 
 constexpr std::size_t max_connections = 400;
 constexpr std::size_t max_bytes_per_trial = 8 * max_input_bytes;
+/// With room for the headers and the sizes of chunks.
+constexpr std::size_t max_kept_reply_bytes = 2 * max_answer_bytes;
 
 bool would_block() { return errno == EAGAIN || errno == EINTR; }
 
@@ -388,14 +390,20 @@ void Gate::answer(ConnectionId id) {
     socket.state = State::reading;
     socket.number = 0;
     if (socket.server->leads_to_service() && !socket.has_left)
-        if (const auto status = http_status_of(socket.reply))
-            clients_.at(socket.client).http_status = *status;
+        if (const auto status = http_status_of(socket.reply)) {
+            Client& client = clients_.at(socket.client);
+            client.http_status = *status;
+            client.http_reply.clear();
+            client.http_connection = id;
+        }
     send(id, std::exchange(socket.reply, {}));
 }
 
 void Gate::send(ConnectionId id, const model::Response& reply) {
     Socket& socket = sockets_.at(id);
     socket.tls.send(reply.bytes);
+    if (Client& client = clients_.at(socket.client); client.http_connection == id)
+        client.http_reply.append(reply.bytes, 0, max_kept_reply_bytes - client.http_reply.size());
     // A service that is down closes the connection before any request can be read.
     if (reply.closes && socket.server->leads_to_service() && socket.asked_at == Moment() &&
         !socket.has_left)

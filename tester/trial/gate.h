@@ -83,6 +83,8 @@ public:
     bool has_connected(ClientId client, const model::Server& server) const;
     /// As `ApplicationResult::http_status`.
     std::uint32_t http_status(ClientId client) const { return clients_.at(client).http_status; }
+    /// The start of the last HTTP reply that a service has sent to the client.
+    const std::string& http_reply(ClientId client) const { return clients_.at(client).http_reply; }
 
     void record_input(ClientId client) { clients_.at(client).input.emplace(); }
     std::vector<Input> take_input(ClientId client) {
@@ -165,6 +167,9 @@ private:
         std::map<int, std::function<void()>> watched = {};
         std::size_t received = 0;
         std::uint32_t http_status = 0;
+        std::string http_reply = {};
+        /// The rest of that reply comes on this connection.
+        ConnectionId http_connection{};
         std::optional<std::vector<Input>> input = {};
         bool was_signalled = false;
 

@@ -18,6 +18,10 @@ void WriteRecorder::begin() {
     removing_steps_.clear();
 }
 
+void WriteRecorder::forget_answer(std::size_t call) {
+    std::erase_if(trial_.answers, [&](const Answer& answer) { return answer.call == call; });
+}
+
 bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connection,
                          const Worker& worker, const std::optional<Step>& step) {
     using Meaning = model::Request::Meaning;
@@ -29,9 +33,13 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         last_step_ = now;
         // A poll is a step only if it has found something.
         const Meaning meaning = connection.request.meaning;
-        if (meaning == Meaning::reads || meaning == Meaning::claims ||
-            meaning == Meaning::settles || trial.record.traits.at(*step).is_late)
-            ++deliveries_[worker.client];
+        const bool delivers = meaning == Meaning::reads || meaning == Meaning::claims ||
+                              trial.record.traits.at(*step).is_late;
+        if (delivers || meaning == Meaning::settles) ++deliveries_[worker.client];
+        if ((delivers || takes_from_redis_queue(connection.request)) && server.inbox() &&
+            !trial.plan.fault)
+            trial_.delivered_ids.merge(
+                ids_delivered_by(server, connection.request, connection.reply));
     }
     // The reply to a function call does not show that it has written.
     Store* const store = servers_.store_of(server);
@@ -104,6 +112,7 @@ TrialWrites WriteRecorder::finish(const TrialPlan& plan, const Record& record) {
         std::ranges::move(store->take_writes(), std::back_inserter(trial_.writes));
     std::ranges::move(in_servers_.rest(), std::back_inserter(trial_.writes));
     for (const PlannedFault& fault : faults_of(plan)) mark_mail_that_may_repeat(fault, record);
+    trial_.expiries = in_servers_.expiries();
     return so_far(record);
 }
 

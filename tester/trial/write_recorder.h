@@ -24,6 +24,9 @@ public:
     /// proves that it has committed nothing.
     bool note(const TrialState& trial, const Gate::Connection& connection, const Worker& worker,
               const std::optional<Step>& step);
+    void add_answer(Answer answer) { trial_.answers.push_back(std::move(answer)); }
+    /// The call with this index starts again.
+    void forget_answer(std::size_t call);
     /// What `note` has collected.
     TrialWrites so_far(const Record& record) const;
     TrialWrites finish(const TrialPlan& plan, const Record& record);

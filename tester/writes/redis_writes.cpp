@@ -78,6 +78,8 @@ void RedisWrites::executed(const std::vector<model::redis::wire::ExecutedCommand
             } else if (changed_data) {
                 written_.insert(key);
                 Use& use = uses_[key];
+                use.is_written = true;
+                use.is_incremented |= command.starts_with("INCR") || command.starts_with("DECR");
                 use.grows |= increments_or_appends(words);
                 if (command.starts_with("HINCRBY") && words.size() > 2)
                     use.growing_fields.insert(words[2]);
@@ -149,10 +151,35 @@ bool RedisWrites::has_expired(const RedisValue& value) const {
     return value.expires_at && *value.expires_at < redis_.now() && redis_.has_own_clock();
 }
 
+void RedisWrites::note_expiry(const RedisKey& key, const RedisValue& old, const RedisValue& found) {
+    Use& use = uses_[key];
+    if (found.entries.empty()) {
+        if (!old.entries.empty() && !has_expired(old)) use.expiry.reset();
+        return;
+    }
+    if (!use.is_written && old.entries == found.entries) return;
+    KeyExpiry expiry = {
+        .place = place_of(key),
+        .is_counter = use.is_incremented && found.kind == model::Place::Kind::value};
+    if (found.expires_at)
+        expiry.lifetime = use.expiry && found.expires_at == old.expires_at
+                              ? use.expiry->lifetime
+                              : *found.expires_at - redis_.now();
+    use.expiry = std::move(expiry);
+}
+
+std::vector<KeyExpiry> RedisWrites::expiries() const {
+    std::vector<KeyExpiry> all;
+    for (const auto& [key, use] : uses_)
+        if (use.expiry && !redis_.is_queue(key.database, key.name)) all.push_back(*use.expiry);
+    return all;
+}
+
 void RedisWrites::compare(const RedisKey& key, RedisValue found) {
     Use& use = uses_[key];
     if (redis_.is_queue(key.database, key.name) && !use.is_reported) return;
     RedisValue old = std::exchange(known_[key], found);
+    note_expiry(key, old, found);
     const auto counted_part = [&](RedisValue value) {
         if (value.expires_at)
             std::erase_if(value.entries,

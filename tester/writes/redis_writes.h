@@ -24,6 +24,9 @@ public:
     std::vector<Write> take_recent();
     std::vector<Write> take_all();
     std::set<std::string> left_out() const;
+    /// Call it after `take_all`. A key that only `take_all` has read has the time that it had left
+    /// then, and is missing if it had expired.
+    std::vector<KeyExpiry> expiries() const;
 
     void executed(const std::vector<model::redis::wire::ExecutedCommand>& commands,
                   bool changed_data) override;
@@ -36,6 +39,10 @@ private:
     struct Use {
         /// Since its last write.
         bool is_read = false;
+        bool is_written = false;
+        bool is_incremented = false;
+        /// Nothing if the key was deleted.
+        std::optional<KeyExpiry> expiry;
         bool grows = false;
         /// The fields of a hash that were incremented.
         std::set<std::string> growing_fields;
@@ -56,6 +63,7 @@ private:
     Values read_all();
     void read_written_keys();
     void compare(const RedisKey& key, RedisValue found);
+    void note_expiry(const RedisKey& key, const RedisValue& old, const RedisValue& found);
     bool has_expired(const RedisValue& value) const;
     void update_left_out(const RedisKey& key, const Use& use);
 

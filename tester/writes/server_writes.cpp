@@ -1,13 +1,16 @@
 #include "tester/writes/server_writes.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 
 #include <fmt/format.h>
 
 #include "model/outlet.h"
 #include "tester/messages/cells.h"
+#include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
+#include "tester/servers/http_stub.h"
 #include "tester/writes/redis_writes.h"
 
 namespace redeliver::tester {
@@ -57,11 +60,36 @@ Write write_of_message(std::string_view broker, const model::OutgoingMessage& me
     Write write = {.kind = Write::Kind::message,
                    .place = fmt::format("{} {}", broker, masked(message.place)),
                    .after = std::move(row)};
+    if (!message.message_id.empty()) write.headers["message-id"] = message.message_id;
     if (message.dropped_at) write.clock = TimeOfDay(message.dropped_at->time_since_epoch());
     return write;
 }
 
 }  // namespace
+
+bool takes_from_redis_queue(const model::Request& request) {
+    return std::ranges::any_of(std::array{"POP", "LMOVE", "XREAD"}, [&](const char* part) {
+        return request.name.find(part) != std::string::npos;
+    });
+}
+
+std::set<std::string> ids_delivered_by(model::Server& broker, const model::Request& request,
+                                       const model::Response& reply) {
+    std::vector<std::string> texts = reply.texts;
+    if (!request.item_ids.empty())
+        for (const model::Place& place : broker.places())
+            for (const model::Item& item : place.items)
+                if (std::ranges::count(request.item_ids, item.id) > 0) texts.push_back(item.text);
+    // A message that needs no acknowledgement has already left its queue.
+    if (texts.empty()) texts.push_back(reply.bytes);
+    std::set<std::string> ids;
+    for (const std::string& text : texts) {
+        const DecodedText decoded(text);
+        for (const std::string& form : decoded.forms())
+            for (std::string& id : ids_in(form)) ids.insert(std::move(id));
+    }
+    return ids;
+}
 
 ServerWrites::ServerWrites(std::vector<model::Server*> servers) : servers_(std::move(servers)) {
     for (model::Server* const server : servers_)
@@ -96,6 +124,13 @@ std::vector<Write> ServerWrites::rest() {
     return writes;
 }
 
+std::vector<KeyExpiry> ServerWrites::expiries() const {
+    std::vector<KeyExpiry> all;
+    for (const auto& [server, source] : sources_)
+        if (source.redis) std::ranges::move(source.redis->expiries(), std::back_inserter(all));
+    return all;
+}
+
 std::vector<Write> ServerWrites::take(model::Server& server, Extent extent) {
     Source& source = sources_[&server];
     std::vector<Write> writes;
@@ -119,6 +154,7 @@ std::vector<Write> ServerWrites::take_calls(model::Server& server, Source& sourc
         for (const model::Item& call : place.items)
             if (call.sequence > last) {
                 writes.push_back(write_of_call(place.name, call));
+                writes.back().headers = headers_of_call(server, call);
                 source.last_call = std::max(source.last_call, call.sequence);
             }
     return writes;

@@ -15,6 +15,12 @@ namespace redeliver::tester {
 
 class RedisWrites;
 
+/// True for commands such as BRPOP, which deliver a message but have no `Request::meaning`.
+bool takes_from_redis_queue(const model::Request& request);
+/// The `ids_in` the messages that a broker has just handed out with this reply.
+std::set<std::string> ids_delivered_by(model::Server& broker, const model::Request& request,
+                                       const model::Response& reply);
+
 /// The writes to redeliver's own servers: Redis, the brokers, and the HTTP and SMTP stubs.
 class ServerWrites {
 public:
@@ -29,6 +35,8 @@ public:
     /// At the end of a trial: whatever `after` has not reported. A message is deleted again if a
     /// service has turned out to read its queue.
     std::vector<Write> rest();
+    /// Call it after `rest`.
+    std::vector<KeyExpiry> expiries() const;
     /// Places that were written since `begin` and that it leaves out on purpose, other than the
     /// queues that services read: keys that expire and were only set (`Redis lock:*`), and Celery's
     /// monitoring exchanges.

@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include "tester/history/rows.h"
+#include "tester/messages/decoding.h"
 #include "tester/servers/relay.h"
 #include "tester/trial/gate.h"
 
@@ -57,6 +58,31 @@ TEST_F(HttpStatusTest, OnlyAReplyThatArrivesCounts) {
     serve(send(call), "HTTP/1.1 200 OK\r\n\r\n");
     gate.cut(id);
     EXPECT_EQ(gate.http_status(client), no_http_reply);
+}
+
+TEST_F(HttpStatusTest, TheLastReplyIsKeptWithABodyThatFollowsItsHead) {
+    const std::string call = "GET / HTTP/1.1\r\nHost: api.test\r\n\r\n";
+    const ConnectionId id = send(call);
+    serve(id, "HTTP/1.1 500 Error\r\nContent-Length: 2\r\n\r\nno");
+    gate.answer(id);
+    serve(send(call),
+          "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 201 Created\r\nLocation: /7\r\nTransfer-Encoding: "
+          "chunked\r\n\r\n");
+    gate.answer(id);
+    const std::string body = "a;x=y\r\n{\"order\": \r\n2\r\n7}\r\n0\r\n\r\n";
+    ASSERT_EQ(::send(service.get(), body.data(), body.size(), 0), std::ssize(body));
+    while (!socket.receive().ends_with("0\r\n\r\n")) gate.poll(1ms, {});
+    EXPECT_EQ(cells_of_answer(gate.http_reply(client)), (Row{{"@location", "/7"}, {"order", "7"}}));
+}
+
+TEST(HttpAnswer, ItsBodyIsInflatedAndCut) {
+    const std::string head = "HTTP/1.1 200 OK\r\n\r\n";
+    EXPECT_EQ(cells_of_answer(head), Row());
+    EXPECT_EQ(cells_of_answer(
+                  head + hex_decoded("1f8b0800000000000203ab56ca53b232ac05007e3b4bd407000000")),
+              (Row{{"n", "1"}}));
+    EXPECT_EQ(cells_of_answer(head + std::string(100'000, 'a')).at("value").size(),
+              max_answer_bytes);
 }
 
 TEST_F(HttpStatusTest, AnotherProtocolHasNoStatus) {

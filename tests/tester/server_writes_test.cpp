@@ -64,9 +64,12 @@ struct Watched {
             const model::Request request = *next;
             if (request.role == model::Request::Role::waiting) break;
             server->execute(client);
-            if (server->reply(client).value().changed_data)
+            const model::Response reply = server->reply(client).value();
+            delivered_ids = ids_delivered_by(*server, request, reply);
+            if (reply.changed_data)
                 std::ranges::move(writes.after(*server, request), std::back_inserter(all));
         }
+        if (!all.empty()) headers = all.back().headers;
         return shown(all);
     }
     Lines rest() { return shown(writes.rest()); }
@@ -75,6 +78,9 @@ struct Watched {
     sim::WallTime now = sim::wall_start;
     std::unique_ptr<model::Server> server;
     ServerWrites writes{{server.get()}};
+    /// Those of the last write, and of the last reply.
+    Row headers;
+    std::set<std::string> delivered_ids;
 };
 
 std::unique_ptr<model::Server> broker(const std::string& name, const Setup& setup = {}) {
@@ -141,6 +147,24 @@ TEST_P(RedisWritesTest, AKeyThatExpiresCountsOnlyIfItGrows) {
     EXPECT_THAT(writes.left_out(), ElementsAre("Redis cache", "Redis lock:*"));
 }
 
+TEST_P(RedisWritesTest, AKeyKeepsTheLifetimeThatItWasLastGiven) {
+    ask({"SET", "a:1", "0", "EX", "60"});
+    ask({"SET", "b", "1", "EX", "60"});
+    ask({"SET", "deleted", "1", "EX", "60"});
+    ask({"XADD", "jobs", "*", "id", "0123456789abcdef01234567"});
+    ask({"XGROUP", "CREATE", "jobs", "g", "0"});
+    ask({"XREADGROUP", "GROUP", "g", "w", "STREAMS", "jobs", ">"});
+    EXPECT_THAT(delivered_ids, testing::Contains("0123456789abcdef01234567"));
+    server->set_time(now += 10s);
+    ask({"INCR", "a:1"});
+    ask({"SET", "b", "1"});
+    ask({"DEL", "deleted"});
+    server->set_time(now += 1h);
+    rest();
+    EXPECT_THAT(writes.expiries(), ElementsAre(testing::FieldsAre("Redis a:*", 60s, true),
+                                               testing::FieldsAre("Redis b", std::nullopt, false)));
+}
+
 TEST_P(RedisWritesTest, ReleasingALockAlsoRemovesTheCountOfADeadHolder) {
     ask({"HINCRBY", "lock", "ann", "1"});
     ask({"EXPIRE", "lock", "30"});
@@ -201,6 +225,7 @@ TEST(ServerWrites, ACallHasItsPathQueryAndBodyAsCells) {
             "POST pay.test/v1/users/{id}/orders/{id}: -> a.b=1 path.1=7 path.2=o-1 query.to=a@b"));
     EXPECT_THAT(stub.send(post("/2/a", form, "n=1&n=2&text=a+b")),
                 ElementsAre("POST pay.test/2/a: -> value.n=1 value.n.1=2 value.text=a b"));
+    EXPECT_EQ(stub.headers["content-type"], form);
     stub.writes.begin();
     stub.server->next_trial();
     EXPECT_THAT(stub.send(post("/a", "application/json", R"([{"n": 1}])")),
@@ -280,12 +305,18 @@ TEST(ServerWrites, AnSqsMessageCountsUnlessAServiceReadsItsQueue) {
     call("ReceiveMessage", "");
     EXPECT_THAT(call("SendMessage", body), IsEmpty());
     EXPECT_THAT(sqs.rest(), ElementsAre("SQS events: n=1 ->"));
+    sqs.send(post("/", "application/x-amz-json-1.0\r\nX-Amz-Target: AmazonSQS.SendMessage",
+                  R"({"QueueUrl": "http://sqs.test/000000000000/a.fifo", "MessageBody": "b",
+                      "MessageGroupId": "g", "MessageDeduplicationId": "m"})"));
+    EXPECT_EQ(sqs.headers, (Row{{"message-id", "m"}}));
 }
 
 TEST(ServerWrites, AKafkaRecordHasItsKeyAndValue) {
     Watched kafka(broker("kafka", {.topics = {"events"}}));
     const std::string batch = model::kafka::wire::write_batch(
-        {.records = {{.key = "k", .value = R"({"n": 1})", .headers = {{"trace", "7"}}}}});
+        {.records = {{.key = "k",
+                      .value = R"({"n": 1})",
+                      .headers = {{"trace", "7"}, {"Message-Id", "m"}}}}});
     const auto sized = [](const std::string& bytes) {
         return "\0\0\0"s + static_cast<char>(bytes.size()) + bytes;
     };
@@ -293,6 +324,7 @@ TEST(ServerWrites, AKafkaRecordHasItsKeyAndValue) {
     const std::string head =
         "\0\0\0\3\0\0\0\1\0\0\xff\xff\0\1\0\0\0\1\0\0\0\1\0\6events\0\0\0\1\0\0\0\0"s;
     EXPECT_THAT(kafka.send(sized(head + sized(batch))), ElementsAre("Kafka events: -> key=k n=1"));
+    EXPECT_EQ(kafka.headers, (Row{{"message-id", "m"}}));
     EXPECT_THAT(kafka.rest(), IsEmpty());
 }
 
@@ -305,7 +337,7 @@ TEST(ServerWrites, AnExchangeWithoutAQueueKeepsItsMessages) {
     const auto publish = [&](const std::string& exchange, const std::string& key) {
         return rabbit.send(
             method_frame(1, Method::basic_publish, named(exchange).short_text(key).number(0, 1)) +
-            content_frames(1, "\0\0"s, R"({"key": 1})", max_frame_bytes));
+            content_frames(1, "\0\x80\1m"s, R"({"key": 1})", max_frame_bytes));
     };
     rabbit.send(
         "AMQP\0\0\x09\x01"s +
@@ -323,6 +355,7 @@ TEST(ServerWrites, AnExchangeWithoutAQueueKeepsItsMessages) {
         method_frame(1, Method::queue_delete, named("own").number(0, 1)));
 
     EXPECT_THAT(publish("", "audit"), ElementsAre("RabbitMQ audit: -> @key=audit key=1"));
+    EXPECT_EQ(rabbit.headers, (Row{{"message-id", "m"}}));
     publish("amq.topic", "gossip.hello");
     publish("celeryev", "worker.online");
     publish("amq.topic", "order.paid");

@@ -1,6 +1,7 @@
 #include "model/kafka/wire/trial_records.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -18,6 +19,22 @@ bool is_committed(const Log& log, std::deque<RecordBatch>::const_iterator batch)
 
 std::string json_string(const std::string& text) {
     return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+/// Kafka has no property for it. These are the headers of CloudEvents, Debezium's outbox and
+/// others.
+std::string message_id_of(const WireRecord& record) {
+    const auto letters_of = [](const WireRecord::Header& header) {
+        std::string letters;
+        for (const char c : header.key)
+            if (c != '-' && c != '_')
+                letters += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        return letters;
+    };
+    for (const std::string_view name : {"ceid", "messageid", "xmessageid", "eventid", "id"})
+        for (const WireRecord::Header& header : record.headers)
+            if (letters_of(header) == name) return header.value.value_or("");
+    return "";
 }
 
 }  // namespace
@@ -62,7 +79,8 @@ std::vector<Item*> TrialRecords::between(Node& node, TopicPartition which, Offse
                 messages_[id] = {.place = topic,
                                  .id = id,
                                  .key = record.key.value_or(""),
-                                 .body = record.value.value_or("NULL")};
+                                 .body = record.value.value_or("NULL"),
+                                 .message_id = message_id_of(record)};
             }
         for (offset = std::max(from, batch->base_offset);
              offset < std::min(to, batch->end_offset()); ++offset)

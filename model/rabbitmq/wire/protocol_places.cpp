@@ -23,6 +23,10 @@ Item item_of(MessageId id, const Message& message) {
             .state = Item::State::unread};
 }
 
+std::string message_id_in(const std::string& properties) {
+    return Properties::read(properties).values[Properties::message_id].value_or("");
+}
+
 }  // namespace
 
 bool RabbitmqProtocol::suits_as_source(const std::string& queue) const {
@@ -128,6 +132,7 @@ void RabbitmqProtocol::keep_if_unrouted(const Connection& connection, const Comm
                          .id = std::to_string(version_),
                          .key = key,
                          .body = publish.body,
+                         .message_id = message_id_in(publish.properties),
                          .dropped_at = server_.node().now() - server_.clock_ahead});
 }
 
@@ -144,6 +149,7 @@ std::vector<OutgoingMessage> RabbitmqProtocol::outgoing() {
                                 .id = item_id(entry.payload.id),
                                 .key = message.routing_key,
                                 .body = message.body,
+                                .message_id = message_id_in(message.properties),
                                 .is_in_transit = expires && queue.rules.dead_letter_exchange});
         }
     }

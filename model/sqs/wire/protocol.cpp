@@ -24,6 +24,12 @@ constexpr http::ReaderOptions reader_options = {
     // JSON may spend six bytes on one byte of a message.
     .max_body_bytes = 8 * max_message_bytes};
 
+/// With ContentBasedDeduplication, the queue has made the id from the body.
+std::string id_from_producer(const Message& message) {
+    const std::string& id = message.deduplication_id;
+    return id.empty() || id == sha256(message.body) ? "" : id;
+}
+
 std::string json_text(const Json& value) {
     return value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
@@ -202,7 +208,8 @@ public:
                     messages.push_back({.place = name,
                                         .id = item_id(name, entry.payload.id),
                                         .key = entry.payload.message.group,
-                                        .body = entry.payload.message.body});
+                                        .body = entry.payload.message.body,
+                                        .message_id = id_from_producer(entry.payload.message)});
         return messages;
     }
 
