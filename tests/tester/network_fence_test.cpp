@@ -13,9 +13,9 @@
 #include <optional>
 
 #include "tester/process/child.h"
-#include "tester/process/not_testable.h"
 #include "tester/process/process_tree.h"
 #include "tester/process/server_socket.h"
+#include "tests/tester/namespaces.h"
 
 namespace redeliver::tester {
 namespace network_fence_test {
@@ -27,11 +27,8 @@ protected:
     std::optional<NetworkFence> fence;
 
     void SetUp() override {
-        try {
-            fence.emplace(std::vector<std::uint16_t>());
-        } catch (const NotTestable& error) {
-            GTEST_SKIP() << error.what();
-        }
+        if (!machine_allows_namespaces()) GTEST_SKIP() << "this machine denies namespaces";
+        fence.emplace(std::vector<std::uint16_t>());
     }
 
     /// Sends 4 MB, closes its side, and prints the reply.

@@ -14,13 +14,13 @@
 #include "model/rabbitmq/wire/frames.h"
 #include "model/redis/wire/frames.h"
 #include "tester/messages/decoding.h"
-#include "tester/process/not_testable.h"
 #include "tester/sandbox/sandbox.h"
 #include "tester/servers/http_stub.h"
 #include "tester/servers/smtp_stub.h"
 #include "tester/writes/file_writes.h"
 #include "tester/writes/server_writes.h"
 #include "tests/cli/program.h"
+#include "tests/tester/namespaces.h"
 #include "tests/tester/workers.h"
 
 namespace redeliver::tester {
@@ -372,18 +372,14 @@ TEST(FileWrites, APatternIsAPathAFolderOrAGlob) {
 }
 
 TEST(FileWrites, OnlyChangedLinesAreWrites) {
+    if (!machine_allows_namespaces()) GTEST_SKIP() << "this machine denies namespaces";
     const cli::TemporaryFolder project;
     const std::string root = canonical_path(project.path());
     for (const char* const folder : {"/in", "/__pycache__"})
         std::filesystem::create_directory(root + folder);
     for (const char* const file : {"/pay", "/same", "/in/job"}) std::ofstream(root + file) << "a\n";
-    std::optional<Sandbox> sandbox;
-    try {
-        sandbox.emplace(plan_view({root}, {}), std::vector<std::uint16_t>(), [] {});
-    } catch (const NotTestable& error) {
-        GTEST_SKIP() << error.what();
-    }
-    const PrivateFiles& files = sandbox->files();
+    const Sandbox sandbox(plan_view({root}, {}), {}, [] {});
+    const PrivateFiles& files = sandbox.files();
     files.replace(root + "/state", "old\nkept\n");
     const FileState before = files.save();
 
