@@ -68,6 +68,7 @@ add_folder_library(tester
         history/record.cpp
         history/rows.cpp
         messages/cells.cpp
+        messages/charsets.cpp
         messages/decoding.cpp
         messages/message_numbers.cpp
         messages/message_template.cpp

@@ -60,8 +60,24 @@ std::string from_quoted_printable(std::string_view text) {
     return plain;
 }
 
+/// Converts the texts of one message. Each may start a process, so their number is limited.
+struct Charsets {
+    CharsetConverter converter = nullptr;
+    int conversions_left = 200;
+
+    std::string to_utf8(std::string text, std::string_view label) {
+        // A language may follow: `iso-8859-1*de`.
+        const std::string name = lower(label.substr(0, label.find('*')));
+        if (!converter || name.empty() || name == "utf-8" || name == "us-ascii" ||
+            conversions_left == 0)
+            return text;
+        --conversions_left;
+        return converter(std::move(text), name);
+    }
+};
+
 /// Takes a word such as `=?utf-8?q?caf=C3=A9?=` off the start of the text.
-std::optional<std::string> take_encoded_word(std::string_view& text) {
+std::optional<std::string> take_encoded_word(std::string_view& text, Charsets& charsets) {
     if (!text.starts_with("=?")) return {};
     const std::size_t mark = text.find('?', 2);
     if (mark == none) return {};
@@ -70,16 +86,17 @@ std::optional<std::string> take_encoded_word(std::string_view& text) {
     if ((encoding != "?q?" && encoding != "?b?") || end == none || text.substr(end, 2) != "?=")
         return {};
     std::string word(text.substr(mark + 3, end - mark - 3));
+    const std::string_view charset = text.substr(2, mark - 2);
     text.remove_prefix(end + 2);
-    if (encoding == "?b?") return from_base64(word);
+    if (encoding == "?b?") return charsets.to_utf8(from_base64(word), charset);
     std::ranges::replace(word, '_', ' ');
-    return from_quoted_printable(word);
+    return charsets.to_utf8(from_quoted_printable(word), charset);
 }
 
-std::string decoded_header(std::string_view text) {
+std::string decoded_header(std::string_view text, Charsets& charsets) {
     std::string plain;
     for (text = trimmed(text); !text.empty();)
-        if (const auto word = take_encoded_word(text)) {
+        if (const auto word = take_encoded_word(text, charsets)) {
             plain += *word;
             // Blanks between two encoded words are not part of the text.
             if (trimmed(text).starts_with("=?")) text = trimmed(text);
@@ -91,7 +108,7 @@ std::string decoded_header(std::string_view text) {
 }
 
 /// Leaves the body in `text`.
-std::multimap<std::string, std::string> take_headers(std::string_view& text) {
+std::multimap<std::string, std::string> take_headers(std::string_view& text, Charsets& charsets) {
     std::multimap<std::string, std::string> headers;
     for (auto last = headers.end(); !text.empty(); text.remove_prefix(first_line(text).size())) {
         const std::string_view line = without_line_end(first_line(text));
@@ -106,7 +123,7 @@ std::multimap<std::string, std::string> take_headers(std::string_view& text) {
             break;
         }
     }
-    for (auto& [name, value] : headers) value = decoded_header(value);
+    for (auto& [name, value] : headers) value = decoded_header(value, charsets);
     return headers;
 }
 
@@ -128,8 +145,9 @@ std::vector<std::string_view> between_boundaries(std::string_view body,
     return pieces;
 }
 
-void add_parts(std::string_view text, int levels_left, std::vector<MimePart>& parts) {
-    MimePart part = {.headers = take_headers(text)};
+void add_parts(std::string_view text, int levels_left, Charsets& charsets,
+               std::vector<MimePart>& parts) {
+    MimePart part = {.headers = take_headers(text, charsets)};
     std::vector<std::string_view> pieces;
     if (levels_left > 0 && part.type().starts_with("multipart/"))
         pieces = between_boundaries(text, part.parameter("content-type", "boundary"));
@@ -140,8 +158,11 @@ void add_parts(std::string_view text, int levels_left, std::vector<MimePart>& pa
         part.body = encoding == "base64"             ? from_base64(std::string(text))
                     : encoding == "quoted-printable" ? from_quoted_printable(text)
                                                      : std::string(text);
+    if (part.type().starts_with("text/"))
+        part.body =
+            charsets.to_utf8(std::move(part.body), part.parameter("content-type", "charset"));
     parts.push_back(std::move(part));
-    for (const std::string_view piece : pieces) add_parts(piece, levels_left - 1, parts);
+    for (const std::string_view piece : pieces) add_parts(piece, levels_left - 1, charsets, parts);
 }
 
 /// What stands between the semicolons of a header, without quotes.
@@ -190,10 +211,11 @@ std::string MimePart::file_name() const {
     return name.empty() ? parameter("content-type", "name") : name;
 }
 
-std::vector<MimePart> mime_parts(std::string_view message) {
+std::vector<MimePart> mime_parts(std::string_view message, CharsetConverter to_utf8) {
     constexpr int most_levels = 16;
     std::vector<MimePart> parts;
-    mime::add_parts(message, most_levels, parts);
+    mime::Charsets charsets = {to_utf8};
+    mime::add_parts(message, most_levels, charsets, parts);
     return parts;
 }
 

@@ -11,7 +11,7 @@ namespace redeliver::tester {
 struct MimePart {
     /// Unfolded and decoded, by their names in lower case.
     std::multimap<std::string, std::string> headers = {};
-    /// Without its transfer encoding, in its own character set.
+    /// Without its transfer encoding.
     std::string body = {};
     /// Its body has become the parts that follow it.
     bool has_parts = false;
@@ -25,9 +25,13 @@ struct MimePart {
     std::string file_name() const;
 };
 
+/// Converts a text from a character set other than ASCII and UTF-8, whose name is in lower case.
+using CharsetConverter = std::string (*)(std::string text, const std::string& charset);
+
 /// The message itself, and then all parts within it. What is malformed stays as it is.
+/// With `to_utf8`, headers and the bodies of texts are converted.
 /// Sources: RFC 2045, 2046, 2047 and 2231.
-std::vector<MimePart> mime_parts(std::string_view message);
+std::vector<MimePart> mime_parts(std::string_view message, CharsetConverter to_utf8 = nullptr);
 
 /// All headers and bodies, in which to search for the key of a message.
 std::string searchable_text(const std::vector<MimePart>& parts);

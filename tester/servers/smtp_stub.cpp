@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "tester/messages/cells.h"
+#include "tester/messages/charsets.h"
 #include "tester/messages/mime.h"
 
 namespace redeliver::tester {
@@ -91,7 +92,7 @@ public:
         client.size = is_empty_mail ? 3 : at + end.size();
         client.request = {.role = model::Request::Role::setup, .name = "SMTP command"};
         if (!client.is_in_data) return &client.request;
-        client.mail = mime_parts(mail_in(client.input.substr(0, client.size)));
+        client.mail = mime_parts(mail_in(client.input.substr(0, client.size)), converted_to_utf8);
         client.request = {
             .name = "send mail",
             .shape = {"send mail"},

@@ -285,6 +285,14 @@ TEST(ServerWrites, AMailIsDecoded) {
         EXPECT_TRUE(text.mentions(key)) << key;
 }
 
+TEST(ServerWrites, AMailIsConvertedFromItsCharsetIfThatIsKnown) {
+    Watched stub(smtp_stub());
+    EXPECT_THAT(
+        stub.send(smtp("Subject: =?ISO-8859-1?q?caf=E9?= =?unknown?q?s?=\n"
+                       "Content-Type: text/plain; charset=\"iso-2022-jp\"\n\n\x1b$BCmJ8\x1b(Bo-1")),
+        ElementsAre("mail: -> from=a@a.test subject=cafés text=注文o-1 to=b@b.test"));
+}
+
 TEST(ServerWrites, AMailThatIsCutAnywhereIsStillOneWrite) {
     Watched stub(smtp_stub());
     for (std::size_t size = 0; size < nested_mail.size(); ++size) {
