@@ -10,9 +10,11 @@ namespace redeliver::tester {
 /// A line of a `.env` file.
 struct EnvVariable {
     std::string name;
+    /// As written, without its quotes.
     std::string value;
-    /// It was in single quotes, so `${NAME}` stays as it is.
-    bool is_literal = false;
+    /// 0 if it had none. Double quotes allow escapes, and in single quotes `${NAME}` stays as it
+    /// is.
+    char quote = 0;
 };
 
 /// Skips the lines that it does not understand, as foreman does.
