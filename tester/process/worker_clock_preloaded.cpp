@@ -2,11 +2,15 @@
 // cut into slices, and a signal ends the slice when the clock has passed the timeout. It also notes
 // where the worker connects.
 //
+// Every wait with an absolute deadline must be replaced, or the kernel gets a time that is hours
+// ahead. tests/tester/timed_waits.py lists all timed waits of the C library.
+//
 // It is built without the C++ library, and uses whichever C library the worker has.
 
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <mqueue.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
@@ -163,17 +167,38 @@ int select_in_slices(const Wait& wait, int size, const std::array<::fd_set*, 3>&
     });
 }
 
+/// Calls `attempt(end)` until it returns anything but `timed_out`, or the time is over.
 template <class Attempt>
-int acquire_in_slices(::clockid_t clock, const ::timespec* time, Attempt attempt) {
+int lock_in_slices(::clockid_t clock, const ::timespec* time, int timed_out, Attempt attempt) {
     if (!is_timed(time)) return attempt(time);
     const Wakeable wakeable;
     Wait wait(clock, count(*time));
     while (true) {
-        was_woken = false;
         const int result = attempt(wait.begin_slice());
-        if (result != 0 && errno == EINTR && was_woken) errno = ETIMEDOUT;
-        if (result == 0 || errno != ETIMEDOUT || wait.slice() == 0) return result;
+        if (result != timed_out || wait.slice() == 0) return result;
     }
+}
+
+/// The same for a function that returns -1 and sets errno, and that a signal can interrupt.
+template <class Attempt>
+auto acquire_in_slices(::clockid_t clock, const ::timespec* time, Attempt attempt) {
+    decltype(attempt(time)) result = 0;
+    lock_in_slices(clock, time, ETIMEDOUT, [&](const ::timespec* end) {
+        was_woken = false;
+        result = attempt(end);
+        if (result < 0 && errno == EINTR && was_woken) errno = ETIMEDOUT;
+        return result < 0 ? errno : 0;
+    });
+    return result;
+}
+
+/// For a function of pthreads whose last parameter is the deadline.
+template <auto Replacement, class... Arguments>
+int pthread_in_slices(const char* name, ::clockid_t clock, const ::timespec* time,
+                      Arguments... arguments) {
+    return lock_in_slices(clock, time, ETIMEDOUT, [&](const ::timespec* end) {
+        return next<Replacement>(name)(arguments..., end);
+    });
 }
 
 /// Reports a spurious wake-up after one slice. Waiting again in here could miss a notification.
@@ -232,10 +257,12 @@ int clock_gettime(::clockid_t clock, ::timespec* time) noexcept {
     return result;
 }
 
-int gettimeofday(::timeval* time, void* zone) noexcept {
+// glibc declares that `time` is never null. Under that declaration, the compiler drops the check.
+int read_time_of_day(::timeval* time, void* zone) asm("gettimeofday");
+int read_time_of_day(::timeval* time, void* zone) {
     if (zone) kernel(SYS_gettimeofday, 0, address(zone));
     const ::timespec exact = split(read_clock(CLOCK_REALTIME));
-    *time = {exact.tv_sec, exact.tv_nsec / microsecond};
+    if (time) *time = {exact.tv_sec, exact.tv_nsec / microsecond};
     return 0;
 }
 
@@ -379,6 +406,64 @@ int pthread_cond_timedwait(::pthread_cond_t* condition, ::pthread_mutex_t* mutex
 int cnd_timedwait(::cnd_t* condition, ::mtx_t* mutex, const ::timespec* time) {
     return wait_one_slice(CLOCK_REALTIME, time, thrd_timedout, [&](const ::timespec* end) {
         return next<::cnd_timedwait>("cnd_timedwait")(condition, mutex, end);
+    });
+}
+
+int pthread_mutex_timedlock(::pthread_mutex_t* mutex, const ::timespec* time) noexcept {
+    return pthread_in_slices<::pthread_mutex_timedlock>(__func__, CLOCK_REALTIME, time, mutex);
+}
+
+int pthread_mutex_clocklock(::pthread_mutex_t* mutex, ::clockid_t clock,
+                            const ::timespec* time) noexcept {
+    return pthread_in_slices<::pthread_mutex_clocklock>(__func__, clock, time, mutex, clock);
+}
+
+int pthread_rwlock_timedrdlock(::pthread_rwlock_t* lock, const ::timespec* time) noexcept {
+    return pthread_in_slices<::pthread_rwlock_timedrdlock>(__func__, CLOCK_REALTIME, time, lock);
+}
+
+int pthread_rwlock_clockrdlock(::pthread_rwlock_t* lock, ::clockid_t clock,
+                               const ::timespec* time) noexcept {
+    return pthread_in_slices<::pthread_rwlock_clockrdlock>(__func__, clock, time, lock, clock);
+}
+
+int pthread_rwlock_timedwrlock(::pthread_rwlock_t* lock, const ::timespec* time) noexcept {
+    return pthread_in_slices<::pthread_rwlock_timedwrlock>(__func__, CLOCK_REALTIME, time, lock);
+}
+
+int pthread_rwlock_clockwrlock(::pthread_rwlock_t* lock, ::clockid_t clock,
+                               const ::timespec* time) noexcept {
+    return pthread_in_slices<::pthread_rwlock_clockwrlock>(__func__, clock, time, lock, clock);
+}
+
+int pthread_timedjoin_np(::pthread_t thread, void** result, const ::timespec* time) {
+    return pthread_in_slices<::pthread_timedjoin_np>(__func__, CLOCK_REALTIME, time, thread,
+                                                     result);
+}
+
+int pthread_clockjoin_np(::pthread_t thread, void** result, ::clockid_t clock,
+                         const ::timespec* time) {
+    return pthread_in_slices<::pthread_clockjoin_np>(__func__, clock, time, thread, result, clock);
+}
+
+int mtx_timedlock(::mtx_t* mutex, const ::timespec* time) {
+    return lock_in_slices(CLOCK_REALTIME, time, thrd_timedout, [&](const ::timespec* end) {
+        return next<::mtx_timedlock>("mtx_timedlock")(mutex, end);
+    });
+}
+
+int mq_timedsend(::mqd_t queue, const char* bytes, std::size_t size, unsigned priority,
+                 const ::timespec* time) {
+    return acquire_in_slices(CLOCK_REALTIME, time, [&](const ::timespec* end) {
+        return posix_function<::mq_timedsend>("mq_timedsend")(queue, bytes, size, priority, end);
+    });
+}
+
+::ssize_t mq_timedreceive(::mqd_t queue, char* bytes, std::size_t size, unsigned* priority,
+                          const ::timespec* time) {
+    return acquire_in_slices(CLOCK_REALTIME, time, [&](const ::timespec* end) {
+        return posix_function<::mq_timedreceive>("mq_timedreceive")(queue, bytes, size, priority,
+                                                                    end);
     });
 }
 

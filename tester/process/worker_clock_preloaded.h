@@ -41,6 +41,15 @@ auto* next(const char* name, const char* version = nullptr) {
     return reinterpret_cast<decltype(Replacement)>(function.load());
 }
 
+/// Before glibc 2.34, POSIX timers and queues are in a library that a plug-in may have loaded for
+/// itself.
+template <auto Replacement>
+auto* posix_function(const char* name) {
+    if (auto* const function = next<Replacement>(name, "GLIBC_2.3.3")) return function;
+    return reinterpret_cast<decltype(Replacement)>(
+        ::dlsym(::dlopen("librt.so.1", RTLD_LAZY), name));
+}
+
 /// Allocators make system calls before dlsym can be used. Returns -errno on failure.
 inline long kernel(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0,
                    long f = 0) {

@@ -71,14 +71,6 @@ private:
     ::sigset_t signals_{};
 };
 
-/// Before glibc 2.34, POSIX timers are in a library that a plug-in may have loaded for itself.
-template <auto Replacement>
-auto* posix_function(const char* name) {
-    if (auto* const function = next<Replacement>(name, "GLIBC_2.3.3")) return function;
-    return reinterpret_cast<decltype(Replacement)>(
-        ::dlsym(::dlopen("librt.so.1", RTLD_LAZY), name));
-}
-
 Timer* find(Timer::Kind kind, long id) {
     for (Timer& timer : timers)
         if (timer.kind == kind && timer.id == id) return &timer;

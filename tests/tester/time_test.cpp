@@ -12,12 +12,16 @@
 
 #include "tester/decide/cpu_account.h"
 #include "tester/process/child.h"
+#include "tester/process/shell_command.h"
 #include "tester/process/worker_clock.h"
+#include "tests/source_root.h"
 
 namespace redeliver::tester {
 namespace time_test {
 
 using namespace std::chrono_literals;
+
+std::string timed_waits() { return house::source_root() / "tests/tester/timed_waits.py"; }
 
 /// A Python program on a clock that only the test moves.
 class StandingClock : public testing::Test {
@@ -26,6 +30,11 @@ protected:
         child.emplace(Child::Command{.words = {"python3", "-u", "-c", "import time\n" + code},
                                      .environment = clock.environment()});
         settle();
+    }
+
+    void start_waits(const std::string& arguments) {
+        start("import runpy, sys\nsys.argv += '" + arguments + "'.split()\nrunpy.run_path('" +
+              timed_waits() + "'); time.sleep(7)");
     }
 
     /// Returns when all threads sleep.
@@ -50,6 +59,34 @@ TEST_F(StandingClock, EndsASleepAtItsTimeAndNoSooner) {
     EXPECT_EQ(pass(3599s), "");
     EXPECT_EQ(pass(1100ms), "awake\n");
     EXPECT_EQ(std::chrono::round<std::chrono::seconds>(clock.next_deadline().value()), 7s);
+}
+
+TEST_F(StandingClock, EndsEveryReplacedWaitAtItsTime) {
+    start_waits("1000");
+    EXPECT_EQ(pass(999s), "");
+    EXPECT_EQ(pass(2s), "done\n");
+}
+
+TEST_F(StandingClock, NoticesTheWaitsThatItDoesNotReplace) {
+    for (const std::string name : {"aio_suspend", "epoll_pwait2", "recvmmsg", "sigtimedwait"}) {
+        start_waits("1000 " + name);
+        EXPECT_THAT(clock.why_left_behind(child->processes().back(), false),
+                    testing::StartsWith("waits in"))
+            << name;
+    }
+}
+
+TEST_F(StandingClock, WaitsHaveTheSameResultsWithoutIt) {
+    for (const std::string& preload : {std::string(), clock.environment().at("LD_PRELOAD")}) {
+        const Child::Command command = {.words = {"python3", timed_waits(), "0.01"},
+                                        .environment = {{"LD_PRELOAD", preload}}};
+        EXPECT_EQ(run_program(command, "the waits", 60s, [] {}).text, "done\n") << preload;
+    }
+}
+
+TEST_F(StandingClock, AllowsGettimeofdayWithoutATime) {
+    start("import ctypes\nprint(ctypes.CDLL(None).gettimeofday(None, None)); time.sleep(7)");
+    EXPECT_EQ(child->read_output(), "0\n");
 }
 
 TEST_F(StandingClock, IgnoresTheMachinesClock) {

@@ -149,7 +149,7 @@ class NoFalseDeafness(WithOneWorker):
         self.gives(0, ["passed"], "--only", "long-outage", *on_redis("splits_writes"))
 
     def test_waits_that_follow_the_clock(self):
-        for how in ("thrd_sleep", "fortified_poll", "setitimer", "timer_settime", "raw_timerfd"):
+        for how in ("pthread_mutex_timedlock", "fortified_poll", "setitimer", "timer_settime", "raw_timerfd"):
             self.assertNotIn(REAL_TIME, self.waits(how, 0, ["passed"]))
 
     def test_wait_that_the_clock_does_not_know(self):
@@ -179,7 +179,7 @@ class WaitsAtLength(WithOneWorker):
         self.expect(0, "passed", "--jobs", "1", "--messages", "2", *faults, "--", "node", "worker.mjs")
 
     def test_other_waits_that_the_clock_does_not_know(self):
-        for how in ("pthread_mutex_timedlock", "epoll_pwait2", "SO_RCVTIMEO"):
+        for how in ("epoll_pwait2", "SO_RCVTIMEO"):
             with self.subTest(how):
                 self.waits(how, 0, ["passed", REAL_TIME])
 

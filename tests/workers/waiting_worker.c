@@ -14,7 +14,6 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
-#include <threads.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -51,9 +50,7 @@ static void back_off(const char* how) {
     const struct itimerspec once = {.it_value = length};
     char bytes[8];
     signal(SIGALRM, ignore);
-    if (!strcmp(how, "thrd_sleep")) {
-        thrd_sleep(&length, NULL);
-    } else if (!strcmp(how, "fortified_poll")) {
+    if (!strcmp(how, "fortified_poll")) {
         struct pollfd files[4] = {{.fd = -1}};
         volatile int size = 1;
         poll(files, size, seconds * 1000);
