@@ -1,5 +1,7 @@
 #include "tester/sources/source_lines.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -49,14 +51,42 @@ void add_libraries(std::string_view frame, std::set<std::string>& libraries) {
 }
 
 /// A launcher such as `bin/celery` has no extension.
-bool is_own_script(const std::string& path) {
+bool is_script_file(const std::string& path) {
     static const std::set<std::string> extensions = {".py", ".rb",  ".js",  ".mjs", ".cjs",
                                                      ".ts", ".mts", ".cts", ".jsx", ".tsx"};
-    const auto is_within = [&](const char* folder) { return has_text(path, folder); };
-    return extensions.contains(fs::path(path).extension()) &&
-           std::ranges::none_of(
-               std::array{"-packages/", "/lib/python", "/node_modules/", "/gems/", "/lib/ruby/"},
-               is_within);
+    return extensions.contains(fs::path(path).extension());
+}
+
+/// Whether the path leads through a folder that a runtime or its package manager fills.
+bool is_in_library_folder(const fs::path& path) {
+    // Each pattern is a folder with its parent.
+    static constexpr std::array patterns = {
+        "*/site-packages",   "*/dist-packages", "*/node_modules",
+        "lib*/python[0-9]*", "gems/*-[0-9]*",   "bundler/gems",
+        "ruby/[0-9].[0-9]*", "ruby/site_ruby",  "ruby/vendor_ruby"};
+    for (fs::path folder = path.parent_path(); folder.has_filename();
+         folder = folder.parent_path()) {
+        const std::string end =
+            folder.parent_path().filename().string() + "/" + folder.filename().string();
+        for (const char* const pattern : patterns)
+            if (::fnmatch(pattern, end.c_str(), 0) == 0) return true;
+    }
+    return false;
+}
+
+/// The files that pip has installed into this folder, as with `--target`, by their paths from
+/// there.
+std::set<std::string> files_from_pip(const fs::path& folder) {
+    std::set<std::string> files;
+    std::error_code error;
+    for (fs::directory_iterator entry(folder, error); !error && entry != end(entry);
+         entry.increment(error)) {
+        if (entry->path().extension() != ".dist-info") continue;
+        std::ifstream record(entry->path() / "RECORD");
+        for (std::string line; std::getline(record, line);)
+            files.insert(line.substr(0, line.find(',')));
+    }
+    return files;
 }
 
 std::uint32_t number_after(std::string_view text, std::size_t colon) {
@@ -91,8 +121,11 @@ public:
             // What lies below an event loop has started the loop, and not this task.
             if (path.ends_with("/asyncio/events.py") || path.ends_with("/asyncio/runners.py"))
                 break;
-            add_libraries(path, origin.libraries);
-            if (is_own_script(path)) origin.chain.emplace_back(path, number_after(frame, colon));
+            if (!library_paths_.contains(path)) library_paths_[path] = library_path(path);
+            if (const std::string& library = library_paths_[path]; !library.empty())
+                add_libraries(library, origin.libraries);
+            else if (is_script_file(path))
+                origin.chain.emplace_back(path, number_after(frame, colon));
         }
         if (threads.empty()) return origin;
         // The writer comes first. If it only serves others, a single one must be waiting for it.
@@ -109,6 +142,24 @@ public:
     }
 
 private:
+    /// Where the file would be if it were installed in the default way. Empty for the user's own.
+    std::string library_path(const std::string& file) {
+        const fs::path path = (project_ / file).lexically_normal();
+        // The folders above the project say nothing about a file inside it.
+        const fs::path inside = path.lexically_relative(project_);
+        if (is_in_library_folder(inside.empty() || *inside.begin() == ".." ? path : inside))
+            return path;
+        if (path.extension() != ".py") return "";
+        for (fs::path folder = path.parent_path(); folder.has_filename();
+             folder = folder.parent_path()) {
+            if (!pip_files_.contains(folder)) pip_files_[folder] = files_from_pip(folder);
+            if (const std::string name = path.lexically_relative(folder);
+                pip_files_[folder].contains(name))
+                return "site-packages/" + name;
+        }
+        return "";
+    }
+
     /// `[app//shop.Billing.charge(Billing.java:41), …]`
     Origin java_thread(const std::string& stack) {
         Origin origin;
@@ -158,6 +209,8 @@ private:
     }
 
     fs::path project_;
+    std::map<std::string, std::string> library_paths_;
+    std::map<fs::path, std::set<std::string>> pip_files_;
     std::optional<std::multimap<std::string, std::string>> files_;
 };
 

@@ -72,17 +72,19 @@ void add_python_stack(Line& line) {
     call<void>("PyGILState_Release", state);
 }
 
-/// These functions are made for profilers, so they need no lock and allocate nothing.
+/// These functions are made for profilers, so they need no lock.
 void add_ruby_stack(Line& line) {
     if (!has_symbol("rb_profile_frames") || call<int>("ruby_native_thread_p") == 0) return;
     std::array<std::uintptr_t, most_frames> frames{};
     std::array<int, most_frames> numbers{};
     const int count = call<int>("rb_profile_frames", 0, most_frames, frames.data(), numbers.data());
     for (std::size_t i = 0; i < static_cast<std::size_t>(count); ++i) {
+        // A frame of C code has no line. Asking for its path would allocate without Ruby's lock.
+        if (numbers[i] <= 0) continue;
         auto path = call<std::uintptr_t>("rb_profile_frame_absolute_path", frames[i]);
         // nil is one of the small values that are no address.
         constexpr std::uintptr_t lowest_address = 256;
-        if (path >= lowest_address && numbers[i] > 0)
+        if (path >= lowest_address)
             line.add_frame(call<const char*>("rb_string_value_ptr", &path), numbers[i]);
     }
 }

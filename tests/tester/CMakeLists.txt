@@ -33,6 +33,7 @@ add_layer_tests(tester
         server_writes_test.cpp
         several_faults_test.cpp
         shards_test.cpp
+        source_lines_test.cpp
         statements_test.cpp
         time_test.cpp
         worker_log_test.cpp
