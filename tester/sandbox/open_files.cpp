@@ -18,8 +18,10 @@ OpenFiles::OpenFiles(const std::vector<pid_t>& processes) {
             open_[path].push_back({process, number});
         std::ifstream maps(fmt::format("/proc/{}/maps", process));
         for (std::string line; std::getline(maps, line);)
-            if (const std::size_t path = line.find('/'); path != std::string::npos)
+            if (const std::size_t path = line.find('/'); path != std::string::npos) {
                 mapped_.insert(line.substr(path));
+                if (line.find(" r--s ") < path) mapped_to_read_.insert(line.substr(path));
+            }
     }
 }
 

@@ -15,6 +15,8 @@ public:
     explicit OpenFiles(const std::vector<pid_t>& processes);
 
     bool is_mapped(const std::string& path) const { return mapped_.contains(path); }
+    /// Whether a process has a shared map of it through which it can only read.
+    bool is_mapped_to_read(const std::string& path) const { return mapped_to_read_.contains(path); }
     bool is_open(const std::string& path) const { return open_.contains(path); }
     /// It is open only for writing or appending, so no process relies on what it holds.
     bool is_log(const std::string& path) const;
@@ -31,6 +33,7 @@ private:
 
     std::map<std::string, std::vector<Handle>> open_;
     std::set<std::string> mapped_;
+    std::set<std::string> mapped_to_read_;
 };
 
 /// Whether one of the processes has a file open or mapped for writing that will outlast them.

@@ -11,6 +11,7 @@
 #include "scenarios/json/printable.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/outside_network.h"
+#include "tester/sandbox/open_files.h"
 
 namespace redeliver::tester {
 namespace {
@@ -100,6 +101,20 @@ std::vector<Sandbox::Refusal> Sandbox::take_refusals(
             refusals.push_back(std::move(*refusal));
     }
     return refusals;
+}
+
+std::optional<std::string> Sandbox::take_stale_map(
+    const std::function<std::vector<pid_t>()>& processes) const {
+    std::vector<std::string> copies;
+    for (const auto& [path, file] : files_.list())
+        if (S_ISREG(file.status.st_mode) && ::access(path.c_str(), F_OK) == 0 &&
+            copied_files_.insert(path).second)
+            copies.push_back(path);
+    if (copies.empty()) return {};
+    const OpenFiles open(processes());
+    for (const std::string& path : copies)
+        if (open.is_mapped_to_read(path)) return path;
+    return {};
 }
 
 std::optional<Sandbox::Refusal> Sandbox::check_write(const Access& access,

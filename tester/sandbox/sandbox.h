@@ -64,6 +64,12 @@ public:
     /// The next attempt at anything counts as the first.
     void forget_refusals() { checked_.clear(); }
 
+    /// The first write to one of the machine's files makes a private copy, and a read-only map that
+    /// is older keeps showing the original. Returns a file that was copied since the last call and
+    /// has such a map. The copy stays, so new processes map the right file.
+    std::optional<std::string> take_stale_map(
+        const std::function<std::vector<pid_t>()>& processes) const;
+
 private:
     std::optional<Refusal> check_write(const Access& access, const std::string& path) const;
     std::optional<Refusal> check_socket(const Access& access, const std::string& path) const;
@@ -82,6 +88,7 @@ private:
     Descriptor report_writer_;
     Confinement confinement_;
     std::set<std::string> checked_;
+    mutable std::set<std::string> copied_files_;
 };
 
 /// A folder that the programs in the sandbox can use, or a plain one if that is null.

@@ -41,6 +41,7 @@ public:
     /// A network for one program, from which only these ports of the machine are reachable.
     std::unique_ptr<NetworkFence> make_fence(const std::vector<std::uint16_t>& allowed_ports) const;
 
+    const Sandbox* sandbox() const { return sandbox_; }
     /// Whether only a service or a private server can answer at this path.
     bool is_private_socket(const std::string& path) const;
 

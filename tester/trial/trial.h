@@ -36,6 +36,7 @@ public:
 private:
     void begin();
     void finish();
+    void repeat_if_map_is_stale();
 
     void serve();
     void poll();

@@ -11,6 +11,7 @@ add_layer_tests(cli
         pipeline_state_test.cpp
         pipeline_test.cpp
         pipeline_verdicts_test.cpp
+        sandbox_test.cpp
         serve_test.cpp
         sweep_test.cpp
         system_verdicts_test.cpp
