@@ -40,7 +40,7 @@ def report_of(command, folder, name):
     return json.loads(ran.stdout) if ran.returncode in (0, 1) else None
 
 
-def explore(program, folder):
+def explore(program, folder, design):
     command = [program, "explore", "story.json", "--json", "--jobs", "1"]
     for fault in SIMULATED_FAULTS:
         command += ["--only", fault]
@@ -48,9 +48,12 @@ def explore(program, folder):
     if report is None:
         return None
     broken = [each["name"] for each in report["promises"] if each["verdicts"]["violated"] > 0]
-    return {
+    kinds = {
         next((kind for end, kind in KIND_OF_PROMISE.items() if name.endswith(end)), name) for name in broken
     }
+    # To the tester, a counter that has lost or repeated an update is only different.
+    counters = [table for table, kind in design.tables.items() if kind == "keyed"]
+    return kinds | {"wrong" for name in broken for table in counters if table in name}
 
 
 def test(program, folder, design):
@@ -80,8 +83,8 @@ def objection_to(design, simulated, real):
             return f"no verdict from {half}"
         if bool(kinds) != bool(design.mistake):
             return f"{'false alarm' if kinds else 'untrue pass'} from {half}"
-    # The tester stops at its first finding. To it, a wrong counter is only different.
-    if real - simulated - {"wrong"}:
+    # The tester stops at its first finding.
+    if real - simulated:
         return "different kinds of damage"
     return ""
 
@@ -93,7 +96,7 @@ def check(program, seed, kept):
         folder = Path(name)
         (folder / "story.json").write_text(json.dumps(design.story(), indent=1))
         (folder / "disguises.json").write_text(json.dumps(design.disguises))
-        simulated, real = explore(program, folder), test(program, folder, design)
+        simulated, real = explore(program, folder, design), test(program, folder, design)
         objection = objection_to(design, simulated, real)
         if objection:
             shutil.copytree(folder, kept / str(seed), dirs_exist_ok=True)

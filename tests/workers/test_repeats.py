@@ -1,10 +1,11 @@
-"""Each worker gets the same verdict five times on an idle machine, and five times beside eight busy loops.
+"""Each program gets the same verdict five times on an idle machine, and five times beside eight busy loops.
 
 kafka_clients.sh runs this. Let nothing else run meanwhile.
 """
 
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -22,9 +23,23 @@ QUICKSTART = HERE.parents[1] / "examples/quickstart/worker.py"
 FAULTS = only("killed-before", "answer-lost", "paused", "long-outage")
 
 
+def application(design):
+    script = shlex.join([PYTHON, str(HERE / "ending_service.py")])
+    request = ("--request", f"curl -sf -X POST localhost:5000/{design}/{{key}}")
+    return (
+        "--service",
+        f"api: {script} api",
+        "--postgres",
+        "empty",
+        "--set-up",
+        f"{script} schema",
+        *request,
+    )
+
+
 class Repeats(InAFolder):
     def verdict(self, arguments):
-        process = self.start("--json", *ONE, *arguments)
+        process = self.start("--json", *(() if "--request" in arguments else ONE), *arguments)
         output = process.communicate(timeout=900)[0]
         self.assertIn("{\n", output)
         report = json.loads(output[output.index("{\n") :])
@@ -76,6 +91,14 @@ class Repeats(InAFolder):
 
     def test_wrong_jvm_on_kafka(self):
         self.repeat({"LOST"}, "--workers", "1", *only("killed-late"), *java("executor"))
+
+    def test_right_application_with_a_date(self):
+        self.repeat(
+            set(), *only("answer-lost", "request-retried", "requests-overlap"), *application("due_date")
+        )
+
+    def test_wrong_application_with_an_amount_that_varies(self):
+        self.repeat({"DIFFERENT"}, *only("answer-lost"), *application("debit"))
 
 
 if __name__ == "__main__":
