@@ -32,14 +32,15 @@ instrument(http model/http/request_reader.cpp)
 instrument(json scenarios/json/*.cpp)
 instrument(kafka model/kafka/wire/*.cpp)
 instrument(postgres tester/servers/postgres_answers.cpp tester/servers/postgres_reader.cpp)
-instrument(relays tester/servers/*namer*.cpp tester/servers/bson.cpp tester/servers/dns.cpp tester/servers/smtp_stub.cpp)
+instrument(relays tester/servers/*namer*.cpp tester/servers/bson.cpp tester/servers/dns.cpp tester/servers/smtp_stub.cpp
+    tester/messages/mime.cpp tester/messages/cells.cpp)
 instrument(resp model/redis/resp/*.cpp)
 instrument(resp_steps model/redis/wire/*.cpp)
 instrument(sql scenarios/own/sql_*.cpp)
 instrument(sqs model/sqs/wire/*.cpp)
 instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/older_traces.cpp)
 instrument(workers tester/topology/case.cpp tester/topology/option_values.cpp tester/messages/decoding.cpp
-    tester/checks/known.cpp tester/messages/statements.cpp)
+    tester/checks/known.cpp tester/checks/accepted_endings.cpp tester/messages/statements.cpp)
 
 file(GLOB_RECURSE release_libraries ${root}build/release/libredeliver_*.a)
 list(JOIN release_libraries , release_libraries)

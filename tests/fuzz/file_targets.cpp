@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <typeinfo>
 
@@ -14,6 +15,7 @@
 #include "scenarios/own/sql.h"
 #include "scenarios/tables/column.h"
 #include "tester/checks/known.h"
+#include "tester/messages/cells.h"
 #include "tester/messages/statements.h"
 #include "tester/topology/case.h"
 #include "tests/fuzz/target.h"
@@ -66,6 +68,53 @@ bool fuzz_worker_case(std::string_view input) {
     const auto write_accepted = [](const tester::KnownBreaches& known) { return known.text(); };
     return round_trip(input, read, tester::write_case) ||
            round_trip(input, read_accepted, write_accepted);
+}
+
+tester::AcceptedEndings read_endings(std::string_view text) {
+    tester::AcceptedEndings endings;
+    std::istringstream lines{std::string(text)};
+    for (std::string line; std::getline(lines, line);) endings.read(line, {"accept.txt", 1, 0});
+    return endings;
+}
+
+/// An `--accept` file with endings. Its first lines also serve as the data of a trial: a table, a
+/// column, a value, and a value to compare with that.
+bool fuzz_ending(std::string_view input) {
+    std::array<std::string, 4> texts;
+    std::istringstream lines{std::string(input)};
+    for (std::string& text : texts) std::getline(lines, text);
+    const auto ending_with = [&](const std::string& value) {
+        tester::Ending ending;
+        ending.rows.push_back({.how = tester::RowDifference::How::extra,
+                               .table = texts[0],
+                               .cells = {{texts[1], value}}});
+        return ending;
+    };
+    covers(ending_with(texts[2]), ending_with(texts[3]));
+    tester::AcceptedEndings found;
+    found.add(ending_with(texts[2]), {});
+    require(read_endings(found.text()).has(ending_with(texts[2])),
+            "the file that a run writes accepts that run's ending");
+
+    const auto endings =
+        round_trip(input, read_endings, [](const auto& all) { return all.text(); });
+    return endings && endings->size() > 0;
+}
+
+/// A mail. After a status line, it is also the answer to a --request command.
+bool fuzz_mime(std::string_view input) {
+    const std::vector<tester::MimePart> parts =
+        tester::mime_parts(input, [](std::string text, const std::string&) { return text; });
+    std::size_t size = 0;
+    for (const tester::MimePart& part : parts) size += part.body.size();
+    require(size <= input.size(), "the bodies are no longer than their message");
+    searchable_text(parts);
+    const tester::Row cells = cells_of_mail(parts);
+    tester::Row again;
+    tester::add_cell(again, "", tester::json_of(cells));
+    require(again.size() == cells.size(), "a mail keeps its cells on the way from the stub");
+    tester::cells_of_answer("HTTP/1.1 200 OK\r\n" + std::string(input));
+    return !parts.front().headers.empty();
 }
 
 bool fuzz_trace(std::string_view input) {
@@ -142,6 +191,8 @@ std::vector<Target> file_targets() {
             {"story", Input::text, fuzz_story},
             {"case", Input::text, fuzz_case},
             {"worker-case", Input::text, fuzz_worker_case},
+            {"ending", Input::text, fuzz_ending},
+            {"mime", Input::text, fuzz_mime},
             {"trace", Input::text, fuzz_trace}};
 }
 
