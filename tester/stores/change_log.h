@@ -48,6 +48,14 @@ struct Schema {
     friend bool operator==(const Schema&, const Schema&) = default;
 };
 
+/// A sequence, or the AUTO_INCREMENT counter of a table.
+struct Sequence {
+    std::int64_t next = 1;
+    std::int64_t increment = 1;
+};
+/// By their names, which stay the same when the dump is loaded again.
+using Sequences = std::map<TableId, Sequence>;
+
 /// The committed changes in all databases of a private server. Every member may throw SqlError.
 class ChangeLog {
 public:
@@ -63,11 +71,18 @@ public:
     /// Call it after `read`.
     virtual Schema schema() = 0;
 
-    /// Makes the opposite changes, without the user's triggers and cascades. False if it cannot.
+    /// Makes the opposite changes, without the user's triggers and cascades. False if a table
+    /// is locked, or of a kind that cannot be written.
     virtual bool revert(const TableBalances& tables) = 0;
+    /// Whether `revert` can only compute the table again, as with a materialized view.
+    virtual bool is_derived(const TableId& /*table*/) const { return false; }
+    /// Leaves out those that a client has locked.
+    virtual Sequences sequences() = 0;
+    virtual void set_next(const TableId& sequence, std::int64_t next) = 0;
     virtual void drop(const TableId& table) = 0;
     /// Prepared transactions outlive their client, and the next trial must not meet them.
-    virtual void roll_back_prepared() = 0;
+    /// False if a client still holds one.
+    virtual bool roll_back_prepared() = 0;
 };
 
 }  // namespace redeliver::tester

@@ -48,8 +48,13 @@ std::vector<Write> ComparedStore::take_writes() {
         const std::vector<std::string>& key = after.rows.empty() ? before.key : after.key;
         std::vector<Row> removed = rows_only_in(before, after);
         std::vector<Row> added = rows_only_in(after, before);
+        std::vector<std::string> changed;
+        std::ranges::set_symmetric_difference(before.rows, after.rows, std::back_inserter(changed));
+        const auto columns = std::make_shared<const Columns>(
+            columns_of(after.rows.empty() ? before : after, changed));
         for (const RowPair& pair : pair_rows(removed, added, key)) {
-            Write& write = writes.emplace_back(Write{.place = name, .key = key});
+            Write& write =
+                writes.emplace_back(Write{.place = name, .key = key, .columns = columns});
             if (pair.removed) write.before = std::move(removed[*pair.removed]);
             if (pair.added) write.after = std::move(added[*pair.added]);
         }
@@ -58,6 +63,7 @@ std::vector<Write> ComparedStore::take_writes() {
 }
 
 bool ComparedStore::undo() {
+    undo_failure_.clear();
     if (!begun_) return false;
     drop_leftovers();
     Contents tables;

@@ -16,6 +16,7 @@ public:
     void begin() final;
     std::vector<Write> take_writes() final;
     bool undo() final;
+    std::string undo_failure() const final { return undo_failure_; }
     void reset(const std::string& dump) final;
     bool has_write_log() const final { return false; }
 
@@ -25,15 +26,22 @@ protected:
         std::vector<std::string> key = {};
         /// In the store's own encoding.
         std::multiset<std::string> rows = {};
+        Columns declared = {};
     };
     using Contents = std::map<std::string, StoredTable>;
 
     virtual Contents read() = 0;
     virtual Row row_of(const StoredTable& table, const std::string& stored) const = 0;
+    /// `changed` are the stored rows that the table has lost or gained.
+    virtual Columns columns_of(const StoredTable& table,
+                               const std::vector<std::string>& /*changed*/) const {
+        return table.declared;
+    }
     /// Rolls back the transactions that can outlive their client, before the next trial meets them.
     virtual void drop_leftovers() {}
     /// Replaces the rows of these tables while clients stay connected. False if that fails.
     virtual bool restore(const Contents& tables) = 0;
+    void set_undo_failure(const std::string& why) { undo_failure_ = why; }
 
 private:
     static const StoredTable& table_in(const Contents& contents, const std::string& name);
@@ -44,6 +52,7 @@ private:
     std::shared_ptr<const Contents> first_;
     std::shared_ptr<const Contents> begun_;
     std::shared_ptr<const Contents> taken_;
+    std::string undo_failure_;
 };
 
 }  // namespace redeliver::tester

@@ -24,18 +24,31 @@ using mongodb::command;
 using mongodb::Documents;
 using mongodb::name_in;
 
-void add_fields(Row& row, const std::string& prefix, std::string_view document, int depth) {
+using OnField = std::function<void(const std::string& name, const bson::Field& field)>;
+
+void for_each_leaf(std::string_view document, const OnField& on_field,
+                   const std::string& prefix = "", int depth = 0) {
     constexpr int deepest = 8;
     for (const bson::Field& field : bson::fields_of(document)) {
         const std::string name = prefix + std::string(field.name);
         const bool has_fields =
             field.type == bson::Type::document || field.type == bson::Type::list;
         if (has_fields && depth < deepest)
-            add_fields(row, name + ".", field.value, depth + 1);
-        else if (field.type == bson::Type::date)
-            row[name] = text_of(field) + "Z";
+            for_each_leaf(field.value, on_field, name + ".", depth + 1);
         else
-            add_cell(row, name, text_of(field));
+            on_field(name, field);
+    }
+}
+
+Column column_of_field(const bson::Field& field) {
+    using enum bson::Type;
+    switch (field.type) {
+    case number:
+    case int32:
+    case int64: return {.type = Column::Type::number};
+    case date: return {.type = Column::Type::time};
+    case object_id: return {.is_generated = field.name == "_id"};
+    default: return {};
     }
 }
 
@@ -102,8 +115,25 @@ public:
 
     Row row_of(const StoredTable& /*table*/, const std::string& stored) const override {
         Row row;
-        add_fields(row, "", stored, 0);
+        for_each_leaf(stored, [&](const std::string& name, const bson::Field& field) {
+            add_cell(row, name, text_of(field) + (field.type == bson::Type::date ? "Z" : ""));
+        });
         return row;
+    }
+
+    /// A field has a type only if the changed documents agree on it.
+    Columns columns_of(const StoredTable& /*table*/,
+                       const std::vector<std::string>& changed) const override {
+        Columns columns;
+        for (const std::string& document : changed)
+            for_each_leaf(document, [&](const std::string& name, const bson::Field& field) {
+                if (field.type == bson::Type::null) return;
+                const Column column = column_of_field(field);
+                if (Column& known = columns.try_emplace(name, column).first->second;
+                    known != column)
+                    known = {};
+            });
+        return columns;
     }
 
     std::optional<std::vector<std::string>> select(const std::string& /*query*/) override {

@@ -10,12 +10,22 @@
 namespace redeliver::tester {
 namespace {
 
-/// MySQL turns a timeout of 0 into its minimum of one second.
+/// MySQL turns a timeout of 0 into its minimum of one second, and would take counters from a cache.
 constexpr const char* mysql_session = R"(
 set sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'; set names utf8mb4;
 set character_set_results = null, time_zone = '+00:00', autocommit = 1, foreign_key_checks = 0,
-    lock_wait_timeout = 0, innodb_lock_wait_timeout = 1;
+    lock_wait_timeout = 0, innodb_lock_wait_timeout = 1 /*!80000 , information_schema_stats_expiry = 0 */;
 set session transaction isolation level read committed)";
+
+constexpr const char* mysql_counters = R"(
+select table_schema, table_name, auto_increment, @@auto_increment_increment from information_schema.tables
+where auto_increment < pow(2, 63) and table_type = 'BASE TABLE' and table_schema )";
+
+Column::Type type_of_kind(MysqlColumn::Kind kind) {
+    using enum MysqlColumn::Kind;
+    if (kind == number || kind == real) return Column::Type::number;
+    return kind == time ? Column::Type::time : Column::Type::other;
+}
 
 /// In lower case, with one blank before and after each word.
 std::string spaced_words(std::string_view text) {
@@ -65,6 +75,15 @@ void MysqlLog::start() {
 
 void MysqlLog::read_catalog() {
     catalog_ = MysqlCatalog::read(connection_);
+    for (const auto& [id, table] : catalog_.tables) {
+        Columns columns;
+        for (const MysqlColumn& column : table.columns)
+            columns[column.name] = {type_of_kind(column.kind),
+                                    table.automatic.contains(column.name)};
+        for (const auto& [name, parent] : table.parents)
+            columns[name].references = place_of(parent);
+        columns_[id] = std::make_shared<const Columns>(std::move(columns));
+    }
     for (const auto& [id, table] : catalog_.tables)
         if (mirrors_.try_emplace(id, mirror_file_, table).second) suspects_.insert(id);
     for (const auto& [id, mirror] : mirrors_)
@@ -106,11 +125,15 @@ void MysqlLog::consider_statements(const binlog::Events& events) {
         for (const auto& [id, mirror] : mirrors_) suspects_.insert(id);
 }
 
+std::string MysqlLog::place_of(const TableId& table) const {
+    return table.database == main_database_ ? table.name : table.database + "." + table.name;
+}
+
 RowChange MysqlLog::blank_change(const TableId& table) const {
     return {.table = table,
-            .write = {.place = table.database == main_database_ ? table.name
-                                                                : table.database + "." + table.name,
-                      .key = mirrors_.at(table).definition().key()}};
+            .write = {.place = place_of(table),
+                      .key = mirrors_.at(table).definition().key(),
+                      .columns = columns_.at(table)}};
 }
 
 void MysqlLog::add_events(const binlog::Events& events, std::vector<RowChange>& changes) {
@@ -298,7 +321,7 @@ bool MysqlLog::revert(const TableBalances& tables) {
     } catch (const SqlError&) {
         // The schema now lacks triggers, so the dump will be loaded.
         read_catalog();
-        return false;
+        throw;
     }
     // The next session has the usual settings again.
     connection_.close();
@@ -310,13 +333,35 @@ void MysqlLog::drop(const TableId& table) {
         fmt::format("drop {} {}", table.name.empty() ? "database" : "table", mysql_name(table)));
 }
 
-void MysqlLog::roll_back_prepared() {
+Sequences MysqlLog::sequences() try {
+    Sequences all;
+    for (const Cells& row : connection_.ask(std::string(mysql_counters) + is_mysql_user_database))
+        all[{*row[0], *row[1]}] = {std::stoll(*row[2]), std::stoll(*row[3])};
+    return all;
+} catch (const SqlError& error) {
+    if (!error.is_lock_timeout) throw;
+    return {};
+}
+
+void MysqlLog::set_next(const TableId& sequence, std::int64_t next) {
+    // InnoDB's own threads may lock a table for a moment after it was written.
+    connection_.ask(fmt::format(
+        "set sql_log_bin = 0, lock_wait_timeout = 1; alter table {} auto_increment = {}; "
+        "set sql_log_bin = 1, lock_wait_timeout = 0",
+        mysql_name(sequence), next));
+}
+
+bool MysqlLog::roll_back_prepared() try {
     for (const Cells& row : connection_.ask("xa recover")) {
         const std::size_t global_size = std::stoul(*row[1]);
         connection_.ask(fmt::format("xa rollback {}, {}, {}",
                                     hex_literal(row[3]->substr(0, global_size)),
                                     hex_literal(row[3]->substr(global_size)), *row[0]));
     }
+    return true;
+} catch (const SqlError&) {
+    // Only its own session may end a transaction while that session is connected.
+    return false;
 }
 
 }  // namespace redeliver::tester

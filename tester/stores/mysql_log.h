@@ -26,7 +26,9 @@ public:
     Schema schema() override { return catalog_.schema; }
     bool revert(const TableBalances& tables) override;
     void drop(const TableId& table) override;
-    void roll_back_prepared() override;
+    Sequences sequences() override;
+    void set_next(const TableId& sequence, std::int64_t next) override;
+    bool roll_back_prepared() override;
 
     /// A client may have turned off the log for its session.
     void compare_all_from_now() { compares_all_ = true; }
@@ -37,6 +39,7 @@ private:
     void add_events(const binlog::Events& events, std::vector<RowChange>& changes);
     void follow_cascades(const RowChange& change);
     void compare(const TableId& table, std::vector<RowChange>& changes);
+    std::string place_of(const TableId& table) const;
     RowChange blank_change(const TableId& table) const;
     void revert_rows(const TableBalances& tables);
 
@@ -45,6 +48,8 @@ private:
     MysqlConnection connection_;
     std::optional<binlog::Reader> reader_;
     MysqlCatalog catalog_;
+    /// Those of a dropped table stay, for the deletion of its rows.
+    std::map<TableId, std::shared_ptr<const Columns>> columns_;
     std::fstream mirror_file_;
     std::map<TableId, MysqlMirror> mirrors_;
     /// The tables that must be compared in full, and those that a cascade may have reached.

@@ -16,7 +16,7 @@
 namespace redeliver::tester {
 namespace {
 
-/// MySQL would take sizes and counters from a cache, and write them to it.
+/// MySQL would take sizes from a cache, and write them to it.
 constexpr const char* fresh_statistics =
     "set autocommit = 1 /*!80000 , information_schema_stats_expiry = 0 */;\n";
 
@@ -33,10 +33,6 @@ show global variables where variable_name in (
 select 'collation_server', @@collation_database;
 select 'events', group_concat(event_name) from information_schema.events
 where event_schema = database() having count(*) > 0;)";
-
-constexpr const char* mysql_counters = R"(
-select table_schema, table_name, auto_increment from information_schema.tables
-where auto_increment is not null and table_type = 'BASE TABLE' and table_schema )";
 
 /// Without grant tables, MariaDB gives triggers, views and routines a definer that it does not
 /// accept.
@@ -172,23 +168,6 @@ private:
     MysqlLog& log() override {
         if (!log_) log_.emplace(programs_, folder_, socket_, original_.database);
         return *log_;
-    }
-
-    void reload(const std::string& dump) override {
-        const Settings before = counters();
-        load(dump);
-        for (const auto& [table, next] : counters())
-            if (before.contains(table) && before.at(table) != next)
-                own_.ask(
-                    fmt::format("alter table {} auto_increment = {}", table, before.at(table)));
-    }
-
-    Settings counters() {
-        Settings all;
-        for (const Cells& row : own_.ask(
-                 fmt::format("{}{}{}", fresh_statistics, mysql_counters, is_mysql_user_database)))
-            all[mysql_name({*row[0], *row[1]})] = *row[2];
-        return all;
     }
 
     std::vector<std::string> databases() {

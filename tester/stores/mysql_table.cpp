@@ -19,12 +19,15 @@ where table_schema {0} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED'))";
 
 constexpr const char* mysql_columns = R"(
 select table_schema, table_name, column_name, data_type, column_type, character_set_name, column_key,
-    extra like '%VIRTUAL%' or extra like '%STORED%'
+    extra like '%VIRTUAL%' or extra like '%STORED%',
+    extra like '%auto_increment%'
+        or convert(column_default using utf8mb4) regexp '(uuid|uuid_short|uuid_v[47]|sys_guid|nextval|random_bytes)[(]'
 from information_schema.columns where table_schema {0} order by 1, 2, ordinal_position)";
 
 constexpr const char* mysql_cascades = R"(
 select k.referenced_table_schema, k.referenced_table_name, k.referenced_column_name, k.table_schema, k.table_name, k.column_name,
-    delete_rule not in ('RESTRICT', 'NO ACTION'), update_rule not in ('RESTRICT', 'NO ACTION')
+    delete_rule not in ('RESTRICT', 'NO ACTION'), update_rule not in ('RESTRICT', 'NO ACTION'),
+    count(*) over (partition by k.table_schema, k.table_name, k.constraint_name) = 1
 from information_schema.key_column_usage k join information_schema.referential_constraints r
     on (r.constraint_schema, r.table_name, r.constraint_name) = (k.table_schema, k.table_name, k.constraint_name)
 where k.table_schema {0} and r.constraint_schema {0} and k.referenced_table_name is not null order by 1, 2, 3, 4, 5, 6)";
@@ -224,13 +227,18 @@ MysqlCatalog MysqlCatalog::read(SqlConnection& server) {
         catalog.tables[id] = {.sql_name = mysql_name(id), .is_versioned = row[2] != "BASE TABLE"};
     }
     for (const Cells& row : definitions(mysql_columns))
-        if (MysqlTable* const table = table_at(row, 0))
+        if (MysqlTable* const table = table_at(row, 0)) {
+            if (row[8] == "1") table->automatic.insert(*row[2]);
             table->columns.push_back({*row[2], *row[3], *row[4], row[5].value_or(""),
                                       kind_of_type(*row[3], row[5].has_value()), row[6] == "PRI",
                                       row[7] == "1"});
+        }
     for (const Cells& row : definitions(mysql_cascades)) {
         MysqlTable* const parent = table_at(row, 0);
-        const MysqlTable* const child = table_at(row, 3);
+        MysqlTable* const child = table_at(row, 3);
+        // A key of one column says more about that column than a longer key does.
+        if (child != nullptr && (row[8] == "1" || !child->parents.contains(*row[5])))
+            child->parents[*row[5]] = {*row[0], *row[1]};
         if (parent != nullptr && child != nullptr && (row[6] == "1" || row[7] == "1"))
             parent->cascades.push_back({position_of_column(*parent, *row[2]),
                                         {*row[3], *row[4]},

@@ -50,6 +50,10 @@ struct MysqlTable {
 
     std::string sql_name = {};
     std::vector<MysqlColumn> columns = {};
+    /// The columns that AUTO_INCREMENT, a sequence or a random default fills.
+    std::set<std::string> automatic = {};
+    /// The table that each column of a foreign key refers to.
+    std::map<std::string, TableId> parents = {};
     /// Those that start at this table.
     std::vector<MysqlCascade> cascades = {};
     /// In the order in which they fire.

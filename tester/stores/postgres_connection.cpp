@@ -23,8 +23,8 @@ Cells cells_of_data_row(ByteCursor message) {
     return cells;
 }
 
-std::string_view text_of_error_response(ByteCursor message) {
-    while (message.take(1) != "M") message.take(message.rest.find('\0') + 1);
+std::string_view field_of_error(ByteCursor message, std::string_view field) {
+    while (message.take(1) != field) message.take(message.rest.find('\0') + 1);
     return message.take(message.rest.find('\0'));
 }
 
@@ -57,7 +57,11 @@ void PostgresConnection::read_until_ready(const OnRow& on_row) {
         const char type = receive(1).front();
         const ByteCursor message{receive(ByteCursor{receive(4)}.big(4) - 4)};
         if (type == 'Z') return;
-        if (type == 'E') fail(text_of_error_response(message));
+        if (type == 'E') {
+            // These are lock_not_available and deadlock_detected.
+            const std::string_view state = field_of_error(message, "C");
+            fail(field_of_error(message, "M"), state == "55P03" || state == "40P01");
+        }
         if (type != 'D') continue;
         Cells cells = cells_of_data_row(message);
         on_row(cells);

@@ -41,6 +41,19 @@ select md5(concat(string_agg(line, ',' order by line collate "C"))) from (
     union all select concat(nspname, typname) from spaces s join pg_type on typnamespace = s.oid
     union all select concat(enumtypid::regtype, enumlabel) from pg_enum) lines (line))";
 
+/// A foreign key of any partition counts for the whole table, and a column's shortest key wins.
+/// With the table's oid in place of 0, pg_get_expr would wait for a client's lock.
+constexpr const char* postgres_columns = R"(
+select a.attname, typcategory,
+    a.attidentity <> '' or coalesce(case when a.attgenerated = '' then pg_get_expr(adbin, 0) end, typdefault)
+        ~ '\m(nextval|gen_random_uuid|gen_random_bytes|uuid_generate_v(1|1mc|4|7)|uuidv[47])\(',
+    (select split_part(information_schema.redeliver_shape(confrelid), chr(1), 1)
+     from pg_constraint join pg_attribute k on k.attrelid = conrelid and k.attnum = any(conkey)
+     where contype = 'f' and k.attname = a.attname and coalesce(pg_partition_root(conrelid)::oid, conrelid) = a.attrelid
+     order by cardinality(conkey), conname limit 1)
+from pg_attribute a join pg_type t on t.oid = a.atttypid left join pg_attrdef on (adrelid, adnum) = (a.attrelid, a.attnum)
+where a.attrelid = coalesce(pg_partition_root({0})::oid, {0}) and a.attnum > 0 and not a.attisdropped)";
+
 /// A row of redeliver_log.
 struct LogEntry {
     std::string kind;
@@ -174,16 +187,32 @@ void PostgresDatabase::start() {
     }
 }
 
-RowChange PostgresDatabase::blank_change(const std::string& oid, const std::string& shape) const {
+RowChange PostgresDatabase::blank_change(const std::string& oid, const std::string& shape) {
     RowChange change = {.table = {name_, oid},
                         .write = {.place = prefix_ + shape.substr(0, shape.find('\1'))}};
     for (const ShapeColumn& column : columns_in_shape(shape))
         if (column.role == 'k') change.write.key.push_back(column.name);
+    auto& columns = columns_[change.write.place];
+    if (!columns || (columns->empty() && tables_.contains(oid))) columns = read_columns(oid);
+    change.write.columns = columns;
     return change;
 }
 
+/// A table that was dropped has none.
+std::shared_ptr<const Columns> PostgresDatabase::read_columns(const std::string& oid) {
+    using enum Column::Type;
+    Columns columns;
+    for (const Cells& row : connection_.ask(fmt::format(fmt::runtime(postgres_columns), oid)))
+        columns[row[0].value()] = {.type = row[1] == "N"   ? number
+                                           : row[1] == "D" ? time
+                                                           : other,
+                                   .is_generated = row[2] == "t",
+                                   .references = row[3] ? prefix_ + row[3].value() : ""};
+    return std::make_shared<const Columns>(std::move(columns));
+}
+
 std::vector<RowChange> PostgresDatabase::changes_in(const std::string& oid, const Compared& table,
-                                                    const RowBalance& balance) const {
+                                                    const RowBalance& balance) {
     const auto decode = [&](const std::string& record) {
         return row_of_record(table.shape, record);
     };
@@ -194,6 +223,7 @@ std::vector<RowChange> PostgresDatabase::list_tables() {
     const std::vector<Cells> listed = connection_.ask(postgres_tables);
     definitions_.clear();
     tables_.clear();
+    columns_.clear();
     auto gone = std::exchange(compared_, {});
     for (const Cells& row : listed) {
         tables_.insert(*row[0]);

@@ -24,6 +24,9 @@ public:
     bool is_behind() const { return is_behind_; }
     void describe(Schema& schema);
     bool revert(const TableBalances& tables);
+    bool is_view(const std::string& oid) const {
+        return compared_.contains(oid) && compared_.at(oid).is_view;
+    }
     void drop(const std::string& oid);
 
     PostgresConnection& connection() { return connection_; }
@@ -43,8 +46,9 @@ private:
     std::vector<RowChange> list_tables();
     std::vector<RowChange> compare(const std::string& oid, Compared& table);
     std::vector<RowChange> changes_in(const std::string& oid, const Compared& table,
-                                      const RowBalance& balance) const;
-    RowChange blank_change(const std::string& oid, const std::string& shape) const;
+                                      const RowBalance& balance);
+    RowChange blank_change(const std::string& oid, const std::string& shape);
+    std::shared_ptr<const Columns> read_columns(const std::string& oid);
     void remember_position(const std::string& oid, const std::string& row,
                            const std::string& version);
     void forget_position(const std::string& oid, const std::string& row,
@@ -55,6 +59,8 @@ private:
     PostgresConnection connection_;
     std::set<std::string> tables_;
     std::map<std::string, Compared> compared_;
+    /// By place, for the tables that were written since the schema last changed.
+    std::map<std::string, std::shared_ptr<const Columns>> columns_;
     /// The ctids of the rows that were written, by table and row, so that a revert needs no scan.
     std::map<std::string, std::multimap<std::string, std::string>> positions_;
     std::string newest_oid_;

@@ -9,9 +9,11 @@
 namespace redeliver::tester {
 namespace {
 
-constexpr const char* postgres_sequences = R"(
-select format('select setval(to_regclass(%L), %s);', format('%I.%I', schemaname, sequencename), last_value)
-from pg_sequences where last_value is not null)";
+/// It leaves the sequence as `nextval` would, because an application may read `last_value`.
+constexpr const char* postgres_set_next = R"(
+select case when previous between seqmin and seqmax then setval(seqrelid, previous::bigint) else setval(seqrelid, {1}, false) end
+from pg_sequence, lateral (select ({1})::numeric - seqincrement previous) p
+where seqrelid = to_regclass({0}) and {1} between seqmin and seqmax)";
 
 /// A limit on waiting for a client's lock needs a clock that runs.
 class RunningClock {
@@ -134,10 +136,11 @@ void PostgresLog::drop(const TableId& table) {
         if (id.first == table.database) database.drop(table.name);
 }
 
-void PostgresLog::roll_back_prepared() {
+bool PostgresLog::roll_back_prepared() {
     for (const Cells& row : control_.connection().ask(
              "select database, format('rollback prepared %L', gid) from pg_prepared_xacts"))
         PostgresDatabase(programs_, socket_, *row[0], "").connection().ask(*row[1]);
+    return true;
 }
 
 void PostgresLog::disconnect() {
@@ -145,18 +148,30 @@ void PostgresLog::disconnect() {
     for (auto& [id, database] : databases_) database.connection().close();
 }
 
-std::map<std::string, std::string> PostgresLog::sequence_values() {
-    list_databases();
-    std::map<std::string, std::string> statements;
-    for (auto& [id, database] : databases_)
-        statements[id.first] =
-            fmt::to_string(fmt::join(database.connection().lines(postgres_sequences), ""));
-    return statements;
+bool PostgresLog::is_derived(const TableId& table) const {
+    return std::ranges::any_of(databases_, [&](const auto& each) {
+        return each.first.first == table.database && each.second.is_view(table.name);
+    });
 }
 
-void PostgresLog::set_sequences(std::map<std::string, std::string> statements) {
-    list_databases();
-    for (auto& [id, database] : databases_) database.connection().ask(statements[id.first]);
+Sequences PostgresLog::sequences() {
+    install();
+    Sequences all;
+    for (auto& [id, database] : databases_) {
+        if (is_dropped(database, id.second)) continue;
+        for (const Cells& row :
+             database.connection().ask("select * from information_schema.redeliver_sequences()"))
+            all[{id.first, row[0].value()}] = {std::stoll(row[1].value()),
+                                               std::stoll(row[2].value())};
+    }
+    return all;
+}
+
+void PostgresLog::set_next(const TableId& sequence, std::int64_t next) {
+    for (auto& [id, database] : databases_)
+        if (id.first == sequence.database)
+            database.connection().ask(fmt::format(fmt::runtime(postgres_set_next),
+                                                  sql_quoted(sequence.name, '\''), next));
 }
 
 }  // namespace redeliver::tester

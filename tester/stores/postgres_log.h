@@ -23,13 +23,13 @@ public:
     Schema schema() override;
     bool revert(const TableBalances& tables) override;
     void drop(const TableId& table) override;
-    void roll_back_prepared() override;
+    bool is_derived(const TableId& table) const override;
+    Sequences sequences() override;
+    void set_next(const TableId& sequence, std::int64_t next) override;
+    bool roll_back_prepared() override;
 
     /// A database cannot be dropped, renamed or copied while redeliver is connected to it.
     void disconnect();
-    /// For each database, the statements that set its sequences to their present values.
-    std::map<std::string, std::string> sequence_values();
-    void set_sequences(std::map<std::string, std::string> statements);
 
 private:
     /// Returns a write to `pg_database` for each database that is new or gone.

@@ -139,12 +139,6 @@ private:
         return *log_;
     }
 
-    void reload(const std::string& dump) override {
-        auto sequences = log().sequence_values();
-        load(dump);
-        log().set_sequences(std::move(sequences));
-    }
-
     /// The request may drop, rename or copy a database, together with its log.
     void make_way_for(std::string_view request) {
         const auto has = [&](const char* word) { return boost::icontains(request, word); };

@@ -157,6 +157,20 @@ begin
     delete from information_schema.redeliver_log;
 end $$;
 
+create function information_schema.redeliver_sequences() returns table (name regclass, next_value bigint, step bigint)
+language plpgsql as $$
+declare
+    s record;
+begin
+    for s in select q.* from pg_sequence q join pg_class c on c.oid = seqrelid
+             where relpersistence <> 't' and c.oid not in (
+                 select relation from pg_locks where relation is not null and mode in ('ShareRowExclusiveLock', 'AccessExclusiveLock')) loop
+        return query execute format('select $1, greatest($3, least($4, last_value::numeric + is_called::int * $2))::bigint, $2 from %s',
+                                    s.seqrelid::regclass)
+        using s.seqrelid::regclass, s.seqincrement, s.seqmin, s.seqmax;
+    end loop;
+end $$;
+
 -- Nothing vacuums the log, and each reading scans it.
 create function information_schema.redeliver_shrink_log() returns void language plpgsql as $$
 begin

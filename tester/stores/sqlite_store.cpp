@@ -18,8 +18,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// An alias of the rowid is the only primary key that has no index.
 constexpr const char* sqlite_columns = R"(
-select hex(t.name) || ',' || hex(c.name) || ',' || hex(c.pk)
+select hex(t.name) || ',' || hex(c.name) || ',' || hex(c.pk) || ',' || hex(upper(c.type)) || ','
+    || hex(c.pk = 1 and not exists (select 1 from pragma_index_list(t.name) where origin = 'pk')
+           or c.dflt_value like '%randomblob(%') || ','
+    || hex((select p.name from pragma_foreign_key_list(t.name) f, sqlite_master p
+            where p.type = 'table' and p.name = f."table" collate nocase
+            group by f.id having max(f."from" = c.name) order by count(*)))
 from sqlite_master t, pragma_table_info(t.name) c
 where t.type = 'table' and t.name not like 'sqlite\_%' escape '\' and t.sql not like 'create virtual %'
 order by t.name, c.cid;)";
@@ -51,6 +57,14 @@ std::string value_of(std::string_view literal) {
         value += literal[at];
     }
     return value;
+}
+
+/// SQLite itself goes by the parts of a type's name.
+Column::Type type_of_declared(const std::string& type) {
+    const auto has = [&](const char* part) { return type.find(part) != std::string::npos; };
+    if (has("DATE") || has("TIME")) return Column::Type::time;
+    constexpr std::array numbers = {"INT", "REAL", "FLOA", "DOUB", "NUM", "DEC"};
+    return std::ranges::any_of(numbers, has) ? Column::Type::number : Column::Type::other;
 }
 
 /// Each cell is stored as the SQL literal that gives it back, in hexadecimal, so no value can be
@@ -114,6 +128,8 @@ private:
             StoredTable& table = contents[cells[0]];
             table.columns.push_back(cells.at(1));
             if (cells.at(2) != "0") table.key.push_back(cells[1]);
+            table.declared[cells[1]] = {type_of_declared(cells.at(3)), cells.at(4) == "1",
+                                        cells.at(5)};
         }
         std::string statements;
         std::vector<StoredTable*> tables;
@@ -150,8 +166,13 @@ private:
         }
         query(statements + "commit;");
         return true;
-    } catch (const NotTestable&) {
-        // A worker holds a lock, or the schema has changed.
+    } catch (const NotTestable& error) {
+        const bool has_same_columns = std::ranges::all_of(tables, [&](const auto& each) {
+            return each.second.columns.size() == columns_[each.first].size();
+        });
+        // The client has the same exit code for every error.
+        const std::string why = error.what();
+        if (has_same_columns && why.find("is locked") == std::string::npos) set_undo_failure(why);
         return false;
     }
 

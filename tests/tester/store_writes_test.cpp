@@ -172,6 +172,7 @@ TEST_P(Both, APausedClientBlocksNothing) {
                        "delete from t");
     EXPECT_EQ(summary_of(store_.take_writes()), "t 1,10>1,11");
     EXPECT_FALSE(store_.undo());
+    EXPECT_EQ(store_.undo_failure(), "");
     EXPECT_THAT(writes_of("commit"), HasSubstr("t 1,11>"));
 }
 
@@ -315,6 +316,69 @@ TEST_P(Both, SequencesGoOn) {
     EXPECT_EQ(
         client_->value(database_.is_postgres ? "select lastval()" : "select last_insert_id()"),
         "2");
+}
+
+TEST_P(Both, ARestartedSequenceGoesBackToItsStart) {
+    given("create table t (id serial, n int); insert into t (n) values (0), (0); delete from t");
+    for (int trial = 0; trial < 2; ++trial) {
+        EXPECT_EQ(writes_of("insert into t (n) values (0)"), "t >3,0");
+        client_->ask(database_.is_postgres ? "truncate t restart identity" : "truncate t");
+        ASSERT_TRUE(store_.undo()) << store_.undo_failure();
+    }
+}
+
+TEST_P(Both, TheKeysOfUsedTablesSpread) {
+    given("create table k1 (id serial); create table k2 (id serial); create table k3 (id serial)");
+    for (const char* const writes : {"k1 >1; k2 >1", "k1 >2; k2 >3", "k1 >3; k2 >5"}) {
+        store_.spread_keys();
+        EXPECT_EQ(writes_of("insert into k1 values (default); insert into k2 values (default)"),
+                  writes);
+        ASSERT_TRUE(store_.undo()) << store_.undo_failure();
+    }
+    EXPECT_EQ(writes_of("insert into k3 values (default)"), "k3 >1");
+}
+
+TEST_P(Both, WritesHaveTheirColumns) {
+    using enum Column::Type;
+    given(
+        two_rows +
+        fmt::format("create table u (id serial, owner int, cents decimal(9), day date, note text, "
+                    "token char(36) default ({}()), foreign key (owner) references t (id))",
+                    database_.is_postgres ? "gen_random_uuid" : "uuid"));
+    client_->ask("insert into u (owner) values (1), (2)");
+    const std::vector<Write> writes = store_.take_writes();
+    EXPECT_EQ(writes.at(0).columns, writes.at(1).columns);
+    EXPECT_EQ(*writes[0].columns, (Columns{{"id", {number, true}},
+                                           {"owner", {number, false, "t"}},
+                                           {"cents", {number}},
+                                           {"day", {time}},
+                                           {"note", {}},
+                                           {"token", {other, true}}}));
+}
+
+TEST_F(Postgres, APartitionHasTheColumnsOfItsTable) {
+    given(
+        R"(create table t (id int generated always as identity primary key, parent int) partition by range (id);
+        create table rest partition of t default; alter table rest add foreign key (parent) references rest)");
+    client_->ask("insert into t default values");
+    EXPECT_EQ(*store_.take_writes().at(0).columns,
+              (Columns{{"id", {Column::Type::number, true}},
+                       {"parent", {Column::Type::number, false, "t"}}}));
+}
+
+TEST_F(Postgres, AFailedUndoSaysWhy) {
+    given(two_rows + "create materialized view stale as select * from t; update t set n = n + 1");
+    client_->ask("refresh materialized view stale");
+    EXPECT_FALSE(store_.undo());
+    EXPECT_EQ(store_.undo_failure(), "");
+    given("alter table t add constraint large check (n > 99) not valid");
+    client_->ask("delete from t");
+    EXPECT_FALSE(store_.undo());
+    EXPECT_THAT(store_.undo_failure(), HasSubstr("large"));
+    store_.begin();
+    client_->ask("insert into t values (1, 100); set redeliver.quiet = on; delete from t");
+    EXPECT_FALSE(store_.undo());
+    EXPECT_EQ(store_.undo_failure(), "the undo did not cancel the writes to t");
 }
 
 TEST_P(Both, ACheckOnlyReads) {
