@@ -131,6 +131,7 @@ add_folder_library(tester
         stores/mongodb_connection.cpp
         stores/mongodb_sessions.cpp
         stores/mongodb_store.cpp
+        stores/mongodb_streams.cpp
         stores/mysql_connection.cpp
         stores/mysql_log.cpp
         stores/mysql_mirror.cpp

@@ -32,8 +32,7 @@ std::optional<ServerSocket> connect_to(const std::string& host, std::uint16_t po
 
 class PostgresProxy final : public model::Server {
 public:
-    PostgresProxy(DatabaseAddress database, DatabaseClock clock,
-                  std::function<void(std::string_view)> before_send)
+    PostgresProxy(DatabaseAddress database, DatabaseClock clock, OnPostgresRequest before_send)
         : database_(std::move(database)), clock_(clock), before_send_(std::move(before_send)) {}
 
     std::string_view name() const override { return "PostgreSQL"; }
@@ -93,7 +92,7 @@ public:
 
     void execute(ConnectionId connection) override {
         Client& client = clients_.at(connection);
-        if (before_send_) before_send_(client.next->bytes);
+        if (before_send_) before_send_(*client.next);
         client.answers.expect(client.next->bytes);
         client.server.send(client.next->bytes);
         client.next.reset();
@@ -192,7 +191,7 @@ private:
 
     DatabaseAddress database_;
     DatabaseClock clock_;
-    std::function<void(std::string_view)> before_send_;
+    OnPostgresRequest before_send_;
     std::map<ConnectionId, Client> clients_;
     /// Connections of clients that are gone. Their last statement may still commit.
     std::vector<ServerSocket> orphans_;
@@ -205,7 +204,7 @@ private:
 }  // namespace
 
 std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database, DatabaseClock clock,
-                                              std::function<void(std::string_view)> before_send) {
+                                              OnPostgresRequest before_send) {
     return std::make_unique<PostgresProxy>(std::move(database), clock, std::move(before_send));
 }
 

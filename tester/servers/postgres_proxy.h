@@ -8,6 +8,7 @@
 #include "model/server.h"
 #include "tester/process/shell_command.h"
 #include "tester/servers/database_address.h"
+#include "tester/servers/postgres_reader.h"
 
 namespace redeliver::tester {
 
@@ -18,11 +19,13 @@ enum class DatabaseClock : std::uint8_t {
     ignores_ours
 };
 
+using OnPostgresRequest = std::function<void(const PostgresReader::Batch&)>;
+
 /// Passes the workers' statements on to their own PostgreSQL, on one connection for each of theirs.
-/// `before_send` sees the bytes of each request just before the server does.
-std::unique_ptr<model::Server> postgres_proxy(
-    DatabaseAddress database, DatabaseClock clock = DatabaseClock::real,
-    std::function<void(std::string_view)> before_send = {});
+/// `before_send` sees each request just before the server does.
+std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database,
+                                              DatabaseClock clock = DatabaseClock::real,
+                                              OnPostgresRequest before_send = {});
 
 /// Prints the rows of a query with psql.
 ShellCommand command_of_query(const std::string& query, const DatabaseAddress& database);

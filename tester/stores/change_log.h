@@ -72,7 +72,8 @@ public:
     virtual Schema schema() = 0;
 
     /// Makes the opposite changes, without the user's triggers and cascades. False if a table
-    /// is locked, or of a kind that cannot be written.
+    /// is locked or of a kind that cannot be written, or if a client would see the changes in a
+    /// feed.
     virtual bool revert(const TableBalances& tables) = 0;
     /// Whether `revert` can only compute the table again, as with a materialized view.
     virtual bool is_derived(const TableId& /*table*/) const { return false; }

@@ -64,21 +64,26 @@ std::vector<Write> ComparedStore::take_writes() {
 
 bool ComparedStore::undo() {
     undo_failure_.clear();
-    if (!begun_) return false;
+    return begun_ && go_back(!has_followers());
+}
+
+bool ComparedStore::go_back(bool may_write) {
     drop_leftovers();
     Contents tables;
     for (const std::string& name : changed_tables(*begun_, read()))
         tables[name] = table_in(*begun_, name);
     taken_ = begun_;
-    return tables.empty() || restore(tables);
+    return tables.empty() || (may_write && restore(tables));
 }
 
 void ComparedStore::reset(const std::string& dump) {
     if (!first_) return;
     begun_ = first_;
-    if (undo()) return;
-    load(dump);
-    taken_ = std::make_shared<const Contents>(read());
+    if (!go_back(true)) {
+        load(dump);
+        taken_ = std::make_shared<const Contents>(read());
+    }
+    after_reset();
 }
 
 }  // namespace redeliver::tester

@@ -41,9 +41,13 @@ protected:
     virtual void drop_leftovers() {}
     /// Replaces the rows of these tables while clients stay connected. False if that fails.
     virtual bool restore(const Contents& tables) = 0;
+    /// Whether a connected client may see `restore` in a change feed.
+    virtual bool has_followers() const { return false; }
+    virtual void after_reset() {}
     void set_undo_failure(const std::string& why) { undo_failure_ = why; }
 
 private:
+    bool go_back(bool may_write);
     static const StoredTable& table_in(const Contents& contents, const std::string& name);
     static std::set<std::string> changed_tables(const Contents& before, const Contents& after);
     std::vector<Row> rows_only_in(const StoredTable& table, const StoredTable& other) const;

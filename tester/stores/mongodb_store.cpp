@@ -10,6 +10,7 @@
 #include "tester/servers/relay.h"
 #include "tester/stores/compared_store.h"
 #include "tester/stores/mongodb_sessions.h"
+#include "tester/stores/mongodb_streams.h"
 #include "tester/stores/programs.h"
 #include "tester/stores/store_address.h"
 
@@ -97,6 +98,7 @@ public:
             size = little_endian(std::string_view(dump).substr(at, 4));
             own_.ask(dump.substr(at, size));
         }
+        streams_.skip_history(own_);
     }
 
     /// Services may use any database of the server, so a table is `database.collection`.
@@ -140,6 +142,8 @@ public:
         return {};
     }
 
+    bool has_followers() const override { return streams_.are_used(); }
+    void after_reset() override { streams_.skip_history(own_); }
     void drop_leftovers() override { sessions_.abort_transactions(); }
 
     void set_time(std::optional<std::chrono::system_clock::time_point> now) override {
@@ -155,6 +159,7 @@ public:
                  mongodb::inserts(database, collection, {table.rows.begin(), table.rows.end()}))
                 own_.ask(each);
         }
+        streams_.skip_history(own_);
         return true;
     }
 
@@ -177,10 +182,18 @@ public:
                  [=](std::uint16_t port) {
                      return Texts{{"{mongodb}", address.url_at(port)}};
                  },
-             .before_send = [this](const std::string& message) { sessions_.watch(message); }});
+             .before_send =
+                 [this](std::string& message) {
+                     sessions_.watch(message);
+                     streams_.watch(message);
+                 }});
     }
 
     std::vector<std::string> notes() const override {
+        if (programs_.sandbox() && streams_.are_used())
+            return {
+                "the services restart after each trial, so that MongoDB's change streams do not "
+                "show them the undo"};
         if (programs_.sandbox()) return {};
         return {
             "without isolation, the private MongoDB is no replica set, so drivers do not retry "
@@ -265,6 +278,7 @@ private:
     std::string socket_ = folder_ / "mongodb.sock";
     std::unique_ptr<Child> server_;
     mongodb::Connection own_;
+    mongodb::ChangeStreams streams_;
     mongodb::Sessions sessions_{own_, settings_};
 };
 

@@ -47,6 +47,16 @@ void blank_empty_definers(std::string& dump) {
     }
 }
 
+void refuse_binlog_dump(std::string_view packet) {
+    constexpr char dump = 0x12;
+    constexpr char dump_by_gtid = 0x1E;
+    // A command follows three bytes of length and the sequence number 0.
+    if (packet.size() > 4 && packet[3] == 0 && (packet[4] == dump || packet[4] == dump_by_gtid))
+        throw model::ProtocolViolation(
+            "streams MySQL's binary log, so it would act on the undo after each trial: leave this "
+            "service out");
+}
+
 class MysqlStore final : public LoggedStore {
 public:
     MysqlStore(const std::string& url, const StoreContext& context)
@@ -150,6 +160,7 @@ public:
                           },
                       .before_send =
                           [this](std::string& packet) {
+                              refuse_binlog_dump(packet);
                               skip_mysql_account_statement(packet);
                               if (log_ && boost::icontains(packet, "sql_log_bin"))
                                   log_->compare_all_from_now();

@@ -181,7 +181,8 @@ void PostgresDatabase::start() {
     list_tables();
     for (auto& [oid, table] : compared_) {
         connection_.for_each(
-            "select concat(t.ctid, t.xmin), row(t.*) from only " + table.sql_name + " t",
+            fmt::format("select concat(t.ctid, t.xmin), {} from only {} t", table.row_text,
+                        table.sql_name),
             [&rows = table.rows](Cells& row) { rows[*row[0]] = std::move(*row[1]); });
         table.may_differ = !table.is_view;
     }
@@ -233,6 +234,8 @@ std::vector<RowChange> PostgresDatabase::list_tables() {
         table.sql_name = *row[1];
         table.is_view = row[2] == "m";
         table.shape = *row[3];
+        table.row_text =
+            connection_.value(fmt::format("select information_schema.redeliver_row({})", *row[0]));
     }
     std::vector<RowChange> changes;
     for (const auto& [oid, table] : gone) {
@@ -264,9 +267,8 @@ std::vector<RowChange> PostgresDatabase::compare(const std::string& oid, Compare
     }
     if (!new_ctids.empty())
         connection_.for_each(
-            fmt::format(
-                "select concat(t.ctid, t.xmin), row(t.*) from only {} t where t.ctid = any({})",
-                table.sql_name, array_of(new_ctids, "tid")),
+            fmt::format("select concat(t.ctid, t.xmin), {} from only {} t where t.ctid = any({})",
+                        table.row_text, table.sql_name, array_of(new_ctids, "tid")),
             [&](const Cells& row) {
                 table.rows[*row[0]] = *row[1];
                 add_to(balance, *row[1], 1);

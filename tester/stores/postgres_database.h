@@ -36,6 +36,8 @@ private:
     struct Compared {
         std::string sql_name = {};
         std::string shape = {};
+        /// The result of redeliver_row.
+        std::string row_text = {};
         bool is_view = false;
         bool may_differ = true;
         /// By their version.

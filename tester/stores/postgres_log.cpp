@@ -15,6 +15,12 @@ select case when previous between seqmin and seqmax then setval(seqrelid, previo
 from pg_sequence, lateral (select ({1})::numeric - seqincrement previous) p
 where seqrelid = to_regclass({0}) and {1} between seqmin and seqmax)";
 
+/// Moves the slots past the undo, and past what their readers have left of the trial. A slot stops
+/// where the WAL was last flushed, which the commit of a message does.
+constexpr const char* postgres_skip_changes = R"(
+begin; set local synchronous_commit = local; select pg_logical_emit_message(true, 'redeliver', ''); commit;
+select pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) from pg_replication_slots where database = current_database())";
+
 /// A limit on waiting for a client's lock needs a clock that runs.
 class RunningClock {
 public:
@@ -121,7 +127,19 @@ Schema PostgresLog::schema() {
 
 bool PostgresLog::revert(const TableBalances& tables) {
     const RunningClock running(clock_);
-    return std::ranges::all_of(databases_, [&](auto& each) { return each.second.revert(tables); });
+    PostgresConnection& control = control_.connection();
+    std::set<std::string> followed;
+    for (const Cells& slot : control.ask(control.frequent(
+             "select database, active from pg_replication_slots where slot_type = 'logical'"))) {
+        // Only its own session can advance a temporary slot.
+        if (slot[1] == "t") return false;
+        followed.insert(slot[0].value());
+    }
+    for (auto& [id, database] : databases_) {
+        if (!database.revert(tables)) return false;
+        if (followed.contains(id.first)) database.connection().ask(postgres_skip_changes);
+    }
+    return true;
 }
 
 void PostgresLog::drop(const TableId& table) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <boost/algorithm/string/predicate.hpp>
+#include <boost/algorithm/string/trim.hpp>
 
 #include "tester/messages/statements.h"
 #include "tester/servers/postgres_proxy.h"
@@ -22,10 +23,10 @@ where relkind in ('r', 'm') and (nspname not in ('pg_catalog', 'information_sche
 /// Statements that create the roles and the database. Any user may read these
 /// tables, which hold no password. `database` is a variable of psql.
 constexpr const char* roles_query = R"(
-select format('create role %I login %ssuperuser %screatedb %screaterole %sbypassrls %sinherit;', rolname,
+select format('create role %I login %ssuperuser %screatedb %screaterole %sbypassrls %sinherit %sreplication;', rolname,
     case when not rolsuper then 'no' end, case when not rolcreatedb then 'no' end,
     case when not rolcreaterole then 'no' end, case when not rolbypassrls then 'no' end,
-    case when not rolinherit then 'no' end)
+    case when not rolinherit then 'no' end, case when not rolreplication then 'no' end)
 from pg_roles where rolname !~ '^pg_' and rolname <> 'redeliver';
 select format('grant %s to %s;', roleid::regrole, member::regrole) from pg_auth_members
 where member::regrole::text !~ '^pg_' and member::regrole::text <> 'redeliver';
@@ -52,6 +53,11 @@ select 'create database postgres' where not exists (select from pg_database wher
 
 constexpr const char* other_databases = R"(
 select datname from pg_database where datallowconn and datname not in ('template0', 'template1', current_database()) order by oid)";
+
+/// pg_dump leaves out the slots that a set-up command has created.
+constexpr const char* postgres_slots = R"(
+select string_agg(format(E'\\connect %I\nselect pg_catalog.pg_create_logical_replication_slot(%L, %L);\n', database, slot_name, plugin), '')
+from pg_replication_slots where slot_type = 'logical' and not temporary)";
 
 /// Finds tables as the role `{0}` does.
 constexpr const char* adopt_search_path = R"(
@@ -92,7 +98,8 @@ public:
 
     std::string dump() override {
         return dump_of(own_environment(original_.database()), reader().lines(other_databases),
-                       "read the private copy");
+                       "read the private copy") +
+               reader().value(postgres_slots);
     }
 
     void load(const std::string& dump) override {
@@ -114,7 +121,7 @@ public:
     std::unique_ptr<model::Server> server() override {
         return postgres_proxy(original_.copy_in(folder_.path()),
                               follows_clock_ ? DatabaseClock::skipped : DatabaseClock::ignores_ours,
-                              [this](std::string_view request) { make_way_for(request); });
+                              [this](const PostgresReader::Batch& batch) { watch(batch); });
     }
 
     void set_time(std::optional<std::chrono::system_clock::time_point> now) override {
@@ -137,6 +144,16 @@ private:
             log_.emplace(programs_, folder_ / socket_, original_.database(),
                          follows_clock_ ? &clock_ : nullptr);
         return *log_;
+    }
+
+    void watch(const PostgresReader::Batch& batch) {
+        for (const std::string& sql : batch.request.shape)
+            if (boost::istarts_with(boost::trim_left_copy(sql), "START_REPLICATION"))
+                throw model::ProtocolViolation(
+                    "streams PostgreSQL's changes (START_REPLICATION), so it would act on the undo "
+                    "after each trial: leave this service out, or let it read its slot with "
+                    "pg_logical_slot_peek_changes");
+        make_way_for(batch.bytes);
     }
 
     /// The request may drop, rename or copy a database, together with its log.

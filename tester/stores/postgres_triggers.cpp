@@ -43,10 +43,15 @@ begin
          from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped));
 end $$;
 
+-- The expression for the text of the row `t`, as a trigger sees it: without the values of virtual columns.
+create function information_schema.redeliver_row(oid) returns text language sql stable as $$
+select concat('row(', string_agg(case attgenerated when 'v' then 'null' else format('t.%I', attname) end, ', ' order by attnum), ')::text')
+from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped $$;
+
 create function information_schema.redeliver_log_all(rel regclass, kind text, side text) returns void language plpgsql as $$
 begin
     execute format('insert into information_schema.redeliver_log (kind, rel, shape, %1$s_row, %1$s_version)
-                    select $1, $2, $3, row(t.*)::text, concat(t.ctid, t.xmin) from only %2$s t', side, rel)
+                    select $1, $2, $3, %3$s, concat(t.ctid, t.xmin) from only %2$s t', side, rel, information_schema.redeliver_row(rel))
     using kind, rel, information_schema.redeliver_shape(rel);
 end $$;
 
@@ -152,7 +157,8 @@ begin
                  where case when is_logged and not information_schema.redeliver_is_locked(rel)
                             then pg_relation_size(rel) > 0 and pg_table_size(rel) <= 131072 end loop
         execute format('insert into information_schema.redeliver_order
-                        select $1, array_agg(row(t.*)::text) from only %s t having count(*) > 1', small) using small;
+                        select $1, array_agg(%s) from only %s t having count(*) > 1',
+                       information_schema.redeliver_row(small), small) using small;
     end loop;
     delete from information_schema.redeliver_log;
 end $$;
@@ -182,11 +188,12 @@ exception when lock_not_available then
 end $$;
 
 -- Deletes the extra rows, which are probably at the hints, and inserts the missing ones.
-create function information_schema.redeliver_revert(target regclass, extra text[], hints tid[], missing text[])
+create function information_schema.redeliver_replace_rows(target regclass, extra text[], hints tid[], missing text[])
 returns void language plpgsql as $$
 declare
     search text;
     all_rows text[];
+    row_text text = information_schema.redeliver_row(target);
     first_order text[] = (select scanned from information_schema.redeliver_order where rel = target);
     insertion text = (
         select format('insert into %1$s (%2$s) overriding system value select %3$s from (select unnest($1)::%1$s r offset 0) t',
@@ -198,10 +205,10 @@ begin
         execute format('
             with wanted as (select r, count(*) copies from unnest($1) r group by r),
                  present as (select t.ctid id, w.copies, row_number() over (partition by w.r) n
-                             from only %1$s t join wanted w on w.r = row(t.*)::text where %2$s),
+                             from only %1$s t join wanted w on w.r = %3$s where %2$s),
                  deleted as (delete from only %1$s t where t.ctid = any(array(select id from present where n <= copies))
-                             returning row(t.*)::text r)
-            select array(select unnest($1) except all select r from deleted)', target, search)
+                             returning %3$s r)
+            select array(select unnest($1) except all select r from deleted)', target, search, row_text)
         into extra using extra, hints;
     end loop;
     if cardinality(missing) = 0 then return; end if;
@@ -210,12 +217,38 @@ begin
     -- A query with LIMIT but no ORDER BY should pick the same row in every trial.
     set local redeliver.quiet = 'on';
     execute format('
-        with deleted as (delete from only %s t returning row(t.*)::text r)
+        with deleted as (delete from only %s t returning %s r)
         select array_agg(r order by n, r)
-        from deleted left join (select r, min(n) n from unnest($1) with ordinality o (r, n) group by r) o using (r)', target)
+        from deleted left join (select r, min(n) n from unnest($1) with ordinality o (r, n) group by r) o using (r)', target, row_text)
     into all_rows using first_order;
     execute insertion using all_rows;
     set local redeliver.quiet = 'off';
+end $$;
+
+-- Suspends all that would react to the undo even in a replica: triggers, rules, and a publication's demand for a key.
+-- ALTER TABLE would wait for locks, so this changes the catalog, and changes it back before any client can see that.
+create function information_schema.redeliver_revert(target regclass, extra text[], hints tid[], missing text[])
+returns void language plpgsql as $$
+declare
+    triggers jsonb = (select jsonb_object_agg(oid, tgenabled) from pg_trigger
+                      where tgrelid = target and tgenabled in ('A', 'R') and tgname !~ '^!redeliver_');
+    rules jsonb = (select jsonb_object_agg(oid, ev_enabled) from pg_rewrite where ev_class = target and ev_enabled in ('A', 'R'));
+    own_identity "char" = (select relreplident from pg_class where oid = target);
+    lacks_key boolean = exists (select from pg_publication) and own_identity <> 'f' and pg_get_replica_identity_index(target) is null;
+    suspends boolean = triggers is not null or rules is not null or lacks_key;
+begin
+    if suspends then
+        update pg_trigger set tgenabled = 'D' where tgrelid = target and triggers ? oid::text;
+        update pg_rewrite set ev_enabled = 'D' where ev_class = target and rules ? oid::text;
+        -- Any update of this row makes the server read the table's definition again.
+        update pg_class set relreplident = case when lacks_key then 'f' else own_identity end where oid = target;
+    end if;
+    perform information_schema.redeliver_replace_rows(target, extra, hints, missing);
+    if suspends then
+        update pg_trigger set tgenabled = triggers ->> oid::text where tgrelid = target and triggers ? oid::text;
+        update pg_rewrite set ev_enabled = rules ->> oid::text where ev_class = target and rules ? oid::text;
+        update pg_class set relreplident = own_identity where oid = target;
+    end if;
 end $$;
 
 -- A row has the same text whatever the client's role and settings are.

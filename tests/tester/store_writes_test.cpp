@@ -420,6 +420,36 @@ TEST_F(Postgres, ATriggerThatChangesTheNextRow) {
     expect("update t set n = n + 1", "t 1,10>1,11; t 2,20>2,21; t 2,21>2,26");
 }
 
+TEST_F(Postgres, NoTriggerOrRuleReactsToTheUndo) {
+    given(two_rows + R"(
+        create function bump() returns trigger language plpgsql as 'begin new.n = new.n + 1; return new; end';
+        create trigger a before insert on t for each row execute function bump();
+        create trigger r before insert on t for each row execute function bump();
+        create rule a as on delete to t do also update seeded set n = n + 1;
+        create rule r as on delete to t do instead nothing;
+        alter table t enable always trigger a, enable replica trigger r, enable always rule a, enable replica rule r)");
+    expect("delete from t where id = 1; insert into t values (3, 30)",
+           "seeded 1>2; t 1,10>; t >3,31");
+}
+
+TEST_F(Postgres, APublishedTableWithoutAKey) {
+    given("create table t (n int); create publication outbox for table t");
+    expect("insert into t values (1)", "t >1");
+    EXPECT_THROW(client_->ask("delete from t"), SqlError);
+}
+
+TEST_P(Both, VirtualColumns) {
+    if (database_.is_postgres && std::stoi(database_.first("show server_version")) < 18)
+        GTEST_SKIP() << "it needs PostgreSQL 18";
+    load_again();
+    given(
+        "create table t (n int, g int generated always as (2 * n) virtual); insert into t (n) "
+        "values (1), (2)");
+    expect("update t set n = 5 where n = 1; insert into t (n) values (3)", "t 1>5; t >3");
+    expect("truncate t", "t 1>; t 2>");
+    client_->ask("drop table t");
+}
+
 TEST_F(Postgres, UnloggedTablesViewsAndLargeObjects) {
     given(
         "create unlogged table t (n int); create materialized view v as select count(*) from t; "
