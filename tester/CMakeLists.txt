@@ -112,6 +112,7 @@ add_folder_library(tester
         servers/mysql_namer.cpp
         servers/namers.cpp
         servers/postgres_answers.cpp
+        servers/postgres_channels.cpp
         servers/postgres_proxy.cpp
         servers/postgres_reader.cpp
         servers/real_redis.cpp
@@ -140,6 +141,7 @@ add_folder_library(tester
         stores/postgres_connection.cpp
         stores/postgres_database.cpp
         stores/postgres_log.cpp
+        stores/postgres_notifications.cpp
         stores/postgres_server.cpp
         stores/postgres_store.cpp
         stores/postgres_triggers.cpp

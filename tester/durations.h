@@ -229,6 +229,24 @@ inline constexpr Milliseconds longest_hold_up = 1min;
 /// Between two events that happen while the clock stands still.
 inline constexpr std::chrono::microseconds event_gap = 1us;
 
+// Real databases. These are on the machine's clock.
+
+/// Time stands still for this long while a server owes a client a word outside any request.
+inline constexpr Milliseconds owed_reply = 2s;
+/// For the query that asks whether a statement waits for a lock.
+inline constexpr std::chrono::seconds lock_query = 10s;
+/// A private server gets this long to start or to answer, even on a busy machine.
+inline constexpr std::chrono::seconds store_timeout = 120s;
+/// For a dump of the largest database that redeliver copies, and for loading it.
+inline constexpr std::chrono::seconds store_dump_timeout = 1h;
+/// How often a wait for an answer shows progress, and how often a start or a stop is checked.
+inline constexpr Milliseconds store_progress = 100ms;
+inline constexpr Milliseconds store_poll = 5ms;
+/// A private PostgreSQL gets this long to remove its shared memory.
+inline constexpr Milliseconds store_shutdown = 2s;
+/// The undo waits this long for the locks of a client that has just gone.
+inline constexpr Milliseconds undo_lock = 200ms;
+
 // Applications.
 
 /// Skipped after the start. Consumer groups rebalance, and services that wait for others retry.

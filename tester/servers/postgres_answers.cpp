@@ -44,19 +44,28 @@ void PostgresAnswers::expect(std::string_view request) {
         request.remove_prefix(std::min(size_of_message(request), request.size()));
     }
     awaits_data_ = false;
+    is_idle_ = false;
 }
 
-void PostgresAnswers::feed(std::string_view bytes) {
+std::string PostgresAnswers::feed(std::string_view bytes) {
+    std::string messages;
     buffer_ += bytes;
     std::string_view rest = buffer_;
     while (rest.size() >= head_size) {
         const std::size_t size = std::max(size_of_message(rest), head_size);
         if (rest.size() < size) break;
-        read_body(rest.front(), rest.substr(head_size, size - head_size));
-        hear(rest.front());
+        if (rest.front() == 'Z' && own_syncs_ > 0) {
+            --own_syncs_;
+        } else {
+            read_body(rest.front(), rest.substr(head_size, size - head_size));
+            hear(rest.front());
+            if (rest.front() == 'Z') is_idle_ = due_.empty() && status_ == 'I';
+            messages += rest.substr(0, size);
+        }
         rest.remove_prefix(size);
     }
     buffer_.erase(0, buffer_.size() - rest.size());
+    return messages;
 }
 
 model::Response PostgresAnswers::take_result() { return std::exchange(result_, {}); }

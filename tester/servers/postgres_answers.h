@@ -4,6 +4,7 @@
 #include <deque>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "model/protocol.h"
 
@@ -15,8 +16,17 @@ class PostgresAnswers {
 public:
     /// Call with the complete messages that are sent to the server.
     void expect(std::string_view request);
-    /// Takes bytes as they arrive, cut anywhere.
-    void feed(std::string_view bytes);
+    /// Takes bytes as they arrive, cut anywhere. Returns the complete messages for the client.
+    std::string feed(std::string_view bytes);
+    /// The start of a message that is not complete.
+    std::string take_rest() { return std::exchange(buffer_, {}); }
+    std::size_t buffered() const { return buffer_.size(); }
+
+    /// Whether the server has said that it is ready outside a transaction, and got nothing since.
+    bool is_idle() const { return is_idle_; }
+    /// Call it when redeliver sends an idle server a Sync. The client does not get the answer.
+    void expect_own_sync() { ++own_syncs_; }
+    bool awaits_own_sync() const { return own_syncs_ > 0; }
 
     bool is_complete() const { return due_.empty() || awaits_data_; }
     /// The values of the rows since the last call, and whether anything was written.
@@ -39,6 +49,8 @@ private:
     bool awaits_data_ = false;
     /// After an error, the server skips everything up to the next Sync.
     bool is_skipping_ = false;
+    bool is_idle_ = false;
+    std::size_t own_syncs_ = 0;
     bool has_unsynced_ = false;
     bool has_uncommitted_writes_ = false;
     std::uint32_t backend_pid_ = 0;

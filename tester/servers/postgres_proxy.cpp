@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/durations.h"
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/server_socket.h"
@@ -79,7 +80,7 @@ public:
         const std::string greeting = client.reader.take_greeting();
         has_plain_client_ |= !greeting.empty();
         client.server.send(greeting);
-        if (!greeting.empty()) client.greeted_at = std::chrono::steady_clock::now();
+        if (!greeting.empty()) client.owed_since = real_now();
         if (!client.next) return nullptr;
         model::Request& request = client.next->request;
         request.continues_transaction = client.answers.is_in_transaction();
@@ -93,6 +94,7 @@ public:
     void execute(ConnectionId connection) override {
         Client& client = clients_.at(connection);
         if (before_send_) before_send_(*client.next);
+        client.listens |= !client.next->channels.listened.empty();
         client.answers.expect(client.next->bytes);
         client.server.send(client.next->bytes);
         client.next.reset();
@@ -103,8 +105,11 @@ public:
         receive(client);
         if (!client.answers.is_complete() && !client.server.has_ended()) return {};
         Response reply = client.answers.take_result();
+        // A service that sends many notifications is at work, and must not pass for one that spins.
+        reply.changed_data |= clock_ != DatabaseClock::real && reply.content.ends_with("NOTIFY");
         reply.bytes = std::exchange(client.received, {});
         reply.closes = client.server.has_ended();
+        if (!client.answers.is_in_transaction()) flush_notifications(&client);
         return reply;
     }
 
@@ -124,7 +129,9 @@ public:
 
     bool has_orphaned_requests() override {
         for (ServerSocket& server : orphans_) server.receive();
-        std::erase_if(orphans_, [](const ServerSocket& server) { return server.has_ended(); });
+        if (std::erase_if(orphans_, [](const ServerSocket& server) { return server.has_ended(); }) >
+            0)
+            flush_notifications(nullptr);
         return !orphans_.empty();
     }
 
@@ -133,9 +140,9 @@ public:
 
     bool owes_reply() const override {
         // A server that never answers must not stop the workers' time for ever.
-        const auto oldest = std::chrono::steady_clock::now() - std::chrono::seconds{2};
+        const auto oldest = real_now() - timing::owed_reply;
         return std::ranges::any_of(
-            clients_, [&](const auto& each) { return each.second.greeted_at > oldest; });
+            clients_, [&](const auto& each) { return each.second.owed_since > oldest; });
     }
 
     /// A slow query looks the same from here, so only the server can tell.
@@ -146,7 +153,7 @@ public:
             "where pid = {}",
             clients_.at(connection).answers.backend_pid());
         const Printed printed =
-            run_shell(command_of_query(query, database_), std::chrono::seconds{10}, {});
+            run_shell(command_of_query(query, database_), timing::lock_query, {});
         // There may be no psql, or a connection pooler may have made up the process id.
         can_ask_ = printed.exit_code == 0 && !printed.text.empty();
         if (!can_ask_) return {};
@@ -174,16 +181,33 @@ private:
         PostgresAnswers answers = {};
         std::optional<PostgresReader::Batch> next = {};
         std::string received = {};
-        /// Set from a message of the login until the server's answer.
-        std::optional<std::chrono::steady_clock::time_point> greeted_at = {};
+        /// Set from a message of the login, or our own Sync, until the server's answer.
+        std::optional<Moment> owed_since = {};
+        bool listens = false;
     };
+
+    /// A listener's own server process sends it notifications, some time after their commit. It
+    /// does so before it answers a Sync, so time stands still until that answer.
+    void flush_notifications(const Client* sender) {
+        if (clock_ == DatabaseClock::real) return;
+        for (auto& [connection, client] : clients_) {
+            if (&client == sender || !client.listens || !client.answers.is_idle() ||
+                client.server.has_ended())
+                continue;
+            client.server.send(std::string_view("S\0\0\0\4", 5));
+            client.answers.expect_own_sync();
+            client.owed_since = real_now();
+        }
+    }
 
     static void receive(Client& client) {
         const std::string bytes = client.server.receive();
-        if (!bytes.empty()) client.greeted_at.reset();
-        client.answers.feed(bytes);
-        client.received += bytes;
-        if (client.received.size() > model::max_input_bytes)
+        client.received += client.answers.feed(bytes);
+        if ((!bytes.empty() && !client.answers.awaits_own_sync()) || client.server.has_ended())
+            client.owed_since.reset();
+        // A server that cannot fork reports that in an older format.
+        if (client.server.has_ended()) client.received += client.answers.take_rest();
+        if (client.received.size() + client.answers.buffered() > model::max_input_bytes)
             throw model::ProtocolViolation(
                 fmt::format("asked PostgreSQL for a result of more than {} MiB, which is the limit",
                             model::max_input_bytes >> 20U));

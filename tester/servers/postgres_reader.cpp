@@ -92,6 +92,13 @@ void PostgresReader::begin(std::uint32_t code, std::string_view message) {
     }
     greeting_ += message;
     has_begun_ = true;
+    batch_.start_up = message.substr(8);
+    for (MessageParts parts(batch_.start_up); !parts.is_at_end();) {
+        const std::string name = parts.text();
+        std::string value = parts.text();
+        if (name == "database" || (name == "user" && database_.empty()))
+            database_ = std::move(value);
+    }
 }
 
 std::optional<PostgresReader::Batch> PostgresReader::next() {
@@ -152,11 +159,14 @@ void PostgresReader::bind(std::string_view body) {
     const std::uint64_t values = parts.number(2);
     for (std::uint64_t i = 0; i < values && !parts.is_at_end(); ++i) {
         const auto size = static_cast<std::uint32_t>(parts.number(4));
+        constexpr std::size_t name_size = 64;
+        const std::string_view value = parts.bytes(size == UINT32_MAX ? 0 : size);
+        bound.names.emplace_back(value.substr(0, name_size));
         if (size == UINT32_MAX) continue;  // Is null.
         // One form stands for all.
         const bool is_binary =
             !are_binary.empty() && are_binary[std::min<std::size_t>(i, are_binary.size() - 1)];
-        bound.values.push_back(shown(parts.bytes(size), is_binary));
+        bound.values.push_back(shown(value, is_binary));
     }
     portals_[portal] = std::move(bound);
 }
@@ -168,6 +178,7 @@ void PostgresReader::execute(const Bound& bound) {
         executed_.push_back(bound.sql);
         texts.push_back(without_places(bound.sql));
     }
+    batch_.channels.add(bound.sql, bound.names);
     last_statement_ = bound.sql;
     texts.insert(texts.end(), bound.values.begin(), bound.values.end());
     constexpr std::size_t most_shown = 200;
@@ -190,6 +201,7 @@ PostgresReader::Batch PostgresReader::finish() {
     request.shape = std::exchange(executed_, {});
     request.shape.insert(request.shape.begin(), request.name);
     is_whole_ = false;
+    batch_.database = database_;
     return std::exchange(batch_, {});
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/protocol.h"
+#include "tester/servers/postgres_channels.h"
 
 namespace redeliver::tester {
 
@@ -21,6 +22,11 @@ public:
         model::Request request = {};
         std::string bytes = {};
         bool has_sync = false;
+        PostgresChannels channels = {};
+        /// The database of the connection.
+        std::string database = {};
+        /// Only the first batch has them: the names and values that the client has connected with.
+        std::string start_up = {};
     };
 
     /// Takes bytes as they arrive, cut anywhere. Throws model::ProtocolViolation, as `next` does.
@@ -42,6 +48,8 @@ private:
     struct Bound {
         std::string sql;
         std::vector<std::string> values;
+        /// The start of each value as it was sent, which is enough for a name. NULL is empty.
+        std::vector<std::string> names = {};
     };
 
     void begin(std::uint32_t code, std::string_view message);
@@ -52,6 +60,7 @@ private:
 
     std::string buffer_;
     std::string greeting_;
+    std::string database_;
     bool wants_encryption_ = false;
     bool has_asked_for_encryption_ = false;
     bool has_begun_ = false;

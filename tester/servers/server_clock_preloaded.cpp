@@ -1,5 +1,5 @@
 // Preloaded into a server that others wrote: its time of day is what ServerClock says, in a page
-// that both map. The monotonic clock stays, so that timers of the event loop go on as they are.
+// that both map. The monotonic clock and interval timers stay those of the machine.
 //
 // Stands alone, without a library of its own: whatever C library the server has serves here too.
 

@@ -1,5 +1,7 @@
 #include "tester/stores/logged_store.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -17,6 +19,7 @@ void LoggedStore::collect() {
         places_[change.table] = change.write.place;
         writes_.push_back(std::move(change.write));
     }
+    std::ranges::move(take_messages(), std::back_inserter(writes_));
 }
 
 void LoggedStore::begin() {
@@ -29,6 +32,7 @@ void LoggedStore::begin() {
     writes_.clear();
     begun_ = {log().schema(), log().sequences()};
     unused_sequences_.insert(begun_.sequences.begin(), begun_.sequences.end());
+    after_begin();
 }
 
 void LoggedStore::spread_keys() {

@@ -22,6 +22,10 @@ public:
 
 protected:
     virtual ChangeLog& log() = 0;
+    /// The committed writes since the last call that are no rows, and so need no undo.
+    virtual std::vector<Write> take_messages() { return {}; }
+    /// The services have started, and may have changed the schema.
+    virtual void after_begin() {}
 
     /// Reads the log, and keeps its writes for `take_writes`.
     void collect();

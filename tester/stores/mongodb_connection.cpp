@@ -1,10 +1,10 @@
 #include "tester/stores/mongodb_connection.h"
 
-#include <chrono>
 #include <random>
 
 #include <fmt/format.h>
 #include <boost/algorithm/string/replace.hpp>
+#include "tester/durations.h"
 
 #include "bridge/cryptography.h"
 #include "tester/messages/decoding.h"
@@ -14,7 +14,6 @@
 
 namespace redeliver::tester::mongodb {
 
-using namespace std::chrono_literals;
 using bson::field_of;
 using bson::number_field;
 using bson::text_field;
@@ -59,12 +58,11 @@ Connection::Connection(std::optional<ServerSocket> socket, const StorePrograms& 
 std::string Connection::ask(const std::string& request) {
     ServerSocket& socket = socket_.value();
     socket.send(bson::message(request));
-    const auto deadline = std::chrono::steady_clock::now() + 60s;
+    const auto deadline = real_now() + timing::store_timeout;
     std::string input;
     while (bson::message_size(input) == 0) {
-        if (socket.has_ended() || std::chrono::steady_clock::now() > deadline)
-            fail("the server does not answer");
-        socket.wait(100ms);
+        if (socket.has_ended() || real_now() > deadline) fail("the server does not answer");
+        socket.wait(timing::store_progress);
         input += socket.receive();
         programs_.attend();
     }

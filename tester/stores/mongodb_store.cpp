@@ -1,9 +1,9 @@
 // A MongoDB server of its own. A dump is the list of commands that rebuild the data.
 
-#include <chrono>
 #include <thread>
 
 #include <fmt/format.h>
+#include "tester/durations.h"
 
 #include "tester/servers/bson.h"
 #include "tester/servers/namers.h"
@@ -17,7 +17,6 @@
 namespace redeliver::tester {
 namespace {
 
-using namespace std::chrono_literals;
 using bson::field_of;
 using bson::number_field;
 using bson::text_field;
@@ -253,12 +252,14 @@ private:
                                                     bson::list_field("members", {member}));
         own_.ask(
             command("admin", bson::encoded({bson::Type::document, "replSetInitiate", settings})));
-        const auto deadline = std::chrono::steady_clock::now() + 60s;
+        const auto deadline = real_now() + timing::store_timeout;
         const std::string hello = command("admin", number_field("isMaster", 1));
         while (text_of(field_of(own_.ask(hello), "ismaster")) != "true") {
-            if (std::chrono::steady_clock::now() > deadline)
-                programs_.fail("the private server did not become the primary within 60 s");
-            std::this_thread::sleep_for(10ms);
+            if (real_now() > deadline)
+                programs_.fail(
+                    fmt::format("the private server did not become the primary within {} s",
+                                timing::store_timeout.count()));
+            std::this_thread::sleep_for(timing::store_poll);
         }
     }
 

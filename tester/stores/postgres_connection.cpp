@@ -37,6 +37,16 @@ void PostgresConnection::log_in() {
         startup.append(name + '\0').append(setting + '\0');
     send(with_postgres_length(startup + '\0'));
     read_until_ready({});
+    std::string statements;
+    for (const std::string& channel : channels_)
+        statements += "listen " + sql_quoted(channel, '"') + ";";
+    if (!statements.empty()) run(statements, {});
+}
+
+void PostgresConnection::listen(const std::string& channel) {
+    // The round trip also finds out whether the server has ended the connection.
+    ask("listen " + sql_quoted(channel, '"'));
+    channels_.insert(channel);
 }
 
 void PostgresConnection::run(const std::string& statements, const OnRow& on_row) {
@@ -53,19 +63,35 @@ void PostgresConnection::run(const std::string& statements, const OnRow& on_row)
 }
 
 void PostgresConnection::read_until_ready(const OnRow& on_row) {
-    while (true) {
-        const char type = receive(1).front();
-        const ByteCursor message{receive(ByteCursor{receive(4)}.big(4) - 4)};
-        if (type == 'Z') return;
-        if (type == 'E') {
-            // These are lock_not_available and deadlock_detected.
-            const std::string_view state = field_of_error(message, "C");
-            fail(field_of_error(message, "M"), state == "55P03" || state == "40P01");
-        }
-        if (type != 'D') continue;
+    while (read_message(on_row) != 'Z') {}
+}
+
+bool PostgresConnection::read_unasked() try {
+    return read_message({}) == 'A';
+} catch (const SqlError&) {
+    return false;
+}
+
+char PostgresConnection::read_message(const OnRow& on_row) {
+    const char type = receive(1).front();
+    const ByteCursor message{receive(ByteCursor{receive(4)}.big(4) - 4)};
+    if (type == 'A') {
+        // The sender's process id comes first, and each text ends in a zero.
+        const std::string_view texts = message.rest.substr(4, message.rest.size() - 5);
+        const std::size_t end = texts.find('\0');
+        notifications_.push_back(
+            {std::string(texts.substr(0, end)), std::string(texts.substr(end + 1))});
+    }
+    if (type == 'E') {
+        // These are lock_not_available and deadlock_detected.
+        const std::string_view state = field_of_error(message, "C");
+        fail(field_of_error(message, "M"), state == "55P03" || state == "40P01");
+    }
+    if (type == 'D') {
         Cells cells = cells_of_data_row(message);
         on_row(cells);
     }
+    return type;
 }
 
 }  // namespace redeliver::tester

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include "tester/durations.h"
 
 #include "tester/stores/postgres_server.h"
 #include "tester/stores/postgres_triggers.h"
@@ -137,6 +138,10 @@ Row row_of_record(const std::string& shape, const std::string& record) {
 }
 
 std::string ctid_in(const std::string& version) { return version.substr(0, version.find(')') + 1); }
+
+std::string limit_on_lock_waits() {
+    return fmt::format("set local lock_timeout = {};", timing::undo_lock.count());
+}
 
 std::string array_of(std::vector<std::string> texts, const char* type) {
     for (std::string& text : texts) text = sql_quoted(text, '\'');
@@ -374,15 +379,14 @@ bool PostgresDatabase::revert(const TableBalances& tables) {
             fmt::format("select information_schema.redeliver_revert({}, {}, {}, {});", table.name,
                         array_of(extra, "text"), array_of(hints, "tid"), array_of(missing, "text"));
     }
-    connection_.ask(
-        "set local lock_timeout = 200; select information_schema.redeliver_shrink_log();" +
-        statements + refreshes);
+    connection_.ask(limit_on_lock_waits() + "select information_schema.redeliver_shrink_log();" +
+                    statements + refreshes);
     return true;
 }
 
 void PostgresDatabase::drop(const std::string& oid) {
     connection_.ask(
-        "set local lock_timeout = 200;" +
+        limit_on_lock_waits() +
         connection_.value(
             "select format('drop %s %s cascade', case relkind when 'm' then 'materialized view' "
             "else 'table' end, oid::regclass) from pg_class where oid = " +

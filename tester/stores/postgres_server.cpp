@@ -7,6 +7,7 @@
 #include <thread>
 
 #include <fmt/format.h>
+#include "tester/durations.h"
 
 #include "tester/process/not_testable.h"
 
@@ -66,8 +67,9 @@ PostgresServer::PostgresServer(const StorePrograms& programs)
 PostgresServer::~PostgresServer() {
     if (!process_) return;
     process_->signal(SIGQUIT);
-    for (int i = 0; i < 1000 && !process_->end(); ++i)
-        std::this_thread::sleep_for(std::chrono::milliseconds{2});
+    const Moment deadline = real_now() + timing::store_shutdown;
+    while (!process_->end() && real_now() < deadline)
+        std::this_thread::sleep_for(timing::store_poll);
 }
 
 void PostgresServer::choose_installation() {

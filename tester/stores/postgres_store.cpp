@@ -1,6 +1,11 @@
 // A PostgreSQL server of its own, with the same database and roles as the user's.
 
+#include <algorithm>
+#include <array>
+#include <cctype>
+
 #include <fmt/format.h>
+#include <boost/algorithm/string/find.hpp>
 #include <boost/algorithm/string/predicate.hpp>
 #include <boost/algorithm/string/trim.hpp>
 
@@ -8,6 +13,7 @@
 #include "tester/servers/postgres_proxy.h"
 #include "tester/stores/logged_store.h"
 #include "tester/stores/postgres_log.h"
+#include "tester/stores/postgres_notifications.h"
 #include "tester/stores/postgres_server.h"
 
 namespace redeliver::tester {
@@ -66,6 +72,27 @@ select set_config('search_path', replace(coalesce(
      where setrole = to_regrole(quote_ident({0})) and setting ~ '^search_path=' limit 1),
     current_setting('search_path')), '"$user"', quote_ident({0})), false))";
 
+/// The server's timers run on the machine's clock, so these do not expire while a client sleeps.
+constexpr std::array session_timeouts = {"idle_in_transaction_session_timeout",
+                                         "idle_session_timeout", "transaction_timeout"};
+
+constexpr const char* configured_timeouts = R"(
+select name || '=' || setting from pg_catalog.pg_settings where name like '%timeout'
+union all select unnest(setconfig) from pg_catalog.pg_db_role_setting)";
+
+/// Whether the name is followed by a parameter or a number above 0, as in SET, set_config, the
+/// values of a Bind message or the options of a connection.
+bool turns_on_setting(std::string_view text, const char* name) {
+    const auto is_value = [](unsigned char c) { return std::isalnum(c) != 0 || c == '$'; };
+    while (const auto found = boost::ifind_first(text, name)) {
+        text = {std::find_if(found.end(), text.end(), is_value), text.end()};
+        if (boost::istarts_with(text, "to"))
+            text = {std::find_if(text.begin() + 2, text.end(), is_value), text.end()};
+        if (text.find_first_of("123456789$") == 0 || text.starts_with("0.")) return true;
+    }
+    return false;
+}
+
 class PostgresStore final : public LoggedStore {
 public:
     PostgresStore(const std::string& url, const StoreContext& context)
@@ -104,6 +131,7 @@ public:
 
     void load(const std::string& dump) override {
         log_.reset();
+        disconnect_listeners();
         const Environment environment = own_environment("template1");
         psql(environment, empty_server, "empty the private copy");
         programs_.load_dump(psql_command(environment, "-"), folder_, dump);
@@ -130,6 +158,15 @@ public:
 
     std::vector<std::string> notes() const override { return server_.notes(); }
 
+    std::set<std::string> untested() const override {
+        std::set<std::string> all;
+        for (const std::string& name : timeouts_) all.insert("PostgreSQL's " + name);
+        for (const auto& [database, notifications] : notifications_)
+            if (notifications.misses_some())
+                all.insert("NOTIFY on a channel whose name is computed");
+        return all;
+    }
+
     ShellCommand directed(ShellCommand command) const override {
         const DatabaseAddress copy = original_.copy_in(folder_.path());
         command.environment = copy.environment();
@@ -153,7 +190,40 @@ private:
                     "streams PostgreSQL's changes (START_REPLICATION), so it would act on the undo "
                     "after each trial: leave this service out, or let it read its slot with "
                     "pg_logical_slot_peek_changes");
+        note_timeouts(batch.start_up);
+        note_timeouts(batch.bytes);
+        PostgresNotifications& notifications =
+            notifications_.try_emplace(batch.database, programs_, folder_ / socket_, batch.database)
+                .first->second;
+        notifications.watch(batch.channels);
+        if (std::ranges::any_of(batch.request.shape, is_about_database)) disconnect_listeners();
         make_way_for(batch.bytes);
+    }
+
+    void note_timeouts(std::string_view text) {
+        if (text.find("_timeout") == std::string_view::npos &&
+            text.find("_TIMEOUT") == std::string_view::npos)
+            return;
+        for (const char* const name : session_timeouts)
+            if (turns_on_setting(text, name)) timeouts_.insert(name);
+    }
+
+    void after_begin() override {
+        disconnect_listeners();
+        if (std::exchange(has_read_timeouts_, true)) return;
+        for (const std::string& setting : reader().lines(configured_timeouts))
+            note_timeouts(setting);
+    }
+
+    std::vector<Write> take_messages() override {
+        std::vector<Write> all;
+        for (auto& [database, notifications] : notifications_)
+            std::ranges::move(notifications.take(), std::back_inserter(all));
+        return all;
+    }
+
+    void disconnect_listeners() {
+        for (auto& [database, notifications] : notifications_) notifications.disconnect();
     }
 
     /// The request may drop, rename or copy a database, together with its log.
@@ -243,6 +313,10 @@ private:
     /// Each load starts a new one.
     std::optional<PostgresLog> log_;
     bool follows_clock_ = false;
+    /// By database.
+    std::map<std::string, PostgresNotifications> notifications_;
+    std::set<std::string> timeouts_;
+    bool has_read_timeouts_ = false;
 };
 
 }  // namespace

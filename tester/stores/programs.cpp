@@ -1,6 +1,5 @@
 #include "tester/stores/programs.h"
 
-#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -8,6 +7,7 @@
 #include <thread>
 
 #include <fmt/format.h>
+#include "tester/durations.h"
 
 #include "tester/process/not_testable.h"
 #include "tester/process/shell_command.h"
@@ -15,11 +15,6 @@
 
 namespace redeliver::tester {
 namespace {
-
-using namespace std::chrono_literals;
-
-constexpr auto timeout = 120s;
-constexpr auto dump_timeout = 3600s;
 
 /// Programs often print warnings first.
 std::string telling_line(const std::string& errors) {
@@ -58,7 +53,7 @@ std::string StorePrograms::find(const std::vector<std::string>& names,
 
 std::string StorePrograms::run(Child::Command command, std::string_view task) const {
     const std::string name = std::filesystem::path(command.words.front()).filename();
-    Printed printed = run_program(std::move(command), name, timeout, attend_);
+    Printed printed = run_program(std::move(command), name, timing::store_timeout, attend_);
     check_exit(printed, task);
     return std::move(printed.text);
 }
@@ -82,7 +77,7 @@ void StorePrograms::append_dump(Child::Command command, const PrivateFolder& fol
         attend_();
         if (size() > most_dump_bytes) check_size(size(), most_logged_bytes);
     };
-    check_exit(run_program(std::move(command), name, dump_timeout, watch_size), task);
+    check_exit(run_program(std::move(command), name, timing::store_dump_timeout, watch_size), task);
     dump.resize(size());
     if (!std::ifstream(path).read(&dump[start], static_cast<std::streamsize>(dump.size() - start)))
         fail(fmt::format("cannot {}: {}", task, system_error_text()));
@@ -95,7 +90,7 @@ void StorePrograms::load_dump(Child::Command command, const PrivateFolder& folde
     const std::string path = folder.write("dump.sql", dump);
     command.words.insert(command.words.begin(),
                          {"/bin/sh", "-c", R"(exec "$@" <"$0" >/dev/null)", path});
-    check_exit(run_program(std::move(command), name, dump_timeout, attend_),
+    check_exit(run_program(std::move(command), name, timing::store_dump_timeout, attend_),
                "fill the private copy");
     std::filesystem::remove(path);
 }
@@ -115,15 +110,15 @@ Child::Command StorePrograms::confined(Child::Command command) const {
 std::unique_ptr<Child> StorePrograms::start(const Child::Command& command,
                                             const std::function<bool()>& is_ready) const {
     auto server = std::make_unique<Child>(command);
-    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    const auto deadline = real_now() + timing::store_timeout;
     std::string output;
     while (!is_ready()) {
         const bool has_ended = server->end().has_value();
         output += server->read_output();
-        if (has_ended || std::chrono::steady_clock::now() > deadline)
+        if (has_ended || real_now() > deadline)
             fail("the private server did not start: " + telling_line(output));
         attend_();
-        std::this_thread::sleep_for(5ms);
+        std::this_thread::sleep_for(timing::store_poll);
     }
     return server;
 }

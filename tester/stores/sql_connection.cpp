@@ -1,15 +1,15 @@
 #include "tester/stores/sql_connection.h"
 
-#include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
+#include "tester/durations.h"
 
 namespace redeliver::tester {
 
 void SqlConnection::for_each(const std::string& statements, const OnRow& on_row) try {
-    // An idle server speaks only when it ends the connection.
-    if (socket_ && socket_->has_input()) close();
+    while (socket_ && (consumed_ < input_.size() || socket_->has_input()))
+        if (!read_unasked()) close();
     if (!socket_) {
         socket_ = ServerSocket::to_path(path_);
         if (!socket_) fail("cannot connect to the private server: " + system_error_text());
@@ -50,15 +50,15 @@ void SqlConnection::close() {
 }
 
 std::string_view SqlConnection::receive(std::size_t size) {
-    using namespace std::chrono_literals;
     if (input_.size() - consumed_ < size) {
         input_.erase(0, std::exchange(consumed_, 0));
-        const auto deadline = std::chrono::steady_clock::now() + 120s;
+        const auto deadline = real_now() + timing::store_timeout;
         while (input_.size() < size) {
             if (socket_->has_ended()) fail("the private server has closed the connection");
-            if (std::chrono::steady_clock::now() > deadline)
-                fail("the private server did not answer within 120 s");
-            socket_->wait(100ms);
+            if (real_now() > deadline)
+                fail(fmt::format("the private server did not answer within {} s",
+                                 timing::store_timeout.count()));
+            socket_->wait(timing::store_progress);
             input_ += socket_->receive();
             programs_.attend();
         }

@@ -41,11 +41,14 @@ public:
     /// The first cell of the last row. Empty if there is none.
     std::string value(const std::string& statements);
     void close();
+    bool is_open() const { return socket_.has_value(); }
 
 protected:
     SqlConnection(const StorePrograms& programs, std::string path)
         : programs_(programs), path_(std::move(path)) {}
 
+    /// Reads a message that has come while idle. False if the server is ending the connection.
+    virtual bool read_unasked() { return false; }
     virtual void log_in() = 0;
     virtual void run(const std::string& statements, const OnRow& on_row) = 0;
 

@@ -61,6 +61,9 @@ public:
     /// How the copy differs from the original, and what it has refused to do.
     virtual std::vector<std::string> notes() const { return {}; }
     virtual std::set<std::string> refusals() const { return {}; }
+    /// What the application has used that the copy cannot test. Each is a noun phrase for the
+    /// result.
+    virtual std::set<std::string> untested() const { return {}; }
     /// Points a command of the user's, which may be a query, at the copy.
     virtual ShellCommand directed(ShellCommand command) const { return command; }
 };

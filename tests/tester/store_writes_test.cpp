@@ -3,10 +3,12 @@
 
 #include <array>
 #include <random>
+#include <thread>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "tester/stores/byte_cursor.h"
 #include "tester/stores/mysql_connection.h"
 #include "tester/stores/postgres_connection.h"
 
@@ -505,6 +507,73 @@ TEST_F(Postgres, ASmallTableKeepsItsOrder) {
     ASSERT_TRUE(store_.undo());
     EXPECT_EQ(database_.first("select code from coupons"), "b");
     client_->ask("drop table coupons");
+}
+
+/// Its clients go through the proxy, as services do.
+struct PostgresProxied : Postgres {
+    static std::string with_length(const std::string& body) {
+        const std::string length = little_endian_bytes(body.size() + 4, 4);
+        return std::string(length.rbegin(), length.rend()) + body;
+    }
+    model::ConnectionId open(const std::string& options = "") {
+        using namespace std::string_literals;
+        const model::ConnectionId id{++last_id};
+        proxy->open(id, 0);
+        proxy->feed(id, with_length("\0\3\0\0user\0postgres\0database\0app\0options\0"s + options +
+                                    "\0\0"s));
+        proxy->request(id);
+        while (!proxy->unasked(id).bytes.ends_with("\5I")) std::this_thread::sleep_for(pause);
+        return id;
+    }
+    std::string send(model::ConnectionId id, const std::string& sql) {
+        proxy->feed(id, 'Q' + with_length(sql + '\0'));
+        proxy->request(id);
+        proxy->execute(id);
+        while (!proxy->reply(id)) std::this_thread::sleep_for(pause);
+        return summary_of(store_.take_writes());
+    }
+
+    static constexpr std::chrono::milliseconds pause{1};
+    std::unique_ptr<model::Server> proxy = store_.server();
+    std::uint64_t last_id = 0;
+};
+
+TEST_F(PostgresProxied, ANotificationWithoutAListenerIsAMessage) {
+    given(two_rows + R"(
+        create function announce() returns void language plpgsql as $$ begin notify news, 'n'; end $$;
+        create function state() returns trigger language plpgsql as $$ begin notify state; return null; end $$;
+        create trigger state after delete on t execute function state())");
+    const auto api = open();
+    EXPECT_EQ(send(api, R"(/* it's */ NOTIFY Orders, '{"a": 1, "b": 2}')"), "NOTIFY orders >1,2");
+    EXPECT_EQ(send(api, "select pg_notify(E'it''s'::text, 'drop database')"),
+              "NOTIFY it's >drop database");
+    EXPECT_EQ(send(api, R"(begin; notify "User_7", 'x')"), "");
+    EXPECT_EQ(send(api, "commit"), "NOTIFY User_* >User_7,x");
+    EXPECT_EQ(send(api, "begin; notify orders; rollback"), "");
+    EXPECT_EQ(send(api, "select announce()"), "NOTIFY news >n");
+    EXPECT_EQ(send(api, "delete from t where id = 1"), "t 1,10>");
+    EXPECT_TRUE(store_.undo());
+    EXPECT_THAT(store_.untested(), ElementsAre());
+    EXPECT_EQ(send(api, "select pg_notify('a' || 'b', '')"), "");
+    EXPECT_THAT(store_.untested(), ElementsAre(HasSubstr("NOTIFY")));
+
+    const auto worker = open();
+    send(worker, "listen orders");
+    EXPECT_EQ(send(api, "notify orders, 'wake'"), "");
+    std::string heard;
+    while (proxy->owes_reply()) heard += proxy->unasked(worker).bytes;
+    EXPECT_TRUE(heard.ends_with(std::string("wake") + '\0')) << heard;
+}
+
+TEST_F(PostgresProxied, TimeoutsOfSessionsAreNotTested) {
+    const auto has = [&](const std::string& name) {
+        return store_.untested().contains("PostgreSQL's " + name);
+    };
+    send(open("-c idle_session_timeout=1h"), "set idle_in_transaction_session_timeout = 0");
+    EXPECT_TRUE(has("idle_session_timeout"));
+    EXPECT_FALSE(has("idle_in_transaction_session_timeout"));
+    send(open(), "SET idle_in_transaction_session_timeout TO '5s'");
+    EXPECT_TRUE(has("idle_in_transaction_session_timeout"));
 }
 
 TEST_F(Mysql, Values) {
