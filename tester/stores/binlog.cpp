@@ -81,9 +81,11 @@ std::optional<std::vector<RowChange>> RowsEvent::decode(const MysqlTable& defini
     const std::string_view in_after = body.take(has_after ? bitmap_size : 0);
     std::vector<RowChange> changes;
     do {
+        const std::size_t left = body.rest.size();
         RowChange& change = changes.emplace_back(RowChange{table});
         if (has_before) change.before = read_image(body, in_before, columns, definition);
         if (has_after) change.after = read_image(body, in_after, columns, definition);
+        if (body.rest.size() == left) return {};
     } while (!body.rest.empty());
     return changes;
 } catch (const std::logic_error&) {
@@ -93,9 +95,8 @@ std::optional<std::vector<RowChange>> RowsEvent::decode(const MysqlTable& defini
 Reader::Reader(std::string index) : index_(std::move(index)) { skip_to_end(); }
 
 void Reader::open(const std::string& name) {
-    const auto path =
-        std::filesystem::path(index_).replace_filename(std::filesystem::path(name).filename());
-    file_ = Descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    path_ = std::filesystem::path(index_).replace_filename(std::filesystem::path(name).filename());
+    file_ = Descriptor(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
     offset_ = magic_size;
 }
 
@@ -118,7 +119,11 @@ std::string Reader::next_event() {
     };
     const std::string head = bytes(event_head_size);
     if (head.empty()) return {};
-    std::string event = bytes(ByteCursor{std::string_view(head).substr(9)}.little(4));
+    const std::size_t size = ByteCursor{std::string_view(head).substr(9)}.little(4);
+    if (size < event_head_size)
+        throw std::invalid_argument("an event that is shorter than its head");
+    if (std::cmp_greater(offset_ + size, ::lseek(file_.get(), 0, SEEK_END))) return {};
+    std::string event = bytes(size);
     offset_ += event.size();
     return event;
 }
@@ -128,7 +133,10 @@ void Reader::add_event(std::string_view event, Events& events) {
     const auto type = static_cast<EventType>(event.at(4));
     ByteCursor body{event.substr(event_head_size)};
     if (type == rotate) {
+        const std::filesystem::path last = path_;
         open(std::string(body.rest.substr(8)));
+        if (std::error_code error; std::filesystem::equivalent(last, path_, error))
+            throw std::invalid_argument("a file that continues in itself");
     } else if (type == query) {
         // The thread, the duration and the error code lie around the sizes of what precedes the
         // text.
@@ -144,12 +152,13 @@ void Reader::add_event(std::string_view event, Events& events) {
         map.formats = body.rest;
     } else if ((type >= write_v1 && type <= delete_v1) || (type >= write_v2 && type <= delete_v2)) {
         constexpr std::uint64_t no_foreign_key_checks = 2;
-        RowsEvent& rows = events.rows.emplace_back(tables_[body.little(6)]);
+        RowsEvent rows = tables_.at(body.little(6));
         rows.checks_foreign_keys = (body.little(2) & no_foreign_key_checks) == 0;
         if (type >= write_v2) body.take(body.little(2) - 2);
         rows.has_before = type != write_v1 && type != write_v2;
         rows.has_after = type != delete_v1 && type != delete_v2;
         rows.rows = body.rest;
+        events.rows.push_back(std::move(rows));
     } else if (type == execute_load || type == incident || type == partial_update ||
                type == compressed_transaction ||
                (type >= first_compressed && type <= last_compressed)) {
@@ -159,10 +168,16 @@ void Reader::add_event(std::string_view event, Events& events) {
 
 Events Reader::read() {
     Events events;
-    for (std::string event = next_event(); !event.empty(); event = next_event())
-        add_event(event, events);
-    // A client has reset or purged the log.
-    if (struct ::stat status{}; ::fstat(file_.get(), &status) != 0 || status.st_nlink == 0) {
+    bool is_damaged = false;
+    try {
+        for (std::string event = next_event(); !event.empty(); event = next_event())
+            add_event(event, events);
+    } catch (const std::logic_error&) {
+        is_damaged = true;
+    }
+    // A client may have reset or purged the log.
+    if (struct ::stat status{};
+        is_damaged || ::fstat(file_.get(), &status) != 0 || status.st_nlink == 0) {
         skip_to_end();
         events.has_gap = true;
     }

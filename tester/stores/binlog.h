@@ -50,6 +50,7 @@ private:
     void add_event(std::string_view event, Events& events);
 
     std::string index_;
+    std::string path_;
     Descriptor file_;
     std::size_t offset_ = 0;
     /// By the number that the last table map event gave the table.

@@ -56,6 +56,7 @@ enum class JsonType : std::uint8_t {
 /// Nine digits take four bytes. The first bit is inverted, and in a negative number all others.
 std::string read_decimal(ByteCursor& row, std::size_t precision, std::size_t scale) {
     constexpr std::array<std::size_t, 10> bytes_for_digits = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
+    if (scale > precision) throw std::invalid_argument("a decimal with too many places");
     const std::size_t whole = precision - scale;
     std::vector<std::size_t> groups = {whole % 9};
     groups.resize(1 + whole / 9 + scale / 9, 9);
@@ -77,7 +78,10 @@ std::string read_decimal(ByteCursor& row, std::size_t precision, std::size_t sca
 }
 
 /// A byte holds two digits of a fraction of a second.
-std::size_t fraction_size(std::size_t digits) { return (digits + 1) / 2; }
+std::size_t fraction_size(std::size_t digits) {
+    if (digits > 6) throw std::invalid_argument("a time that is finer than microseconds");
+    return (digits + 1) / 2;
+}
 
 std::string fraction_text(std::uint64_t fraction, std::size_t digits) {
     return digits == 0 ? ""
@@ -138,9 +142,18 @@ std::string json_string(std::string_view text) {
     return result + '"';
 }
 
-std::string json_text(JsonType type, ByteCursor value);
+/// In a damaged document, offsets can form a loop, or share values until the text fills the memory.
+struct JsonLimits {
+    /// MySQL allows 100 levels.
+    int depth = 101;
+    std::size_t text_size = 0;
+};
 
-std::string json_members(std::string_view bytes, bool is_object, std::size_t width) {
+std::string json_text(JsonType type, ByteCursor value, JsonLimits limits);
+
+std::string json_members(std::string_view bytes, bool is_object, std::size_t width,
+                         JsonLimits limits) {
+    if (--limits.depth < 0) throw std::invalid_argument("JSON that is nested too deeply");
     ByteCursor head{bytes};
     const std::size_t count = head.little(width);
     head.take(width);
@@ -155,18 +168,21 @@ std::string json_members(std::string_view bytes, bool is_object, std::size_t wid
         const auto type = static_cast<JsonType>(head.little(1));
         const bool is_inline =
             type >= JsonType::literal && type <= (width == 2 ? JsonType::uint16 : JsonType::uint32);
-        text += json_text(type, {is_inline ? head.take(width) : bytes.substr(head.little(width))});
+        text += json_text(type, {is_inline ? head.take(width) : bytes.substr(head.little(width))},
+                          limits);
+        if (text.size() > limits.text_size)
+            throw std::invalid_argument("JSON with overlapping values");
     }
     return is_object ? "{" + text + "}" : "[" + text + "]";
 }
 
 /// MySQL's binary JSON, as the server prints it.
-std::string json_text(JsonType type, ByteCursor value) {
+std::string json_text(JsonType type, ByteCursor value, JsonLimits limits) {
     switch (type) {
-    case JsonType::small_object: return json_members(value.rest, true, 2);
-    case JsonType::large_object: return json_members(value.rest, true, 4);
-    case JsonType::small_array: return json_members(value.rest, false, 2);
-    case JsonType::large_array: return json_members(value.rest, false, 4);
+    case JsonType::small_object: return json_members(value.rest, true, 2, limits);
+    case JsonType::large_object: return json_members(value.rest, true, 4, limits);
+    case JsonType::small_array: return json_members(value.rest, false, 2, limits);
+    case JsonType::large_array: return json_members(value.rest, false, 4, limits);
     case JsonType::literal: return std::array{"null", "true", "false"}.at(value.little(1));
     case JsonType::int16: return std::to_string(value.signed_little(2));
     case JsonType::uint16: return std::to_string(value.little(2));
@@ -183,6 +199,7 @@ std::string json_text(JsonType type, ByteCursor value) {
     case JsonType::string: {
         std::size_t size = 0;
         for (std::uint64_t shift = 0, byte = 0x80; byte >= 0x80; shift += 7) {
+            if (shift > 28) throw std::invalid_argument("a JSON string of more than 4 GiB");
             byte = value.little(1);
             size |= (byte & 0x7FU) << shift;
         }
@@ -258,7 +275,8 @@ std::string read_value(ByteCursor& row, ColumnFormat format, const MysqlColumn& 
     case json: {
         ByteCursor value{row.take(row.little(format.first))};
         const auto type = static_cast<JsonType>(value.little(1));
-        return json_text(type, value);
+        // The longest text for a byte is an escape such as `\u0001`.
+        return json_text(type, value, {.text_size = 6 * value.rest.size()});
     }
     default: return std::string(row.take(row.little(format.first)));
     }

@@ -22,6 +22,7 @@ struct ByteCursor {
     }
 
     std::uint64_t little(std::size_t size) {
+        if (size > 8) throw std::out_of_range("a number of more than 8 bytes");
         std::uint64_t number = 0;
         for (std::size_t i = 0; i < size; ++i) number |= big(1) << 8 * i;
         return number;

@@ -26,14 +26,16 @@ function(instrument name)
 endfunction()
 
 instrument(amqp model/rabbitmq/wire/*.cpp)
+instrument(binlog tester/stores/binlog*.cpp)
 instrument(csv scenarios/tables/*.cpp)
 instrument(format scenarios/format/*.cpp)
 instrument(http model/http/request_reader.cpp)
 instrument(json scenarios/json/*.cpp)
 instrument(kafka model/kafka/wire/*.cpp)
-instrument(postgres tester/servers/postgres_answers.cpp tester/servers/postgres_reader.cpp)
 instrument(relays tester/servers/*namer*.cpp tester/servers/bson.cpp tester/servers/dns.cpp tester/servers/smtp_stub.cpp
     tester/messages/mime.cpp tester/messages/cells.cpp)
+instrument(postgres tester/servers/postgres_answers.cpp tester/servers/postgres_reader.cpp
+    tester/servers/postgres_channels.cpp)
 instrument(resp model/redis/resp/*.cpp)
 instrument(resp_steps model/redis/wire/*.cpp)
 instrument(sql scenarios/own/sql_*.cpp)
@@ -48,7 +50,7 @@ list(JOIN release_libraries , release_libraries)
 add_executable(fuzz conversation.cpp file_targets.cpp main.cpp wire_targets.cpp)
 target_compile_options(fuzz PRIVATE -O1 -Wall -Wextra -Wshadow -Wconversion)
 set_target_properties(fuzz PROPERTIES UNITY_BUILD ON)
-target_sources(fuzz PRIVATE ${instrumented})
+target_sources(fuzz PRIVATE binlog_target.cpp ${instrumented})
 # The release libraries have the parsers too. The linker takes the first definition, which is ours.
 target_link_options(fuzz PRIVATE -fsanitize=fuzzer,address,undefined
     LINKER:--allow-multiple-definition)

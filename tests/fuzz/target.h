@@ -17,6 +17,7 @@ struct Target {
     bool (*run)(std::string_view input);
 };
 
+Target binlog_target();
 std::vector<Target> file_targets();
 std::vector<Target> wire_targets();
 
