@@ -20,5 +20,7 @@ start_postgres() {
         -c listen_addresses=127.0.0.1 -c unix_socket_directories= >"$scratch/postgres.log" 2>&1 &
     server_pids+=($!)
     await postgres "$port"
+    # It listens before it accepts logins. Until then, pg_isready exits with 1.
+    until "$binaries/pg_isready" --quiet --host 127.0.0.1 --port "$port" || [[ $? != 1 ]]; do sleep 0.05; done
     postgres=postgres://chat@127.0.0.1:$port
 }
