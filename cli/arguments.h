@@ -16,6 +16,7 @@
 #include "cli/merge.h"
 #include "cli/replay.h"
 #include "cli/report.h"
+#include "cli/review.h"
 #include "cli/run.h"
 #include "cli/serve.h"
 #include "cli/sweep.h"
@@ -43,9 +44,9 @@ struct NothingWanted {
 
 using Command = std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOptions, ReplayOptions,
                              ExplainOptions, ExploreOptions, MergeOptions, ReportOptions,
-                             BenchOptions, ServeOptions, SweepOptions, TestOptions, LessonOptions,
-                             CourseOptions, GradeOptions, VersionOptions, ShellFilesOptions,
-                             HelpWanted, TextWanted, NothingWanted>;
+                             BenchOptions, ServeOptions, SweepOptions, TestOptions, ReviewOptions,
+                             LessonOptions, CourseOptions, GradeOptions, VersionOptions,
+                             ShellFilesOptions, HelpWanted, TextWanted, NothingWanted>;
 
 /// What the arguments ask for. Throws UsageError.
 Command parse_arguments(int argc, const char* const* argv);

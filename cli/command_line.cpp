@@ -72,6 +72,7 @@ struct CarryOut {
     }
     ExitCode operator()(const TestOptions& options) const { return test(options, streams); }
     ExitCode operator()(const LessonOptions& options) const { return lesson(options, streams); }
+    ExitCode operator()(const ReviewOptions& options) const { return review(options, streams); }
     ExitCode operator()(const CourseOptions& options) const { return course(options, streams); }
     ExitCode operator()(const GradeOptions& options) const { return grade(options, streams); }
     ExitCode operator()(const VersionOptions& options) const {

@@ -213,6 +213,16 @@ due within --slack (default 5ms, or 1us for exhaustive). Each connection stays f
 
 docs/explanation/search.md describes each strategy and what it covers.)";
 
+const std::string_view after_review =
+    R"(The test of an application stores its evidence in its output folder. 'review' judges that again,
+with the accept file as it is now, and rewrites the reports. It has the exit codes of 'test', and
+exits with 2 if the verdict needs a trial that was not run.
+
+Examples:
+  redeliver review --verbose
+  redeliver review --ignore outbox.attempts
+  redeliver review out --accept accept.txt)";
+
 const std::string_view after_merge =
     R"(Give every shard the same 'run' or 'explore' command, with its own --shard I/N. Each writes a
 journal, and the same command continues it after a kill. A shard exits with 0 when it is done,

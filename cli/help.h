@@ -18,6 +18,7 @@ extern const std::string_view after_replay;
 extern const std::string_view after_explain;
 extern const std::string_view after_explore;
 extern const std::string_view after_merge;
+extern const std::string_view after_review;
 extern const std::string_view after_report;
 extern const std::string_view after_bench;
 extern const std::string_view after_serve;

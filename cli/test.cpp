@@ -19,6 +19,7 @@
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 #include "tester/campaign/run.h"
+#include "tester/evidence/evidence_file.h"
 #include "tester/servers/database_address.h"
 #include "tester/topology/application.h"
 #include "tester/topology/built_in.h"
@@ -180,14 +181,14 @@ private:
             });
         std::vector<reports::ToldFinding> examples;
         writing.attempt([&] { examples = files_.keep_examples(campaign.examples, result_); });
-        if (options_.shard) {
+        if (result_.stored) keep_evidence(*result_.stored);
+        if (options_.shard && !files_.are_for_review())
             writing.attempt([&] {
                 // A shard that lacks the files of a finding must not look complete.
                 writing.finish();
                 keep_shard(campaign, examples);
             });
-            mark_as_shard(options_, words_);
-        }
+        if (options_.shard) mark_as_shard(options_, words_);
         keep_reports(campaign, examples);
         // Without a page, the terminal must have everything.
         words_.is_verbose = options_.is_verbose || words_.index_page.empty();
@@ -224,6 +225,21 @@ private:
     } catch (const OutputError& error) {
         words_.notes.push_back(
             fmt::format("the index page and the files for CI are missing: {}", error.what()));
+    }
+
+    /// The verdict does not need the file, so a failure to write it is only a note.
+    void keep_evidence(tester::StoredRun run) try {
+        namespace fs = std::filesystem;
+        const fs::path folder = fs::absolute(files_.folder());
+        run.typed = typed_without_password();
+        // A review may run in another folder, or in another checkout.
+        for (std::optional<std::string>* const file : {&run.accept_file, &run.ignore_file})
+            if (file->has_value())
+                *file = fs::proximate(fs::absolute(file->value()), folder).string();
+        write_file(folder / tester::evidence_file_name, write_evidence(run, options_.variables));
+    } catch (const std::exception& error) {
+        words_.notes.push_back(
+            fmt::format("the evidence for a review is missing: {}", error.what()));
     }
 
     std::string typed_without_password() const {
@@ -280,6 +296,11 @@ private:
         }
         const auto now = std::chrono::system_clock::now().time_since_epoch();
         write_file(folder / fmt::format("{}.json", now.count()), log.text());
+        std::error_code ignored;
+        if (result_.stored)
+            std::filesystem::copy_file(
+                std::filesystem::path(files_.folder()) / tester::evidence_file_name,
+                folder / fmt::format("{}.jsonl.gz", now.count()), ignored);
     }
 
     const TestOptions& options_;
@@ -301,10 +322,21 @@ ExitCode test(const TestOptions& options, Streams& streams) {
     const Interruption interruption(Interruption::Hangup::handled);
     if (options.shard) begin_test_shard(options);
     const WorkerFiles files(options);
+    // A review must not take the evidence of an earlier run for that of this one.
+    if (std::error_code ignored; !options.replayed)
+        std::filesystem::remove(std::filesystem::path(files.folder()) / tester::evidence_file_name,
+                                ignored);
     TestDisplay display(options, streams);
     if (const std::string risks = isolation_warning(options.setup); !risks.empty())
         display.warn("warning", risks);
     const tester::Result result = tester::run(options, topology_of(options), display);
+    return TestReport(options, result, files, streams, display).write();
+}
+
+ExitCode report_review(const TestOptions& options, const tester::Result& result, Streams& streams) {
+    const WorkerFiles files(options, WorkerFiles::Use::review);
+    TestDisplay display(options, streams);
+    display.on_first_trial(result.campaign.value().calm, result);
     return TestReport(options, result, files, streams, display).write();
 }
 

@@ -4,11 +4,18 @@
 #include "cli/run.h"
 #include "tester/topology/options.h"
 
+namespace redeliver::tester {
+struct Result;
+}
+
 namespace redeliver::cli {
 
 using TestOptions = tester::Options;
 
 /// `redeliver test`: worker processes that somebody else wrote, under every single fault.
 ExitCode test(const TestOptions& options, Streams& streams);
+
+/// Prints a result that `redeliver review` has found, and writes its reports.
+ExitCode report_review(const TestOptions& options, const tester::Result& result, Streams& streams);
 
 }  // namespace redeliver::cli

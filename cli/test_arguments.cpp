@@ -90,6 +90,7 @@ TestOptions TestArguments::options() const try {
                             "after --, such as: redeliver test -- python3 worker.py",
                             files_.front()));
         options = tester::read_worker_file(read_file(files_.front()), files_.front());
+        if (!typed().contains("--ignore")) options.ignore_file = files_.front();
     }
     if (const auto& file = slots_.at("--case").text) {
         options.replayed = tester::read_case(read_file(*file), *file);

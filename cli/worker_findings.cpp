@@ -54,8 +54,8 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
 
 }  // namespace
 
-WorkerFiles::WorkerFiles(const TestOptions& options)
-    : options_(options), folder_(results_folder(options)) {}
+WorkerFiles::WorkerFiles(const TestOptions& options, Use use)
+    : options_(options), use_(use), folder_(results_folder(options)) {}
 
 /// Files of an earlier run are replaced. Those written since this run began belong to a run at the
 /// same time, or to another finding, so the name gets a number.
@@ -102,10 +102,11 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
     if (const auto& application = finding.record.application) {
         const fs::path copies = folder / "changed-files";
         std::error_code ignored;
-        fs::remove_all(copies, ignored);
+        // The evidence has no files, so a review leaves those of the run.
+        if (!are_for_review()) fs::remove_all(copies, ignored);
         for (const auto& [path, bytes] : application->files)
             write_file(fs::absolute(copies) += path, bytes);
-        if (!application->files.empty()) told.files = copies;
+        if (fs::exists(copies, ignored)) told.files = copies;
     }
     return told;
 }

@@ -24,8 +24,11 @@ class WorkerFiles {
 public:
     using Logs = std::vector<std::shared_ptr<const tester::WorkerLog>>;
 
-    explicit WorkerFiles(const TestOptions& options);
+    enum class Use : std::uint8_t { test, review };
 
+    explicit WorkerFiles(const TestOptions& options, Use use = Use::test);
+
+    bool are_for_review() const { return use_ == Use::review; }
     const std::string& folder() const { return folder_; }
 
     /// Writes the case, the page and the workers' logs, and says where they are.
@@ -53,6 +56,7 @@ private:
     std::filesystem::path claim_folder(const std::string& name) const;
 
     const TestOptions& options_;
+    Use use_;
     std::string folder_;
     std::filesystem::file_time_type began_ = std::filesystem::file_time_type::clock::now();
 };

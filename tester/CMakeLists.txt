@@ -11,14 +11,15 @@ add_folder_library(tester
         campaign/ending_follow_ups.cpp
         campaign/ending_gaps.cpp
         campaign/ending_horizon.cpp
-        campaign/ending_orders.cpp
         campaign/evaluator.cpp
+        campaign/evidence_gaps.cpp
         campaign/findings.cpp
         campaign/job_plans.cpp
         campaign/message_evaluator.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
         campaign/process_runner.cpp
+        campaign/review.cpp
         campaign/run.cpp
         campaign/runner_observations.cpp
         campaign/set_up_command.cpp
@@ -51,15 +52,24 @@ add_folder_library(tester
         endings/blind_spots.cpp
         endings/cell_pattern.cpp
         endings/changes.cpp
+        endings/column_roles.cpp
         endings/comparison.cpp
+        endings/details.cpp
         endings/failed_jobs.cpp
+        endings/hashes.cpp
         endings/matching.cpp
+        endings/parents.cpp
         endings/random_cells.cpp
         endings/reference.cpp
+        endings/repeatable_mails.cpp
         endings/row_pattern.cpp
+        endings/rules.cpp
         endings/serial_orders.cpp
         endings/text_pattern.cpp
         endings/values.cpp
+        evidence/evidence_reader.cpp
+        evidence/evidence_writer.cpp
+        evidence/secrets.cpp
         history/calls.cpp
         history/ending.cpp
         history/fault.cpp
@@ -196,6 +206,13 @@ add_folder_library(tester
         trial/worker_pool.cpp
         trial/write_recorder.cpp
         trial/write_trap.cpp
+        verdict/assessment.cpp
+        verdict/controls.cpp
+        verdict/evidence.cpp
+        verdict/later_timers.cpp
+        verdict/probes.cpp
+        verdict/references.cpp
+        verdict/verdicts.cpp
         writes/file_writes.cpp
         writes/redis_values.cpp
         writes/redis_writes.cpp

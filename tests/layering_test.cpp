@@ -96,6 +96,14 @@ TEST(Layering, DecideDoesNoIoAndReadsNoClock) {
                 IsEmpty());
 }
 
+TEST(Layering, TheVerdictDoesNoIoTakesNoLockAndReadsNoClock) {
+    EXPECT_THAT(
+        lines_with(tester_files({"tester/verdict", "tester/endings"}),
+                   R"(#include <(sys/|unistd|thread|mutex|random|fstream|iostream|filesystem))"
+                   R"(|tester/(campaign|trial|servers|stores|process)/|now\(\))"),
+        IsEmpty());
+}
+
 TEST(Layering, EveryDurationOfATrialHasAName) {
     EXPECT_THAT(lines_with(tester_files({"tester/trial", "tester/decide", "tester/effects",
                                          "tester/campaign"}),

@@ -195,6 +195,30 @@ std::string_view advice_on_role(const tester::Finding& finding) {
     return {};
 }
 
+/// Empty if rows differ too, except for those that a failed request has not written.
+std::string_view advice_on_detail(const tester::Finding& finding) {
+    constexpr std::array<std::string_view, 6> by_detail = {
+        "If the row exists already, read its id and answer with that.",
+        "Build the call once, and send the same headers with every attempt.",
+        "Choose the message's id once, store it with the work, and send it with every attempt. "
+        "Consumers need it to drop the copy.",
+        "Write the key and its expiry together: in one command, in MULTI or in a script.",
+        "Whenever you send a new value, replace the stored hash first.",
+        "Send the NOTIFY in the transaction of the change that it announces."};
+    const auto& result = finding.record.application;
+    if (!result || !is_about_data(finding.breach.promise)) return {};
+    std::string_view advice;
+    for (const tester::TableDifference& each : result->differences) {
+        const bool is_unwritten =
+            !result->request_failure.empty() && each.kind == tester::TableDifference::Kind::lost;
+        if (is_unwritten) continue;
+        const std::optional<tester::Detail> detail = tester::detail_of(each.table);
+        if (!detail) return {};
+        advice = by_detail.at(static_cast<std::size_t>(*detail));
+    }
+    return advice;
+}
+
 std::string_view advice_on_deafness(const Window& window) {
     if (window.has({Fault::empty_restart}))
         return "Create the queue or the consumer group again when the broker reports that it is "
@@ -217,6 +241,7 @@ std::string_view advice_on_deafness(const Window& window) {
 
 std::string_view advice_for(const tester::Finding& finding) {
     using tester::Promise;
+    if (const std::string_view advice = advice_on_detail(finding); !advice.empty()) return advice;
     if (const std::string_view setting = library_setting(finding); !setting.empty()) return setting;
     if (finding.breach.is_stranded)
         return "Nobody takes over this job. Give jobs a lease or a heartbeat, and have workers "

@@ -8,6 +8,7 @@
 
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/endings/rules.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::reports {
@@ -74,8 +75,8 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t
 
 /// Shows the value if only one is wrong.
 std::string table_text(const TableDifference& difference) {
-    if (difference.table == tester::outcomes_name || difference.details.size() != 1 ||
-        difference.details.front().baseline.size() != 1)
+    if (difference.table == tester::outcomes_name || !difference.sentence.empty() ||
+        difference.details.size() != 1 || difference.details.front().baseline.size() != 1)
         return difference_text(difference);
     const tester::RowDifference& row = difference.details.front();
     const auto& [column, wanted] = *row.baseline.begin();
@@ -171,6 +172,22 @@ std::string ending_text(const tester::EndingGroup& group) {
     return fmt::format("{}{}: {}", counted(group.trials, "trial"),
                        group.is_accepted ? ", accepted" : "",
                        fmt::join(first_lines(parts, most_parts, "differences"), "; "));
+}
+
+std::vector<std::string> excuse_lines(const tester::CampaignResult& result) {
+    constexpr std::size_t most_places = 30;
+    auto excuses = excuses_of(result);
+    std::vector<std::string> lines;
+    for (const tester::RuleInfo& rule : tester::every_rule()) {
+        std::vector<std::string> places;
+        for (const auto& [what, trials] : excuses[std::string(rule.name)])
+            places.push_back(fmt::format("{} ({})", what, counted(trials, "trial")));
+        if (!places.empty())
+            lines.push_back(fmt::format(
+                "{}: {}. {}", rule.name,
+                fmt::join(first_lines(places, most_places, "in --json"), ", "), rule.sentence));
+    }
+    return lines;
 }
 
 std::string data_consequence(const tester::Finding& finding) {

@@ -35,4 +35,7 @@ std::vector<std::string> suggested_ignores(const tester::Finding& finding);
 /// Questions that only the user can answer, and whose answer could clear the application.
 std::vector<std::string> doubts_about(const tester::Finding& finding);
 
+/// For each rule that has excused something: its name, what and how often, and its sentence.
+std::vector<std::string> excuse_lines(const tester::CampaignResult& result);
+
 }  // namespace redeliver::reports

@@ -20,7 +20,7 @@
 namespace redeliver::reports {
 namespace {
 
-constexpr std::uint32_t shard_file_version = 2;
+constexpr std::uint32_t shard_file_version = 3;
 
 /// One list of members for each type serves for writing and for reading.
 namespace shard_format {
@@ -37,6 +37,7 @@ struct TextFile {
 struct TrialTexts {
     std::string why;
     std::set<std::string> tolerated;
+    std::set<tester::Excuse> excused;
 };
 
 void members(auto& io, tester::PlannedFault& fault) {
@@ -96,9 +97,15 @@ void members(auto& io, ShardFile& file) {
     io("examples", campaign.examples);
 }
 
+void members(auto& io, tester::Excuse& excuse) {
+    io("rule", excuse.rule);
+    io("what", excuse.what);
+}
+
 void members(auto& io, TrialTexts& texts) {
     io("why", texts.why);
     io("tolerated", texts.tolerated);
+    io("excused", texts.excused);
 }
 
 void members(auto& io, tester::Gap& gap) {
@@ -189,11 +196,13 @@ void members(auto& io, TextFile& file) {
          {std::pair("tried", &campaign.tried), std::pair("starts_tried", &campaign.starts.tried),
           std::pair("pairs_tried", &campaign.pairs.tried)}) {
         std::vector<TrialTexts> texts;
-        for (const tester::Tried& tried : *trials) texts.push_back({tried.why, tried.tolerated});
+        for (const tester::Tried& tried : *trials)
+            texts.push_back({tried.why, tried.tolerated, tried.excused});
         io(key, texts);
         for (std::size_t i = 0; i < std::min(texts.size(), trials->size()); ++i) {
             (*trials)[i].why = texts[i].why;
             (*trials)[i].tolerated = texts[i].tolerated;
+            (*trials)[i].excused = texts[i].excused;
         }
     }
 }

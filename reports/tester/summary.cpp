@@ -313,7 +313,11 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
         text += labelled(
             "", fmt::format("and {} more, which --json lists", words.endings.size() - most_endings),
             look);
-    std::string_view label = "not tested";
+    std::string_view label = "excused";
+    if (words.is_verbose)
+        for (const std::string& line : excuse_lines(result))
+            text += labelled(std::exchange(label, ""), line, look);
+    label = "not tested";
     for (const tester::Gap& gap : words.gaps)
         if (words.is_verbose && gap.kind != tester::Gap::Kind::option && !gap.limits_result)
             text += labelled(std::exchange(label, ""), gap.text, look);

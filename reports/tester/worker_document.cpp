@@ -128,6 +128,12 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                                       return row_line(row);
                                   })}};
                  }));
+    std::vector<Json> excused;
+    for (const auto& [rule, places] : excuses_of(result))
+        for (const auto& [what, trials] : places)
+            excused.push_back({{"rule", rule}, {"what", what}, {"trials", trials}});
+    if (!excused.empty())
+        json.add("excused", json_list(excused, [](const Json& each) { return each; }));
     if (!words.stopped.empty()) json.add("stopped", words.stopped);
     if (result.starts.planned > 0)
         json.add("starts", {{"planned", result.starts.planned},

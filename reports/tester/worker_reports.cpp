@@ -282,6 +282,9 @@ std::string worker_index(const WorkerRun& run) {
                 ? ""
                 : fmt::format(" Only the first {} have a page.", tester::most_examples));
     if (!grids.empty()) add("faults", "faults", grids);
+    if (const std::vector<std::string> lines = excuse_lines(run.result); !lines.empty())
+        add("excused", "excused",
+            "<h2>Differences that a rule has excused</h2>\n" + items_html(lines));
     std::vector<std::string> gaps;
     std::vector<std::string> notes = run.words.notes;
     for (const tester::Gap& gap : run.words.gaps)

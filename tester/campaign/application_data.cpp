@@ -69,7 +69,12 @@ void ApplicationData::begin() {
 bool ApplicationData::restore(const std::set<std::string>& used_servers,
                               const std::vector<pid_t>& processes) {
     bool is_restored = !files_ || restore_files(*files_, begun_files_, processes);
-    for (Store* const store : servers_.stores()) is_restored = is_restored && store->undo();
+    undo_failure_.clear();
+    for (Store* const store : servers_.stores())
+        if (is_restored && !store->undo()) {
+            is_restored = false;
+            undo_failure_ = store->undo_failure();
+        }
     prepared_files_.reset();
     for (model::Server* const server : servers_.all())
         if (is_restored && used_servers.contains(std::string(server->name())))
@@ -102,7 +107,7 @@ bool ApplicationData::has_left_files(const std::vector<pid_t>& processes) const 
     return files_ && have_left_files(*files_, begun_files_, processes);
 }
 
-std::vector<ApplicationData::Leftover> ApplicationData::leftovers() const {
+std::vector<Leftover> ApplicationData::leftovers() const {
     using State = model::Item::State;
     const auto is_unfinished = [](const model::Item& item) {
         return item.state == State::unread || item.state == State::delivered;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "tester/history/ending.h"
 #include "tester/sandbox/sandbox.h"
 #include "tester/stores/store.h"
 #include "tester/trial/gate.h"
@@ -42,6 +43,8 @@ public:
     void begin();
     /// Goes back to the data of `begin` while the services run. False if they must start again.
     bool restore(const std::set<std::string>& used_servers, const std::vector<pid_t>& processes);
+    /// See `Store::undo_failure`, for the last `restore`.
+    const std::string& undo_failure() const { return undo_failure_; }
     /// What was written since `begin` is not compared. `restore` still takes it back.
     void skip_writes();
     std::vector<Write> file_writes(const std::vector<std::string>& patterns) const;
@@ -49,12 +52,6 @@ public:
     std::map<std::string, std::string> written_files() const;
     bool has_left_files(const std::vector<pid_t>& processes) const;
 
-    /// A place from which services consume, and that holds a message which they have not finished.
-    struct Leftover {
-        std::string place;
-        /// Consumers of a log need not commit what they have done.
-        bool is_in_log = false;
-    };
     std::vector<Leftover> leftovers() const;
 
 private:
@@ -65,6 +62,7 @@ private:
     std::shared_ptr<const Seed> seed_;
     std::optional<FileState> first_files_;
     FileState begun_files_;
+    std::string undo_failure_;
     std::optional<FileState> prepared_files_;
 };
 

@@ -322,6 +322,7 @@ void Campaign::try_random() {
 }
 
 bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned) {
+    if (!plan_.can_run(trial)) return false;
     const Record record = run_(trial);
     tried.push_back(outcome_of(trial, record));
     for (const Step& step : record.steps)
@@ -404,6 +405,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         tried.breaches = judge(record, plan_.expected);
         if (record.application) {
             tried.tolerated = record.application->tolerated;
+            tried.excused = record.application->excused;
             tried.has_failed_request = !record.application->request_failure.empty();
         }
         for (const auto& [message, place] : record.given_up)
@@ -516,6 +518,14 @@ std::vector<std::string> tolerance_notes(const CampaignResult& result) {
     for (const auto& [text, trials] : tolerated)
         notes.push_back(fmt::format("in {} trial{}, {}", trials, trials > 1 ? "s" : "", text));
     return notes;
+}
+
+std::map<std::string, std::map<std::string, std::size_t>> excuses_of(const CampaignResult& result) {
+    std::map<std::string, std::map<std::string, std::size_t>> trials;
+    for (const Tried& tried : every_trial(result))
+        for (const auto& [rule, what] : tried.excused)
+            if (!tried.is_covered) ++trials[rule][what];
+    return trials;
 }
 
 KnownBreaches accepting_everything(const CampaignResult& result) {

@@ -39,6 +39,7 @@ struct Tried {
     bool has_failed_request = false;
     /// How many steps of its service lie before the fault. Nothing if it is at no step of theirs.
     std::optional<std::uint32_t> moment = {};
+    std::set<Excuse> excused = {};
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.
@@ -126,6 +127,8 @@ struct CampaignPlan {
     ShardFilter shard = {};
     /// Asked before each trial with faults.
     std::function<bool()> has_time = [] { return true; };
+    /// A review has only the trials that were stored. The campaign goes on without the others.
+    std::function<bool(const TrialPlan& trial)> can_run = [](const TrialPlan&) { return true; };
     /// Called once the injection points are known.
     std::function<void()> on_planned = [] {};
     /// Called with trials that will be run in this order, so that they can be run ahead.
@@ -200,6 +203,8 @@ std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings
 std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known);
 /// One note for each difference that is no violation, with the number of its trials.
 std::vector<std::string> tolerance_notes(const CampaignResult& result);
+/// For each rule, what it has excused and in how many trials.
+std::map<std::string, std::map<std::string, std::size_t>> excuses_of(const CampaignResult& result);
 void add_windows(CampaignResult& result, const KnownBreaches& known);
 /// Gives the findings their source lines, and puts those in the user's own code first.
 void add_sources(const Sources& sources, CampaignResult& result);

@@ -1,21 +1,16 @@
-// The trials without faults, from which an EndingEvaluator learns what is right.
+// The trials without faults, which show what is right.
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
 #include "tester/campaign/ending_evaluator.h"
+#include "tester/campaign/evidence_gaps.h"
 #include "tester/messages/request_history.h"
 #include "tester/process/not_testable.h"
 #include "tester/sandbox/restore_files.h"
-#include "tester/writes/file_writes.h"
 
 namespace redeliver::tester {
-namespace {
-
-constexpr std::size_t baseline_count = 3;
-
-}  // namespace
 
 /// A wrong port or path must not wait for the idle watch, which can take minutes.
 void EndingEvaluator::try_request() {
@@ -44,29 +39,27 @@ void EndingEvaluator::refuse_failed_request(const Record& record) const {
 }
 
 /// Watches what the services do without a request: while they are idle, and when they restart.
-std::vector<TrialWrites> EndingEvaluator::watch_background() {
+void EndingEvaluator::watch_background() {
     host_.take_refused();
     const Record idle = host_.run_trial({.idle_for = timing::application_idle_watch}, 0);
-    if (host_.must_repeat()) return {};
+    if (host_.must_repeat()) return;
     refuse_broken_baseline(idle);
     refused_while_idle_ = host_.take_refused();
     for (const auto& [service, left] : idle.later_timers) facts_.scheduled.insert(service);
-    std::vector<TrialWrites> background = {writes_};
+    add({{Purpose::idle}, idle});
     host_.stop();
     const FileState files = sandbox_ ? sandbox_->files().list() : FileState();
     host_.start_missing();
-    refuse_broken_baseline(host_.run_trial({}, 0));
+    refuse_broken_baseline(add({{Purpose::idle, 0, 1}, host_.run_trial({}, 0)}).record);
     facts_.has_files_per_process =
         sandbox_ && have_left_files(sandbox_->files(), files, pool_.processes());
-    background.push_back(writes_);
-    return background;
 }
 
 Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
     host_.take_refused();
     Record record = host_.run_trial(plan, 1);
     if (host_.must_repeat()) return record;
-    refuse_broken_baseline(record);
+    refuse_broken_baseline(assessed(plan, record));
     refuse_failed_request(record);
     std::set<std::string> refused = host_.take_refused();
     std::erase_if(refused, [&](const std::string& host) {
@@ -78,67 +71,44 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
                         "does after an error: if the request does not need that, add --ignore {}",
                         listed(refused), fmt::join(refused, " --ignore ")),
             telling_log(record));
-    if (!record.steps.empty()) facts_.steps = record.steps;
+    if (!record.steps.empty()) seen().steps = record.steps;
     facts_.scalable = record.application.value().scalable;
+    seen().replicable = context_.may_add_replicas ? facts_.scalable : std::set<std::string>();
+    for (const Service& service : context_.topology.services)
+        if (service.replicas > 1) seen().replicable.insert(service.name);
     return record;
 }
 
 /// The first baseline runs hours after the others on the workers' clock, so that times differ.
 /// The second is slow, so that durations do.
 Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*messages*/) {
-    shared_ = std::make_shared<Shared>();
+    shared_ = std::make_shared<Shared>(setup_);
     spare_baselines_.clear();
     if (setup_.has_request() && !std::exchange(has_tried_request_, true)) try_request();
     if (host_.must_repeat()) return {};
     is_watching_background_ = true;
-    Reference::Evidence evidence = {.idle = watch_background(), .ignored = setup_.ignored};
+    watch_background();
     is_watching_background_ = false;
     if (host_.must_repeat()) return {};
     begin_data();
     if (!setup_.compares_data()) return learn_by_key();
     Record record;
-    std::map<std::string, std::set<std::string>> files_by_shape;
-    while (evidence.baselines.size() < baseline_count) {
-        if (!evidence.baselines.empty()) host_.prepare(Processes::fresh, {});
-        record = run_baseline({.is_slow = evidence.baselines.size() == 1});
-        if (host_.must_repeat()) return record;
-        evidence.baselines.push_back(writes_);
-        learn_goal(record);
-        if (evidence.baselines.size() == 2) spare_baselines_.emplace(Processes::fresh, record);
-        facts_.temporary_data.insert(recorder_.left_out().begin(), recorder_.left_out().end());
-        for (const std::string& path : data_.changed_files()) {
-            const auto names_it = [&](const std::string& pattern) {
-                return matches_file(pattern, path);
-            };
-            if (std::ranges::none_of(setup_.compared_files, names_it) &&
-                std::ranges::none_of(setup_.ignored, names_it))
-                files_by_shape[masked(path)].insert(path);
+    for (std::uint32_t i = 0; i < baseline_count; ++i) {
+        if (i > 0) {
+            host_.prepare(Processes::fresh, {});
+            for (Store* const store : servers_.stores()) store->spread_keys();
         }
+        const TrialPlan plan = {.is_slow = i == 1};
+        record = run_baseline(plan);
+        if (host_.must_repeat()) return record;
+        add({{Purpose::baseline, 0, i, plan}, record});
+        learn_goal(record);
+        if (plan.is_slow) spare_baselines_.emplace(Processes::fresh, record);
+        for (const std::string& path : data_.changed_files()) seen().changed_files.insert(path);
     }
-    for (const Step& step : facts_.steps)
-        if (step.command.starts_with("PUBLISH")) facts_.temporary_data.insert(step.command);
-    for (const auto& [shape, paths] : files_by_shape)
-        facts_.other_files.insert(paths.size() == 1 ? *paths.begin() : shape);
-    const ReferencePointer known = shared_->reference =
-        std::make_shared<const Reference>(std::move(evidence));
-    if (known->required().empty() && setup_.checks.empty()) {
-        std::set<std::string> left_out = known->background().places();
-        left_out.merge(known->unstable());
-        left_out.merge(facts_.temporary_data);
-        throw NotTestable(
-            fmt::format(
-                "without any fault, the {} changes no data that redeliver compares{}: name "
-                "the database with --postgres, --mysql, --mongodb or --sqlite{}",
-                setup_.has_request() ? "request" : "message",
-                left_out.empty() ? "" : fmt::format(" (left out: {})", listed(left_out)),
-                facts_.other_files.empty()
-                    ? ""
-                    : ", or one of these files with --compare-file: " + listed(facts_.other_files)),
-            telling_log(record));
-    }
-    compare_writes(writes_, record);
+    if (const std::string why = why_nothing_is_compared(*reference(), seen(), setup_); !why.empty())
+        throw NotTestable(why, telling_log(record));
     describe_baseline(record);
-    facts_.ending = record.application.value().ending();
     try_kept_processes();
     return record;
 }
@@ -146,31 +116,30 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
 /// A service may remember in its own memory what restoring the data has taken back. If only the
 /// first of two trials differs, that was chance.
 void EndingEvaluator::try_kept_processes() {
-    facts_.needs_fresh_processes = true;
+    const auto is_usual = [&](const Record& record) {
+        return ending_in(assessed({}, record)) == shared_->verdicts.baseline_ending();
+    };
+    const TrialPlan probe = {.is_probe = true};
+    seen().needs_fresh_processes = true;
     facts_.needs_rest = false;
-    if (!restore_data()) return;
-    const Record first = host_.run_trial({.is_probe = true}, 1);
-    if (const ApplicationResult& result = first.application.value();
-        result.ending() != facts_.ending) {
-        const TrialWrites writes = writes_;
-        if (result.other_values.empty() || !restore_data() ||
-            host_.run_trial({.is_probe = true}, 1).application.value().ending() != facts_.ending ||
-            !widen_reference(first, writes))
-            return;
+    if (!restore_for_probe()) return;
+    const Record first = host_.run_trial(probe, 1);
+    if (!is_usual(first)) {
+        if (assessed(probe, first).application.value().other_values.empty()) return;
+        if (!restore_for_probe() || !is_usual(host_.run_trial(probe, 1))) return;
+        if (!shared_->verdicts.references().widens(add({{Purpose::sample}, first}))) return;
     }
-    facts_.needs_fresh_processes = false;
+    seen().needs_fresh_processes = false;
     const bool has_ended_early = first.waited < timing::application_start;
     learn_goal(first);
-    if (haste_for({.is_probe = true}) == Haste::none) return;
+    if (haste_for(probe) == Haste::none) return;
     // A probe ends with its work, so the next trial's request comes right after it.
-    if (!has_ended_early) run_again({.is_probe = true});
-    const Record next = run_again({});
-    facts_.needs_rest = next.application.value().ending() != facts_.ending ||
-                        next.steps.size() < first.steps.size();
+    if (!has_ended_early) run({.plan = probe});
+    const Record next = run({}).record;
+    facts_.needs_rest = !is_usual(next) || next.steps.size() < first.steps.size();
     if (facts_.needs_rest) return host_.discard_processes();
     spare_baselines_.emplace(Processes::kept, next);
-    if (first.application.value().ending() == facts_.ending)
-        spare_baselines_.emplace(Processes::kept, first);
+    if (is_usual(first)) spare_baselines_.emplace(Processes::kept, first);
 }
 
 std::optional<Record> EndingEvaluator::take_baseline(Processes which) {
@@ -189,37 +158,61 @@ Record EndingEvaluator::learn_by_key() {
             record.effects.contains(1) == had_effect)
             return record;
     }
-    facts_.needs_fresh_processes = true;
+    seen().needs_fresh_processes = true;
     host_.prepare(Processes::fresh, {});
     return run_baseline();
 }
 
-/// A nightly job may also change the data of a request that had no fault. Null if a trial fails.
-EndingEvaluator::ReferencePointer EndingEvaluator::learn_late_reference() {
-    if (ReferencePointer known = reference(true)) return known;
-    Reference::Evidence evidence = {.idle = reference()->evidence().idle,
-                                    .ignored = setup_.ignored};
+void EndingEvaluator::before_trial(const TrialPlan& plan) {
+    if (!plan.has(Fault::requests_overlap)) return;
+    Calls calls = calls_of(plan, setup_.requests.size());
+    calls.push_back(rival_of(plan.fault.value()));
+    run_serial_baselines(calls);
+}
+
+/// The keys in the baselines of one reference must come from one job's sequences. So they are added
+/// together, and only if no other job has been faster.
+void EndingEvaluator::run_serial_baselines(const Calls& calls) {
+    const auto is_known = [&] {
+        const References& known = shared_->verdicts.references();
+        return known.order(calls) || !known.baselines_of(calls).empty();
+    };
+    if (const std::scoped_lock lock(shared_->mutex); is_known()) return;
+    std::vector<Observation> trials;
+    for (std::uint32_t i = 0; i < (setup_.compares_data() ? baseline_count : 1); ++i) {
+        trials.push_back(
+            run({Purpose::baseline, 0, i, {.is_slow = i == 1, .serial_order = calls}}));
+        if (host_.must_repeat()) return;
+        if (trials.back().is_undecided()) break;
+    }
+    const std::scoped_lock lock(shared_->mutex);
+    if (is_known()) return;
+    for (Observation& trial : trials)
+        shared_->order_shapes.merge(
+            shapes_written(shared_->evidence.add(std::move(trial)).writes()));
+}
+
+/// A nightly job may also change the data of a request that had no fault.
+void EndingEvaluator::run_late_baselines() {
     // Otherwise the job's statements would no longer be steps when a request sends them.
     RequestHistory requests = context_.seen.requests;
     host_.prepare(Processes::fresh, {});
     is_watching_background_ = true;
-    host_.run_trial({.idle_for = timing::application_start, .awaits_later_timers = true}, 0);
+    const TrialPlan idle = {.idle_for = timing::application_start, .awaits_later_timers = true};
+    std::vector<Observation> trials = {{{Purpose::late_idle}, host_.run_trial(idle, 0)}};
     is_watching_background_ = false;
     context_.seen.requests = std::move(requests);
-    evidence.idle.push_back(writes_);
-    while (evidence.baselines.size() < baseline_count) {
-        const Record record =
-            run_again({.processes = Processes::fresh,
-                       .awaits_later_timers = true,
-                       .is_slow = evidence.baselines.size() == 1},
-                      evidence.baselines.empty() ? timing::application_idle_watch : Milliseconds());
-        if (record.ending != Record::Ending::settled ||
-            !record.application.value().request_failure.empty())
-            return {};
-        evidence.baselines.push_back(writes_);
+    for (std::uint32_t i = 0; i < baseline_count; ++i) {
+        const TrialPlan plan = {
+            .processes = Processes::fresh, .awaits_later_timers = true, .is_slow = i == 1};
+        trials.push_back(run({Purpose::late_baseline, 0, i, plan},
+                             i == 0 ? timing::application_idle_watch : Milliseconds()));
+        if (host_.must_repeat()) return;
+        if (trials.back().is_undecided()) break;
     }
     const std::scoped_lock lock(shared_->mutex);
-    return shared_->late_reference = std::make_shared<const Reference>(std::move(evidence));
+    if (!shared_->evidence.with(Purpose::late_baseline).empty()) return;
+    for (Observation& trial : trials) shared_->evidence.add(std::move(trial));
 }
 
 }  // namespace redeliver::tester

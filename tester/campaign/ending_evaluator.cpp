@@ -7,8 +7,6 @@
 
 #include "tester/campaign/set_up_command.h"
 #include "tester/campaign/user_checks.h"
-#include "tester/endings/comparison.h"
-#include "tester/endings/failed_jobs.h"
 #include "tester/process/not_testable.h"
 
 namespace redeliver::tester {
@@ -69,15 +67,21 @@ bool EndingEvaluator::restore_data() {
     return data_.restore(context_.seen.servers, pool_.processes());
 }
 
-bool EndingEvaluator::clean_up(std::map<std::size_t, std::vector<model::Place>> /*used*/) {
-    const auto has_ended = [](const Worker& each) { return !each.child && !each.is_spare; };
-    return !facts_.needs_fresh_processes && std::ranges::none_of(pool_.workers(), has_ended) &&
-           restore_data();
+bool EndingEvaluator::restore_for_probe() {
+    if (restore_data()) return true;
+    const std::scoped_lock lock(shared_->mutex);
+    if (!data_.undo_failure().empty())
+        seen().own_failures.insert(
+            "redeliver could not undo the writes of a trial, and so cannot tell whether services "
+            "go deaf: " +
+            data_.undo_failure());
+    return false;
 }
 
-Record EndingEvaluator::run_again(const TrialPlan& plan, Milliseconds ahead) {
-    host_.prepare(plan.processes, ahead);
-    return host_.run_trial(plan, 1);
+bool EndingEvaluator::clean_up(std::map<std::size_t, std::vector<model::Place>> /*used*/) {
+    const auto has_ended = [](const Worker& each) { return !each.child && !each.is_spare; };
+    return !seen().needs_fresh_processes && std::ranges::none_of(pool_.workers(), has_ended) &&
+           restore_data();
 }
 
 std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number) {
@@ -140,67 +144,48 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
     if (compares) recorder_.begin();
     Record record = compares ? run_with_haste(plan, loop) : loop(plan, nullptr, {});
     if (compares) {
-        writes_ = recorder_.finish(plan, record);
+        TrialWrites writes = recorder_.finish(record);
         std::ranges::move(data_.file_writes(setup_.compared_files),
-                          std::back_inserter(writes_.writes));
+                          std::back_inserter(writes.writes));
+        record.application.value().writes = std::make_shared<const TrialWrites>(std::move(writes));
     }
-    if (messages > 0 && record.ending != Record::Ending::undecided) conclude(plan, record);
+    if (messages > 0 && record.ending != Record::Ending::undecided) observe_end(plan, record);
     return record;
 }
 
-EndingEvaluator::ReferencePointer EndingEvaluator::reference(bool is_late) const {
-    const std::scoped_lock lock(shared_->mutex);
-    return is_late ? shared_->late_reference : shared_->reference;
+void EndingEvaluator::observe_end(const TrialPlan& plan, Record& record) {
+    ApplicationResult& result = record.application.value();
+    if (!plan.fault && !plan.is_probe && plan.serial_order.empty()) describe_baseline(record);
+    if (plan.confirms) result.files = data_.written_files();
+    result.leftovers = data_.leftovers();
+    if (!std::ranges::all_of(result.leftovers, &Leftover::is_in_log)) host_.discard_processes();
+    if (!plan.is_probe)
+        result.failed_checks = run_user_checks(context_, sandbox_, record.keys.front());
 }
 
-void EndingEvaluator::compare_writes(const TrialWrites& writes, Record& record,
-                                     bool is_late) const {
-    const ReferencePointer known = reference(is_late);
-    if (!known) return;
-    ApplicationResult& result = record.application.value();
-    if (has_baseline_order(result))
-        static_cast<Comparison&>(result) = compare(*known, writes, !result.request_failure.empty());
-    else if (const std::vector<SerialOrder> orders = known_orders(result); !orders.empty())
-        compare_with_orders(orders, writes, compares_outcomes(result), result);
-    // A failed request may leave nothing behind, but one before it or beside it has succeeded.
-    if (result.changes.empty() && !result.differences.empty() &&
-        !succeeded_calls(result.calls).empty())
-        result.request_failure.clear();
-    const bool is_undone = result.lacks_writes && result.request_failure.empty();
-    result.stranded = is_undone ? stranded_rows(*known, writes) : std::vector<ChangedRow>();
-    if (result.has_replica_exited)
-        result.tolerated.insert(
-            "a second replica exits at its start, so its service has run only once");
-    {
-        const std::scoped_lock lock(shared_->mutex);
-        shared_->random_cells.mask(result);
-    }
-    // The timeline and the page end with the tables that differ.
-    std::erase_if(record.events,
-                  [](const Event& event) { return event.kind == Event::Kind::compared; });
-    for (const TableDifference& difference : result.differences) {
-        const Event last = record.events.back();
-        record.events.push_back({.kind = Event::Kind::compared,
-                                 .at = last.at + timing::event_gap,
-                                 .message = 1,
-                                 .what = difference_text(difference),
-                                 .broker_time = last.broker_time});
-    }
+Record EndingEvaluator::assessed(const TrialPlan& plan, const Record& record) const {
+    const std::scoped_lock lock(shared_->mutex);
+    return shared_->verdicts.assessed(plan, record);
+}
+
+References::Pointer EndingEvaluator::reference() const {
+    const std::scoped_lock lock(shared_->mutex);
+    return shared_->verdicts.references().baseline();
 }
 
 void EndingEvaluator::describe_baseline(Record& record) {
     ApplicationResult& result = record.application.value();
-    const ReferencePointer known = reference();
-    for (const Change& change : known ? known->changes_of(writes_) : std::vector<Change>())
+    const References::Pointer known = reference();
+    for (const Change& change : known ? known->changes_of(*result.writes) : std::vector<Change>())
         for (const std::size_t position : change.writes)
-            if (const Write& write = writes_.writes[position];
+            if (const Write& write = result.writes->writes[position];
                 write.cause == Write::Cause::step && write.step > 0)
                 record.traits.at(record.steps.at(write.step - 1)).is_work = true;
     for (std::uint32_t request = 0; request < setup_.requests.size(); ++request)
         if (setup_.has_key(request) && setup_.compares_data())
             result.keyed_requests.insert(request);
 
-    std::set<std::string> seen;
+    std::set<std::string> active;
     std::chrono::microseconds last_work{0};
     for (const Event& event : record.events) {
         if (event.message == 0) continue;
@@ -208,7 +193,7 @@ void EndingEvaluator::describe_baseline(Record& record) {
             event.at - std::exchange(last_work, event.at) <= timing::prompt_reaction ||
             event.kind == Event::Kind::delivered;
         if (event.connection == 0 ||
-            (!seen.insert(event.service).second && event.kind != Event::Kind::delivered))
+            (!active.insert(event.service).second && event.kind != Event::Kind::delivered))
             continue;
         const auto service =
             std::ranges::find(context_.topology.services, event.service, &Service::name);
@@ -222,77 +207,16 @@ void EndingEvaluator::describe_baseline(Record& record) {
     }
 }
 
-/// A job that keeps failing cannot do its work. It must not repeat any, and nothing may wait for
-/// it.
-void EndingEvaluator::excuse_failed_job(const TrialPlan& plan, const TrialWrites& writes,
-                                        Record& record) const {
-    ApplicationResult& result = record.application.value();
-    const bool may_drop_job = plan.has(Fault::always_fails);
-    const bool has_kept_failing =
-        record.was_struck &&
-        (may_drop_job || (plan.has(Fault::killed_twice) && record.fault_positions.size() > 1));
-    if (!has_kept_failing || record.is_cut_short) return;
-    const ReferencePointer known = reference();
-    if (!known) {
-        // Only the effects are known, so a record of the failure cannot be seen.
-        if (may_drop_job && !record.effects.contains(1)) record.given_up[1] = "";
-        return;
-    }
-    using Kind = TableDifference::Kind;
-    if (std::ranges::count(result.differences, Kind::repeated, &TableDifference::kind) > 0) {
-        // What the fault itself prevents is not lost.
-        if (may_drop_job) {
-            std::erase_if(result.differences,
-                          [](const TableDifference& each) { return each.kind == Kind::lost; });
-            result.lacks_writes = false;
-        }
-        return;
-    }
-    if (result.differences.empty() ||
-        (!may_drop_job && !result.lacks_writes && result.other_values.empty()))
-        return;
-    const FailedJob job = failed_job_in(*known, writes, record.fault_positions.back());
-    if (job.marked_in.empty() && !may_drop_job) return;
-    if (!job.awaited_in.empty()) {
-        record.left = {1};
-        record.last_seen_in[1] = *job.awaited_in.begin();
-        record.ending = Record::Ending::unfinished;
-        return;
-    }
-    result.stranded.clear();
-    record.given_up[1] = listed(job.marked_in);
-    static_cast<Comparison&>(result) = {.changes = std::move(result.changes)};
-    std::erase_if(record.events,
-                  [](const Event& event) { return event.kind == Event::Kind::compared; });
-}
-
-void EndingEvaluator::conclude(const TrialPlan& plan, Record& record) {
-    ApplicationResult& result = record.application.value();
-    if (setup_.compares_data()) record.effects = {{1, 1}};
-    compare_writes(writes_, record, plan.awaits_later_timers);
-    conclude_calls(plan, record);
-    if (!plan.fault && !plan.is_probe && plan.serial_order.empty()) describe_baseline(record);
-    excuse_failed_job(plan, writes_, record);
-    if (plan.confirms) result.files = data_.written_files();
-    const bool is_missing =
-        result.lacks_writes || (!record.effects.contains(1) && record.given_up.empty());
-    for (const auto& [place, is_in_log] : data_.leftovers()) {
-        if (is_in_log && !is_missing) continue;
-        record.left = {1};
-        record.last_seen_in[1] = place;
-        record.ending = Record::Ending::unfinished;
-        host_.discard_processes();
-    }
-    if (!plan.is_probe)
-        result.failed_checks = run_user_checks(context_, sandbox_, record.keys.front());
-    const bool is_refused = !result.request_failure.empty() && result.changes.empty();
-    if (is_missing && !is_refused && !record.has_worker_clock && record.ended.empty()) {
-        record.ending = Record::Ending::undecided;
-        record.why = fmt::format(
-            "work is missing after {} s, and in real time redeliver cannot tell whether a timer "
-            "would do it later",
-            setup_.patience.count());
-    }
+std::optional<std::string> EndingEvaluator::replica_for(const TrialPlan& plan) const {
+    if (!plan.fault || !seen().replicable.contains(plan.fault->at.service)) return {};
+    const std::string& service = plan.fault->at.service;
+    // Somebody must be there to take the job over.
+    if (plan.has(Fault::slow_work)) return service;
+    const std::scoped_lock lock(shared_->mutex);
+    const bool is_known = plan.has(Fault::requests_overlap) && !plan.confirms &&
+                          !context_.is_exhaustive &&
+                          shared_->one_at_a_time.contains({service, plan.fault->rival});
+    return is_known ? std::optional(service) : std::nullopt;
 }
 
 }  // namespace redeliver::tester

@@ -34,7 +34,8 @@ void EndingEvaluator::learn_goal(const Record& baseline) {
     // A fresh process may load something once.
     if (facts_.goal_steps.empty() || std::ranges::includes(facts_.goal_steps, steps))
         facts_.goal_steps = steps;
-    facts_.goal_shapes.merge(shapes_written(writes_));
+    if (const auto& writes = baseline.application.value().writes)
+        facts_.goal_shapes.merge(shapes_written(*writes));
 }
 
 /// A timer in memory fires whatever the length of the jumps. Only a loop that counts its rounds
@@ -66,7 +67,7 @@ bool EndingEvaluator::is_at_goal(const TrialPlan& plan, const Record& record) co
     const auto is_running_request = [](const Worker& each) {
         return each.is_request && each.child;
     };
-    const ReferencePointer known = reference();
+    const References::Pointer known = reference();
     if (!known || (plan.fault && !record.was_struck) ||
         std::ranges::any_of(pool_.workers(), is_running_request) || !data_.leftovers().empty())
         return false;
@@ -75,14 +76,15 @@ bool EndingEvaluator::is_at_goal(const TrialPlan& plan, const Record& record) co
     const bool has_failed = !record.application.value().request_failure.empty();
     if (has_failed && (plan.is_probe || shapes.empty())) return !plan.is_probe;
     if (!std::ranges::includes(executed_steps(record), facts_.goal_steps)) return false;
-    if (has_baseline_order(record.application.value()))
-        return std::ranges::includes(facts_.goal_shapes, shapes) &&
-               compare(*known, writes, has_failed).differences.empty();
-    ApplicationResult result = record.application.value();
-    const std::vector<SerialOrder> orders = known_orders(result);
-    if (orders.empty()) return false;
-    compare_with_orders(orders, writes, false, result);
     const std::scoped_lock lock(shared_->mutex);
+    const References& references = shared_->verdicts.references();
+    if (references.has_baseline_order(record.application.value()))
+        return std::ranges::includes(facts_.goal_shapes, shapes) &&
+               compare(*known, writes, {has_failed}).differences.empty();
+    ApplicationResult result = record.application.value();
+    const std::vector<SerialOrder> orders = references.orders_for(result);
+    if (orders.empty()) return false;
+    compare_with_orders(orders, writes, {}, false, result);
     return result.differences.empty() && std::ranges::all_of(shapes, [&](const std::string& shape) {
                return facts_.goal_shapes.contains(shape) || shared_->order_shapes.contains(shape);
            });

@@ -9,6 +9,8 @@
 
 namespace redeliver::tester {
 
+class Evidence;
+
 /// What an evaluator can ask of the runner of the processes.
 class TrialHost {
 public:
@@ -52,15 +54,21 @@ public:
     virtual std::optional<Record> take_baseline(Processes /*which*/) { return {}; }
     /// Runs the trials without faults that this one will be compared with, unless they have run.
     virtual void before_trial(const TrialPlan& /*plan*/) {}
-    /// Runs a trial, and adds what the checks need to its record.
+    /// Runs a trial, and adds what else can be seen at its end.
     virtual Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) = 0;
-    /// Runs the further trials that the verdict on this one needs.
-    virtual void follow_up(const TrialPlan& /*plan*/, Record& /*record*/) {}
+    /// What `judge` needs to say whether that trial alone shows trouble.
+    virtual Record assessed(const TrialPlan& /*plan*/, const Record& record) const {
+        return record;
+    }
+    /// The same after the further trials that its verdict needs.
+    virtual Record conclude(const TrialPlan& /*plan*/, Record record) { return record; }
     /// Takes back what the last trial has left in these places, and anywhere else. False if the
     /// processes must start again.
     virtual bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) = 0;
     /// What this way of judging has not tested.
     virtual std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const = 0;
+    /// Null unless it tests an application.
+    virtual std::shared_ptr<const Evidence> evidence() const { return {}; }
 };
 
 std::unique_ptr<Evaluator> message_evaluator(TrialHost& host, const TrialContext& context);

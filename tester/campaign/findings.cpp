@@ -148,6 +148,7 @@ void Findings::repeat(Finding& finding, std::uint32_t tries) const {
     for (std::uint32_t i = 0; i < tries && (i < few || took < timing::long_confirmation); ++i) {
         TrialPlan plan = finding.plan;
         plan.confirms = true;
+        if (!plan_.can_run(plan)) return;
         Record record = run_(plan);
         ++finding.tries;
         took += record.took;

@@ -118,7 +118,8 @@ void ProcessRunner::end_baseline() {
 Record ProcessRunner::run(const TrialPlan& plan) {
     if (plan.fault) end_baseline();
     if (plan == TrialPlan{.processes = plan.processes})
-        if (auto record = evaluator_->take_baseline(plan.processes)) return std::move(*record);
+        if (auto record = evaluator_->take_baseline(plan.processes))
+            return evaluator_->conclude(plan, std::move(*record));
     return plan.confirms ? confirm(plan) : run_until_unspoilt(plan);
 }
 
@@ -147,6 +148,10 @@ Record ProcessRunner::run_until_unspoilt(const TrialPlan& plan) {
     while (true) {
         must_repeat_ = false;
         Record record = run_once(plan);
+        if (!must_repeat_ && !plan.logs_stacks)
+            record = evaluator_->conclude(plan, std::move(record));
+        // A worker may handle its first error differently from later ones.
+        if (options_.is_exhaustive && plan.fault) can_keep_ = false;
         if (!must_repeat_) return record;
     }
 }
@@ -179,9 +184,6 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     const bool were_worn = are_worn_;
     Record record = run_until_fired(plan, messages);
     if (were_worn) check_with_new_processes(plan, messages, record);
-    if (!must_repeat_) evaluator_->follow_up(plan, record);
-    // A worker may handle its first error differently from later ones.
-    if (options_.is_exhaustive && plan.fault) can_keep_ = false;
     return record;
 }
 
@@ -190,8 +192,9 @@ void ProcessRunner::check_with_new_processes(const TrialPlan& plan, std::uint32_
                                              Record& record) {
     constexpr int attempts = 4;
     const auto has_trouble = [&] {
-        return record.ending == Record::Ending::undecided ||
-               std::ranges::any_of(judge(record, expected()), [&](const Breach& breach) {
+        const Record seen = evaluator_->assessed(plan, record);
+        return seen.ending == Record::Ending::undecided ||
+               std::ranges::any_of(judge(seen, expected()), [&](const Breach& breach) {
                    return !options_.known.has(breach, plan);
                });
     };
@@ -209,11 +212,11 @@ Record ProcessRunner::run_until_fired(const TrialPlan& plan, std::uint32_t messa
     Record record = run_trial(plan, messages);
     // Timers and races can keep a step away, and some steps come only in a new process.
     for (const Processes which : {plan.processes, Processes::kept, Processes::fresh}) {
-        if (!plan.fault || must_repeat_ || record.was_struck ||
-            record.ending == Record::Ending::undecided)
-            break;
+        if (!plan.fault || must_repeat_ || record.was_struck) break;
+        const Record seen = evaluator_->assessed(plan, record);
+        if (seen.was_struck || seen.ending == Record::Ending::undecided) break;
         // Another attempt would hide a violation that needed no fault.
-        if (plan.then.empty() && plan.messages == 0 && !judge(record, expected()).empty()) break;
+        if (plan.then.empty() && plan.messages == 0 && !judge(seen, expected()).empty()) break;
         prepare(which);
         record = run_trial(plan, messages, true);
     }
@@ -316,7 +319,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (!message_.is_ordered()) record.order.clear();
     if (messages == 0) return record;
     record.start = start_;
-    if (has_outrun_a_timer(record, messages)) {
+    if (has_outrun_a_timer(plan, record, messages)) {
         must_repeat_ = true;
         can_keep_ = false;
     } else if (record.ending != Record::Ending::undecided) {
@@ -344,10 +347,12 @@ void ProcessRunner::describe_servers(Record& record) {
 
 /// A worker may begin a wait that the clock does not know only after a fault. Skipping past that
 /// wait makes a right worker look wrong, so the workers get the machine's clock from then on.
-bool ProcessRunner::has_outrun_a_timer(const Record& record, std::uint32_t messages) {
+bool ProcessRunner::has_outrun_a_timer(const TrialPlan& plan, const Record& record,
+                                       std::uint32_t messages) {
     Effects published = expected();
     published.erase(published.upper_bound(messages), published.end());
-    if (!pool_.has_clock() || record.skipped.count() == 0 || judge(record, published).empty())
+    if (!pool_.has_clock() || record.skipped.count() == 0 ||
+        judge(evaluator_->assessed(plan, record), published).empty())
         return false;
     pool_.check_waits();
     return !pool_.has_clock();
@@ -390,7 +395,7 @@ bool ProcessRunner::flush_stale_connections() {
         const Record record = run_trial({.is_probe = true}, message_count_of(options_.setup));
         calibration_ = std::move(before.calibration);
         seen_.requests = std::move(before.requests);
-        if (!judge(record, expected()).empty()) return false;
+        if (!judge(evaluator_->assessed({}, record), expected()).empty()) return false;
     }
     // A standby gets no message. If it stumbles later, that trial is repeated with new processes.
     for (Worker& worker : pool_.workers()) worker.may_have_stale_connection = false;

@@ -64,6 +64,7 @@ public:
     /// Whether work takes longer than the idle threshold of the workers' claims.
     bool is_hasty() const;
     Usage usage(const Baseline& baseline) const;
+    std::shared_ptr<const Evidence> evidence() const { return evaluator_->evidence(); }
     std::vector<std::string> notes() const;
     /// Requests that a server refused. They often explain why a worker fails.
     std::vector<std::string> refusals() const;
@@ -91,7 +92,7 @@ private:
     Record run_first(const TrialPlan& plan, std::uint32_t messages);
     Record run_with_faults_at_start(const TrialPlan& plan, std::uint32_t messages);
     void describe_servers(Record& record);
-    bool has_outrun_a_timer(const Record& record, std::uint32_t messages);
+    bool has_outrun_a_timer(const TrialPlan& plan, const Record& record, std::uint32_t messages);
     void prepare(Processes which) { prepare(which, {}); }
     /// Throws WrongGuess if workers that have not started talk only to another broker.
     void check_guess() const;

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/parallel_runner.h"
+#include "tester/campaign/review.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/fault_choice.h"
 
@@ -140,6 +141,7 @@ private:
         try {
             try_every_fault([this](const TrialPlan& trial) { return run_trial(trial); }, plan,
                             [this](const Record& first) { inspect(first); }, campaign);
+            revise(campaign);
             runner_->stop();
             if (!campaign.is_finished && is_past_deadline()) summary_.stopped = "--seconds ran out";
         } catch (const OutOfTime&) {
@@ -154,8 +156,8 @@ private:
             campaign.is_finished = false;
             fail(error);
         }
-        summarize(campaign, plan);
-        add_windows(campaign, plan.known);
+        store_observations(campaign);
+        summary_ = summarize(*stored_, plan, campaign);
         if (!result_.is_interrupted && !result_.failure) find_sources(campaign);
         result_.campaign = std::move(campaign);
     }
@@ -173,7 +175,8 @@ private:
                                                     .is_single = is_single,
                                                     .is_probe = true,
                                                     .logs_stacks = true});
-                add_sources(sources_of(record, std::filesystem::current_path()), campaign);
+                stored_->sources.push_back(sources_of(record, std::filesystem::current_path()));
+                add_sources(stored_->sources.back(), campaign);
             }
             runner_->stop();
         } catch (const NotTestable& error) {
@@ -187,48 +190,87 @@ private:
         }
     }
 
+    /// The part of the plan that a review shares.
+    CampaignPlan lasting_plan() {
+        return {.faults = faults_.faults,
+                .enough_findings = options_.enough_findings,
+                .has_starts = options_.has_starts,
+                .has_pairs = options_.faults_at_a_time > 1,
+                .random = options_.random,
+                .seed = options_.seed,
+                .expected = runner_->alone().expected(),
+                .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
+                .needs_all_messages = !options_.setup.inputs.empty(),
+                .is_exhaustive = options_.is_exhaustive,
+                .optional_faults = faults_.optional};
+    }
+
+    CampaignPlan plan_without_listener() const {
+        return plan_again(*stored_, options_.known,
+                          options_.accepted && !std::filesystem::exists(*options_.accepted));
+    }
+
     CampaignPlan campaign_plan(const CampaignResult& campaign) {
-        const auto names_long_outages = [](const std::vector<Fault>& faults) {
-            return std::ranges::count(faults, Fault::long_outage) > 0;
+        stored_->plan = lasting_plan();
+        CampaignPlan plan = plan_without_listener();
+        plan.has_time = [this] { return !is_past_deadline(); };
+        plan.on_planned = [this, &campaign] { listener_.on_planned(campaign); };
+        plan.on_queued = [this](const auto& trials) { runner_->queue(trials); };
+        plan.limits_long_outages = [this] {
+            const bool is_wanted = std::ranges::count(options_.only, Fault::long_outage) > 0 ||
+                                   std::ranges::count(options_.with, Fault::long_outage) > 0;
+            return stored_->limits_long_outages =
+                       !runner_->alone().has_worker_clock() && !is_wanted;
         };
-        return {
-            .faults = faults_.faults,
-            .known = options_.known,
-            .lists_everything = options_.accepted && !std::filesystem::exists(*options_.accepted),
-            .enough_findings = options_.enough_findings,
-            .has_starts = options_.has_starts,
-            .has_pairs = options_.faults_at_a_time > 1,
-            .random = options_.random,
-            .seed = options_.seed,
-            .expected = runner_->alone().expected(),
-            .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
-            .needs_all_messages = !options_.setup.inputs.empty(),
-            .is_exhaustive = options_.is_exhaustive,
-            .optional_faults = faults_.optional,
-            .shard = {options_.shard.value_or(Shard()), faults_.faults, options_.setup.messages,
-                      options_.is_exhaustive},
-            .has_time = [this] { return !is_past_deadline(); },
-            .on_planned = [this, &campaign] { listener_.on_planned(campaign); },
-            .on_queued = [this](const auto& trials) { runner_->queue(trials); },
-            .limits_long_outages =
-                [this, names_long_outages] {
-                    return !runner_->alone().has_worker_clock() &&
-                           !names_long_outages(options_.only) && !names_long_outages(options_.with);
-                },
-            .on_trial =
-                [this, &campaign](std::size_t done, std::size_t of) {
-                    account_time(campaign);
-                    listener_.on_trial(done, of);
-                },
-            .on_confirmed =
-                [this](const Finding& finding) { listener_.on_confirmed(finding, seconds()); },
-            .is_hasty = [this] { return runner_->alone().is_hasty(); }};
+        plan.on_trial = [this, &campaign](std::size_t done, std::size_t of) {
+            account_time(campaign);
+            listener_.on_trial(done, of);
+        };
+        plan.on_confirmed = [this](const Finding& finding) {
+            listener_.on_confirmed(finding, seconds());
+        };
+        plan.is_hasty = [this] { return stored_->is_hasty = runner_->alone().is_hasty(); };
+        return plan;
+    }
+
+    bool has_outdated_verdict() const {
+        const Verdicts verdicts(*stored_->evidence, stored_->setup);
+        return std::ranges::any_of(violations_, [&](const auto& each) {
+            const Verdict verdict = verdicts.of(each.first);
+            const auto* const record = std::get_if<Record>(&verdict);
+            return !record || judge(*record, stored_->plan.expected) != each.second;
+        });
+    }
+
+    /// A late control may excuse what an early trial was blamed for. The result must not depend on
+    /// which came first, so the campaign then goes through the stored trials once more.
+    void revise(CampaignResult& campaign) {
+        stored_->evidence = runner_->alone().evidence();
+        if (!stored_->evidence || !has_outdated_verdict()) return;
+        StoredTrials trials(*stored_);
+        CampaignPlan plan = plan_without_listener();
+        plan.can_run = [&](const TrialPlan& trial) {
+            return trials.has(trial) || !is_past_deadline();
+        };
+        const auto run = [&](const TrialPlan& trial) {
+            return trials.has(trial) ? trials.take(trial) : run_trial(trial);
+        };
+        CampaignResult revised;
+        const bool was_finished = std::exchange(campaign.is_finished, false);
+        try_every_fault(
+            run, plan, [](const Record&) {}, revised);
+        revised.is_finished &= was_finished || !is_past_deadline();
+        campaign = std::move(revised);
     }
 
     Record run_trial(const TrialPlan& plan) {
         Record record = runner_->run(plan);
         if (record.ending == Record::Ending::undecided && result_.undecided_logs.empty())
             result_.undecided_logs = record.logs;
+        if (record.application) {
+            stored_->campaign.push_back(record.application->trial);
+            violations_[record.application->trial] = judge(record, stored_->plan.expected);
+        }
         return record;
     }
 
@@ -257,30 +299,24 @@ private:
                  summary_.on_random;
     }
 
-    void summarize(CampaignResult& campaign, const CampaignPlan& plan) {
+    void store_observations(const CampaignResult& campaign) {
         summary_.seconds = seconds();
         account_time(campaign);
         const ProcessRunner& runner = runner_->alone();
         result_.broker = runner.entry_description();
         result_.effect_places = runner.effects().chosen();
-        summary_.gaps = gaps_of(campaign, plan, options_.setup, runner.usage(campaign.baseline),
-                                faults_.left_out);
-        std::vector<PlannedFault> ignored;
-        for (const PlannedFault& fault : plan.shard.select(campaign.whole_plan, ignored))
-            if (std::ranges::count(
-                    strikes_at_start({.fault = fault}) ? campaign.starts.tried : campaign.tried,
-                    fault, &Tried::fault) == 0)
-                campaign.untried.push_back(fault);
-        summary_.passes = passes(campaign, summary_.gaps);
-        summary_.endings = endings_of(campaign, plan.known);
-        for (std::string& note : tolerance_notes(campaign))
-            summary_.notes.push_back(std::move(note));
         for (std::string& note : runner.notes()) summary_.notes.push_back(std::move(note));
         if (!runner_->why_serial().empty())
             summary_.notes.push_back(
                 "trials ran one at a time, as with --jobs 1, in case the workers of different "
                 "trials disturb each other: " +
                 runner_->why_serial());
+        stored_->broker = result_.broker;
+        stored_->effect_places = result_.effect_places;
+        stored_->usage = runner.usage(campaign.baseline);
+        stored_->summary = summary_;
+        stored_->evidence = runner.evidence();
+        if (!stored_->campaign.empty()) result_.stored = stored_;
     }
 
     const Options& options_;
@@ -290,6 +326,16 @@ private:
     FaultChoice faults_ = choose_faults(options_, topology_);
     Result result_ = {.setup = options_.setup};
     Summary& summary_ = result_.summary;
+    std::shared_ptr<StoredRun> stored_ =
+        std::make_shared<StoredRun>(StoredRun{.setup = options_.setup,
+                                              .command = options_.command,
+                                              .accept_file = options_.accepted,
+                                              .ignore_file = options_.ignore_file,
+                                              .fault_generation = options_.fault_generation,
+                                              .shard = options_.shard,
+                                              .faults_left_out = faults_.left_out});
+    /// As the campaign has seen them.
+    std::map<TrialId, std::vector<Breach>> violations_;
     Milliseconds grace_ = timing::deadline_grace;
     std::string last_wait_;
     std::mutex refusals_mutex_;

@@ -32,6 +32,8 @@ struct Summary {
     std::string stopped;
 };
 
+struct StoredRun;
+
 struct Result {
     /// The one trial of --case.
     struct Replay {
@@ -52,6 +54,9 @@ struct Result {
     std::vector<EffectPlace> effect_places = {};
     /// The workers' output in the first undecided trial.
     std::vector<std::shared_ptr<const WorkerLog>> undecided_logs = {};
+
+    /// Only for the campaign of an application.
+    std::shared_ptr<const StoredRun> stored = {};
 
     bool is_interrupted = false;
     /// Why the workers could not be tested, or not to the end.

@@ -10,6 +10,8 @@
 
 #include "scenarios/json/printable.h"
 #include "tester/endings/matching.h"
+#include "tester/endings/values.h"
+#include "tester/topology/setup.h"
 
 namespace redeliver::tester {
 namespace {
@@ -110,14 +112,29 @@ bool is_near(std::string_view accepted, std::string found) {
            std::string_view(unit, accepted_end) == std::string_view(found_unit, found_end);
 }
 
-bool covers_value(const std::string& accepted, const std::string& found) {
-    if (accepted == found || is_near(accepted, found)) return true;
+bool fits_glob(const std::string& pattern, const std::string& found) {
     std::string glob;
-    for (const char c : accepted) glob += c == '*' ? std::string("*") : std::string{'\\', c};
+    for (const char c : replaced(pattern, secret_mark, "*"))
+        glob += c == '*' ? std::string("*") : std::string{'\\', c};
     return glob.find('*') != std::string::npos && ::fnmatch(glob.c_str(), found.c_str(), 0) == 0;
 }
 
-bool covers_row(const RowDifference& accepted, const RowDifference& found) {
+bool covers_exact_value(const std::string& accepted, const std::string& found) {
+    // Stored evidence no longer has the password that the file may have.
+    const bool has_secret = found.find(secret_mark) != std::string::npos;
+    return accepted == found || is_near(accepted, found) || fits_glob(accepted, found) ||
+           (has_secret && fits_glob(found, accepted));
+}
+
+/// Before version 8, a foreign key was written as a number unless it had the name of its table.
+bool covers_older_value(const std::string& accepted, const std::string& found) {
+    return covers_exact_value(accepted, found) ||
+           (found.starts_with("<new ") && (number_in(accepted) || accepted.starts_with('~')));
+}
+
+using ValueTest = bool (*)(const std::string& accepted, const std::string& found);
+
+bool covers_row(const RowDifference& accepted, const RowDifference& found, ValueTest covers_value) {
     if (accepted.table != found.table || how_text(accepted) != how_text(found)) return false;
     if (!found.needs_cells) return true;
     // The cells of a missing row are the baseline's. They only say which row is meant.
@@ -131,18 +148,22 @@ bool covers_row(const RowDifference& accepted, const RowDifference& found) {
            });
 }
 
-}  // namespace
-
-bool covers(const Ending& accepted, const Ending& found) {
+bool covers_with(const Ending& accepted, const Ending& found, ValueTest covers_value) {
     const std::size_t size = found.rows.size();
     if (size == 0 || accepted.has_failed != found.has_failed || accepted.rows.size() != size)
         return false;
     return std::ranges::all_of(largest_matching(size, size,
                                                 [&](std::size_t i, std::size_t j) {
                                                     return covers_row(accepted.rows[i],
-                                                                      found.rows[j]);
+                                                                      found.rows[j], covers_value);
                                                 }),
                                [](const auto& owner) { return owner.has_value(); });
+}
+
+}  // namespace
+
+bool covers(const Ending& accepted, const Ending& found) {
+    return covers_with(accepted, found, covers_exact_value);
 }
 
 bool AcceptedEndings::read(std::string_view text, const scenarios::Place& place) {
@@ -173,16 +194,22 @@ void AcceptedEndings::add(const Ending& ending, const TrialPlan& example) {
     all_.push_back({ending, faults.empty() ? "no fault" : faults});
 }
 
+bool AcceptedEndings::matches(const Entry& entry, const Ending& found) const {
+    if (covers(entry.ending, found)) return true;
+    if (compares_details_ || !entry.is_from_file) return false;
+    Ending rows = found;
+    std::erase_if(rows.rows, [](const auto& row) { return detail_of(row.table).has_value(); });
+    return covers_with(entry.ending, rows, covers_older_value);
+}
+
 bool AcceptedEndings::has(const Ending& ending) const {
-    return std::ranges::any_of(all_,
-                               [&](const Entry& each) { return covers(each.ending, ending); });
+    return std::ranges::any_of(all_, [&](const Entry& each) { return matches(each, ending); });
 }
 
 std::set<std::string> AcceptedEndings::unmatched(const std::set<Ending>& seen) const {
     std::set<std::string> names;
     for (const Entry& entry : all_)
-        if (std::ranges::none_of(seen,
-                                 [&](const Ending& each) { return covers(entry.ending, each); }))
+        if (std::ranges::none_of(seen, [&](const Ending& each) { return matches(entry, each); }))
             names.insert(entry.origin);
     return names;
 }

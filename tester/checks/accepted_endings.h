@@ -26,6 +26,9 @@ public:
     bool read(std::string_view text, const scenarios::Place& place);
     void add(const Ending& ending, const TrialPlan& example);
 
+    /// Files before version 8 know no `Detail`, so their endings ignore those.
+    void compare_details() { compares_details_ = true; }
+
     bool has(const Ending& ending) const;
     std::size_t size() const { return all_.size(); }
     /// Names the endings that match none of these.
@@ -39,7 +42,10 @@ private:
         std::string origin;
         bool is_from_file = false;
     };
+    bool matches(const Entry& entry, const Ending& found) const;
+
     std::vector<Entry> all_;
+    bool compares_details_ = false;
 };
 
 /// Whether an ending is the accepted one, which may have `*` and rough numbers.

@@ -95,10 +95,11 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
-        if (number.size() != 1 || number < "1" || number > "7")
-            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 7",
+        if (number.size() != 1 || number < "1" || number > "8")
+            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 8",
                                                          scenarios::printable(number, 60)));
-        fault_generation_ = number == "1" ? 1 : number == "7" ? 4 : number >= "4" ? 3 : 2;
+        fault_generation_ = number == "1" ? 1 : number >= "7" ? 4 : number >= "4" ? 3 : 2;
+        if (number >= "8") endings_.compare_details();
         return;
     }
     if (endings_.read(line, place)) return;
@@ -218,7 +219,7 @@ std::string KnownBreaches::text(int fault_generation) const {
             "for any text.\n";
     // The oldest version that can hold the lines.
     if (fault_generation > 3)
-        text += "version 7\n";
+        text += endings_.size() > 0 ? "version 8\n" : "version 7\n";
     else if (needs_version_6)
         text += "version 6\n";
     else if (std::ranges::any_of(all_, [](const auto& each) {

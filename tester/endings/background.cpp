@@ -17,20 +17,23 @@ Row key_cells(const Write& write) {
 }
 
 /// 0 unless the write changes a number that is no time.
-Number step_size(const Write& write, const std::string& column, double now) {
+Number step_size(const Write& write, const std::string& column, double now,
+                 const ColumnRoles& roles) {
     if (!write.before || !write.after || !write.before->contains(column) ||
         !write.after->contains(column))
         return 0;
-    const Cell cell = {
-        .value = write.after->at(column), .old = write.before->at(column), .span = {now, now}};
+    const Cell cell = {.value = write.after->at(column),
+                       .old = write.before->at(column),
+                       .is_plain_number = roles.plain_numbers.contains(column_id(write, column)),
+                       .span = {now, now}};
     return std::abs(increment_of(cell).value_or(0));
 }
 
 }  // namespace
 
 Background::Background(const std::vector<TrialWrites>& idle,
-                       const std::vector<TrialWrites>& baselines, IgnoreList ignored)
-    : ignored_(std::move(ignored)) {
+                       const std::vector<TrialWrites>& baselines, ColumnRoles roles)
+    : roles_(std::move(roles)) {
     std::deque<Change> changes;
     std::vector<const Change*> samples;
     for (const TrialWrites& trial : idle)
@@ -69,7 +72,7 @@ std::optional<Change> Background::sample_of(const TrialWrites& trial, std::size_
                                .machine_began = trial.machine_began,
                                .machine_ended = trial.machine_ended,
                                .other_key = trial.other_key};
-    std::optional<Change> change = change_of(alone, {0}, ignored_);
+    std::optional<Change> change = change_of(alone, {0}, roles_);
     if (change && change->operation == Operation::update)
         std::erase_if(change->cells, [](const auto& each) { return each.second.writes == 0; });
     return change;
@@ -167,7 +170,7 @@ bool Background::may_hide(const Write& write, double now) const {
         return write.cause != Write::Cause::timer && place.writes <= rare;
     constexpr int much_more = 3;
     return std::ranges::any_of(place.columns, [&](const auto& each) {
-        return step_size(write, each.first, now) > much_more * each.second;
+        return step_size(write, each.first, now, roles_) > much_more * each.second;
     });
 }
 

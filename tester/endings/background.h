@@ -14,7 +14,7 @@ namespace redeliver::tester {
 class Background {
 public:
     Background(const std::vector<TrialWrites>& idle, const std::vector<TrialWrites>& baselines,
-               IgnoreList ignored);
+               ColumnRoles roles);
 
     /// For each write, whether it belongs to the request. Where a store reports only the sum of
     /// several writes, this also takes the background's cells out of them.
@@ -44,7 +44,7 @@ private:
     bool includes(const TrialWrites& trial, std::size_t position, bool is_shared) const;
     void cut_sum(Write& write) const;
 
-    IgnoreList ignored_;
+    ColumnRoles roles_;
     std::map<std::string, Place> places_;
 };
 

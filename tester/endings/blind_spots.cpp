@@ -15,8 +15,8 @@ public:
     Mutations(const Reference& reference, TrialWrites trial, BlindSpots& spots)
         : reference_(reference), trial_(std::move(trial)), spots_(spots) {
         const std::vector<bool> counts = reference.background().subtract(trial_);
-        changes_ = net_changes(trial_, counts, ignored());
-        usual_ = ending_of(compare(reference_, trial_, changes_, false), false);
+        changes_ = net_changes(trial_, counts, reference_.roles());
+        usual_ = ending_of(compare_changes(reference_, trial_, changes_), false);
     }
 
     void try_all() {
@@ -40,10 +40,8 @@ public:
     }
 
 private:
-    const IgnoreList& ignored() const { return reference_.evidence().ignored; }
-
     bool is_noticed(const std::vector<Change>& changes) const {
-        return ending_of(compare(reference_, trial_, changes, false), false) != usual_;
+        return ending_of(compare_changes(reference_, trial_, changes), false) != usual_;
     }
 
     void try_row(std::size_t index) {
@@ -60,7 +58,7 @@ private:
     }
 
     void try_update(std::size_t index, std::size_t position) {
-        const std::optional<Change> alone = change_of(trial_, {position}, ignored());
+        const std::optional<Change> alone = change_of(trial_, {position}, reference_.roles());
         if (!alone) return;
         std::vector<std::size_t> positions = changes_[index].writes;
         std::erase(positions, position);
@@ -69,7 +67,7 @@ private:
             if (!cell.old) continue;
             const auto net = changes_[index].cells.find(column);
             const bool is_reference =
-                net != changes_[index].cells.end() && !net->second.parent.empty();
+                net != changes_[index].cells.end() && net->second.is_reference;
             const auto step = is_reference ? std::nullopt : increment_of(cell);
             if (misses_loss || (step && hides_repeat(index, position, column, *step)))
                 (step ? spots_.serious : spots_.others)
@@ -106,7 +104,7 @@ private:
         const Change& original = changes_[index];
         std::vector<Change> changes = changes_;
         std::optional<Change> mutated =
-            positions.empty() ? std::nullopt : change_of(trial_, positions, ignored());
+            positions.empty() ? std::nullopt : change_of(trial_, positions, reference_.roles());
         if (!mutated) {
             changes.erase(changes.begin() + static_cast<std::ptrdiff_t>(index));
             return !is_noticed(changes);
@@ -115,6 +113,7 @@ private:
         for (auto& [column, cell] : mutated->cells)
             if (original.cells.contains(column) && original.cells.at(column).value == cell.value) {
                 cell.parent = original.cells.at(column).parent;
+                cell.parents = original.cells.at(column).parents;
                 ++equal_cells;
             }
         if (equal_cells == std::max(original.cells.size(), mutated->cells.size())) return false;
@@ -135,10 +134,10 @@ std::set<std::string> hidden_by_background(const Reference& reference, const Tri
     const std::vector<bool> counts = reference.background().subtract(cut);
     std::set<std::string> names;
     for (const Change& change :
-         net_changes(trial, std::vector(counts.size(), true), reference.evidence().ignored))
+         net_changes(trial, std::vector(counts.size(), true), reference.roles()))
         for (const std::size_t i : change.writes) {
             const Write& write = trial.writes[i];
-            const auto alone = change_of(trial, {i}, reference.evidence().ignored);
+            const auto alone = change_of(trial, {i}, reference.roles());
             if (!alone || write.kind != Write::Kind::row ||
                 (counts[i] && cut.writes[i].after == write.after))
                 continue;

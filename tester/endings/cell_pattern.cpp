@@ -17,8 +17,6 @@ constexpr double one_day = 86'400;
 
 bool is_blank(const std::string& value) { return value.empty() || value == "NULL"; }
 
-std::optional<double> time_of(const Cell& cell) { return time_in(cell.value, cell.span.from); }
-
 std::string increment_text(Number step, std::string_view mark = "") {
     return fmt::format("old{}{}{}", step < 0 ? '-' : '+', mark, number_text(std::abs(step)));
 }
@@ -47,7 +45,7 @@ bool is_sequence(const std::vector<Number>& numbers) {
 std::optional<Number> increment_of(const Cell& cell) {
     const auto from = cell.old ? number_in(*cell.old) : std::nullopt;
     const auto to = number_in(cell.value);
-    if (!from || !to || time_of(cell) || !cell.parent.empty()) return {};
+    if (!from || !to || time_of(cell) || cell.is_reference) return {};
     return *to - *from;
 }
 
@@ -59,7 +57,7 @@ std::string general_text(const Cell& cell) {
     std::string text = without_times(cell.value);
     for (const std::string& id : ids_in(text))
         if (const std::size_t at = text.find(id); at != std::string::npos)
-            text.replace(at, id.size(), "*");
+            text.replace(at, id.size(), id.starts_with(secret_prefix) ? secret_mark : "*");
     return text;
 }
 
@@ -71,15 +69,28 @@ CellPattern::CellPattern(const std::vector<const Cell*>& samples) : example_(*sa
     fewest_additions_ = fewest->additions;
     most_additions_ = most->additions;
     // SQLite gives the same id again after a restore, but not after a retry.
-    const bool is_serial = example_.is_new_key && number_in(example_.value);
+    const bool is_serial =
+        (example_.is_new_key || example_.origin == Origin::generated) && number_in(example_.value);
     is_constant_ = samples.size() > 1 && agree_on(&Cell::value) && !is_serial;
-    if (!example_.parent.empty() && agree_on(&Cell::parent)) {
-        form_ = Form::parent;
-        return;
-    }
+    if (learn_parents(samples)) return;
     if (learn_time(samples) || (!is_serial && learn_number(samples))) return;
     if (!is_constant_ || (!time_of(example_) && mentions_today(example_.value, example_.span.from)))
         learn_text(samples);
+}
+
+/// A quantity of 1 equals the first key of any table, so a number must vary along with the key.
+bool CellPattern::learn_parents(const std::vector<const Cell*>& samples) {
+    std::set<std::string>& parents = example_.parents;
+    bool varies = false;
+    for (const Cell* const cell : samples) {
+        std::erase_if(parents, [&](const auto& table) { return !cell->parents.contains(table); });
+        varies |= cell->value != example_.value;
+    }
+    if (!parents.contains(example_.parent)) example_.parent.clear();
+    if (parents.empty() || (!varies && !example_.is_reference)) return false;
+    if (example_.parent.empty()) example_.parent = *parents.begin();
+    form_ = Form::parent;
+    return true;
 }
 
 bool CellPattern::learn_time(const std::vector<const Cell*>& samples) {
@@ -143,6 +154,11 @@ bool CellPattern::learn_number(const std::vector<const Cell*>& samples) {
 
 void CellPattern::learn_text(const std::vector<const Cell*>& samples) {
     form_ = Form::text;
+    // Only the change of a counter matters, and its sign depends on where it has started.
+    if (is_relative_) {
+        words_ = TextPattern({"0"}, true);
+        return;
+    }
     std::vector<std::string> values;
     std::set<std::string> shapes;
     for (const Cell* const cell : samples) {
@@ -159,7 +175,8 @@ bool CellPattern::matches(const Cell& cell) const {
                                    (cell.additions >= fewest_additions_ || fewest_additions_ < 2);
     switch (form_) {
     case Form::value: return false;
-    case Form::parent: return cell.parent == example_.parent;
+    case Form::parent:
+        return std::ranges::find_first_of(cell.parents, example_.parents) != cell.parents.end();
     case Form::time: return time_of(cell).has_value();
     case Form::deadline: {
         const TimeSpan span = follows_machine_ ? cell.machine_span : cell.span;
@@ -184,7 +201,7 @@ bool CellPattern::matches(const Cell& cell) const {
 
 std::string CellPattern::text() const {
     switch (form_) {
-    case Form::value: return example_.value;
+    case Form::value: return example_.parent.empty() ? example_.value : general_text(example_);
     case Form::size: return size_text((low_ + high_) / 2, is_relative_);
     case Form::text: return words_.text();
     default: return text_of(example_);

@@ -30,6 +30,7 @@ public:
 private:
     enum class Form : std::uint8_t { value, parent, time, deadline, increment, size, text };
 
+    bool learn_parents(const std::vector<const Cell*>& samples);
     bool learn_time(const std::vector<const Cell*>& samples);
     bool learn_number(const std::vector<const Cell*>& samples);
     void learn_text(const std::vector<const Cell*>& samples);

@@ -3,21 +3,17 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "tester/endings/parents.h"
 #include "tester/endings/values.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {
-
-double seconds_since_1970(TimeOfDay time) {
-    return std::chrono::duration<double>(time.time_since_epoch()).count();
-}
 
 /// A member that a document lacks counts as NULL.
 const std::string& value_at(const std::optional<Row>& row, const std::string& column) {
@@ -70,38 +66,35 @@ struct CellHistory {
     }
 };
 
-/// `order` of `order_id`, `payload.orderId` and `Orders`, in lower case.
-std::string stem_of(std::string name) {
-    name.erase(0, name.rfind('.') + 1);
-    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    std::erase(name, '_');
-    if (name.ends_with("id")) name.resize(name.size() - 2);
-    if (name.ends_with('s')) name.pop_back();
-    return name;
-}
-
-/// Small numbers are keys in many tables, so then the name of the column must fit the table's.
-void find_parents(std::vector<Change>& changes) {
-    std::map<std::string, std::set<std::string>> tables_by_key;
-    for (const Change& change : changes)
-        for (const auto& [column, cell] : change.cells)
-            if (cell.is_new_key) tables_by_key[cell.value].insert(change.place);
-    for (Change& change : changes)
-        for (auto& [column, cell] : change.cells) {
-            const auto tables = tables_by_key.find(cell.value);
-            const std::string stem = stem_of(column);
-            if (tables == tables_by_key.end() || (cell.is_new_key && stem.empty())) continue;
-            for (const std::string& table : tables->second) {
-                const bool fits = !stem.empty() && stem_of(table).ends_with(stem);
-                const bool is_id = !ids_in(cell.value).empty();
-                if (table != change.place && (is_id || number_in(cell.value)) &&
-                    (fits || (is_id && cell.parent.empty() && !cell.is_new_key)))
-                    cell.parent = table;
-            }
-        }
+void describe(Cell& cell, const Write& write, const std::string& column, const ColumnRoles& roles) {
+    const Column& known = declared(write, column);
+    const std::string id = column_id(write, column);
+    cell.is_plain_number =
+        known.is_generated || !known.references.empty() || roles.plain_numbers.contains(id);
+    if (write.before || write.kind != Write::Kind::row) return;
+    if (known.is_generated)
+        cell.origin = number_in(cell.value) ? Origin::generated : Origin::maybe_generated;
+    else if (roles.origins.contains(id))
+        cell.origin = roles.origins.at(id);
+    cell.is_new_key = write.key.empty() ? cell.origin != Origin::given
+                                        : write.key.size() == 1 && write.key.front() == column;
 }
 
 }  // namespace
+
+std::optional<double> time_of(const Cell& cell) {
+    if (cell.is_plain_number && number_in(cell.value)) return {};
+    return time_in(cell.value, cell.span.from);
+}
+
+std::string column_id(const Write& write, const std::string& column) {
+    return write.place + '\n' + (ids_in(column).empty() ? column : masked(column));
+}
+
+const Column& declared(const Write& write, const std::string& column) {
+    static const Column unknown;
+    return write.columns && write.columns->contains(column) ? write.columns->at(column) : unknown;
+}
 
 bool is_ignored(const IgnoreList& list, const std::string& name) {
     return std::ranges::any_of(list, [&](const std::string& pattern) {
@@ -139,7 +132,8 @@ std::vector<std::string> changed_columns(const Write& write) {
 }
 
 std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std::size_t>& positions,
-                                const IgnoreList& ignored) {
+                                const ColumnRoles& roles) {
+    const IgnoreList& ignored = roles.ignored;
     const Write& first = trial.writes[positions.front()];
     const Write& last = trial.writes[positions.back()];
     if ((!first.before && !last.after) || is_ignored(ignored, first.place)) return {};
@@ -168,6 +162,7 @@ std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std:
     };
     const auto add = [&](const std::string& column, Cell cell) {
         if (is_ignored(ignored, fmt::format("{}.{}", first.place, column))) return;
+        describe(cell, first, column, roles);
         cell.value = without_keys(std::move(cell.value));
         cell.span = {seconds_since_1970(trial.began),
                      seconds_since_1970(last.clock.value_or(trial.ended))};
@@ -178,9 +173,6 @@ std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std:
     for (auto& [column, history] : histories) {
         if (first.before ? !history.is_changed() : !last.after.value().contains(column)) continue;
         if (first.before) history.cell.old = history.first;
-        history.cell.is_new_key =
-            !first.before && first.kind == Write::Kind::row &&
-            (first.key.empty() ? column == "id" : first.key == std::vector{column});
         add(column, history.cell);
     }
     if (change.operation == Operation::update && change.cells.empty()) return {};
@@ -191,7 +183,7 @@ std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std:
 }
 
 std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool>& counts,
-                                const IgnoreList& ignored) {
+                                const ColumnRoles& roles) {
     const std::vector<std::size_t> firsts = first_writes(trial.writes);
     std::map<std::size_t, std::vector<std::size_t>> rows;
     for (std::size_t i = 0; i < firsts.size(); ++i)
@@ -200,12 +192,12 @@ std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool
     std::set<std::pair<std::string, std::optional<Row>>> messages;
     for (const auto& [first, positions] : rows) {
         const Write& write = trial.writes[first];
-        if (auto change = change_of(trial, positions, ignored);
+        if (auto change = change_of(trial, positions, roles);
             change && (write.kind != Write::Kind::message ||
                        messages.emplace(write.place, write.after).second))
             changes.push_back(std::move(*change));
     }
-    find_parents(changes);
+    find_parents(trial, changes);
     return changes;
 }
 
@@ -218,17 +210,16 @@ std::string shape_of(const Change& change) {
 
 std::string content_of(const Change& change) {
     const bool names_request = std::ranges::any_of(change.cells, [](const auto& each) {
-        return !each.second.parent.empty() || has_key_mark(each.second.value);
+        return !each.second.parents.empty() || has_key_mark(each.second.value);
     });
     std::string content;
     for (const auto& [column, cell] : change.cells) {
         // A random key may be the id of a message, which is all that an inbox records.
-        const bool is_generated =
-            cell.is_new_key && stem_of(change.place).ends_with(stem_of(column)) &&
-            (number_in(cell.value) || (names_request && !ids_in(cell.value).empty()));
+        const bool is_generated = cell.origin == Origin::generated ||
+                                  (cell.origin == Origin::maybe_generated && names_request);
         // A date further away, such as that of an instalment, tells rows apart.
         constexpr double widest_zone = 14 * 3600;
-        const auto time = time_in(cell.value, cell.span.from);
+        const auto time = time_of(cell);
         const bool is_stamp = time && *time > cell.machine_span.from - widest_zone &&
                               *time < cell.span.to + widest_zone;
         if (!is_generated && !is_stamp) content += fmt::format("\n{}={}", column, cell.value);

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,15 @@ struct TimeSpan {
     double to = 0;
 };
 
+/// Where the value of a new row's cell comes from.
+enum class Origin : std::uint8_t {
+    given,
+    /// A random id, or a key that is the same in each trial. It may also stand for something
+    /// outside the row.
+    maybe_generated,
+    generated
+};
+
 struct Cell {
     /// With `{key}` for the key of the request.
     std::string value = {};
@@ -27,13 +37,23 @@ struct Cell {
     int additions = 0;
     /// It is the whole primary key of a new row.
     bool is_new_key = false;
-    /// The table of another new row, whose key this is.
+    Origin origin = Origin::given;
+    /// It is no Unix time, whatever its size.
+    bool is_plain_number = false;
+    /// The tables in which another new row has this value as its key.
+    std::set<std::string> parents = {};
+    /// That is no coincidence, because the column is a foreign key or the value is a random id.
+    bool is_reference = false;
+    /// The one of them that reports and --accept files show. No comparison reads it.
     std::string parent = {};
     /// From the request to the last write, on the services' clock and on the machine's. Some
     /// databases follow only the second.
     TimeSpan span = {};
     TimeSpan machine_span = {};
 };
+
+/// Seconds since 1970, if the cell holds a time.
+std::optional<double> time_of(const Cell& cell);
 
 struct Change {
     Write::Kind kind = Write::Kind::row;
@@ -49,6 +69,16 @@ struct Change {
 using IgnoreList = std::vector<std::string>;
 bool is_ignored(const IgnoreList& list, const std::string& name);
 
+/// What is known about columns besides what their stores say. The keys are from `column_id`.
+struct ColumnRoles {
+    IgnoreList ignored = {};
+    std::set<std::string> plain_numbers = {};
+    std::map<std::string, Origin> origins = {};
+};
+std::string column_id(const Write& write, const std::string& column);
+/// What the store says about the column, or the defaults.
+const Column& declared(const Write& write, const std::string& column);
+
 /// For each write, the position of the first write to the same row.
 std::vector<std::size_t> first_writes(const std::vector<Write>& writes);
 std::vector<std::string> changed_columns(const Write& write);
@@ -56,11 +86,11 @@ std::vector<std::string> changed_columns(const Write& write);
 /// What the writes at these positions do to their one row, as if no other had come between them.
 /// Nothing if they leave it as it was.
 std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std::size_t>& positions,
-                                const IgnoreList& ignored);
+                                const ColumnRoles& roles);
 
 /// In the order of their first writes. `counts` says for each write whether it is included.
 std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool>& counts,
-                                const IgnoreList& ignored);
+                                const ColumnRoles& roles);
 
 /// The table, the operation and the cells, without numbers, ids and times.
 std::string shape_of(const Change& change);

@@ -4,7 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "sim/ensure.h"
 #include "tester/endings/matching.h"
+#include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {
@@ -51,17 +53,34 @@ RowDifference row_of(How how, const RowPattern& pattern, bool needs_cells) {
     return row;
 }
 
+/// A stock that falls, or a usage that grows by an amount, is no count of attempts.
+bool counts_one(const Change& change) {
+    const auto cell = change.cells.find("value");
+    return cell != change.cells.end() &&
+           (cell->second.old ? increment_of(cell->second) == 1 : cell->second.value == "1");
+}
+
+bool has_expiring_counters(const TrialWrites& trial, const std::string& place) {
+    bool has_any = false;
+    for (const KeyExpiry& key : trial.expiries) {
+        if (key.place != place) continue;
+        if (!key.is_counter || !key.lifetime) return false;
+        has_any = true;
+    }
+    return has_any;
+}
+
 class Comparer {
 public:
     Comparer(const Reference& reference, const TrialWrites& trial,
-             const std::vector<Change>& changes)
-        : reference_(reference), trial_(trial) {
+             const std::vector<Change>& changes, const Circumstances& circumstances)
+        : reference_(reference), trial_(trial), circumstances_(circumstances) {
         for (const RowPattern& pattern : reference.required())
             tables_[pattern.place].wanted.push_back(&pattern);
         for (const Change& change : changes) tables_[change.place].found.push_back(&change);
     }
 
-    Comparison finish(bool has_failed) && {
+    Comparison finish() && {
         for (const Reference::Link& link : reference_.links()) check(link);
         for (auto& [name, table] : tables_) match(table);
         for (auto& [name, table] : tables_) {
@@ -70,14 +89,10 @@ public:
             if (!table.missing.empty() || !table.extra.empty() || !table.broken_links.empty())
                 result_.differences.push_back(difference_of(name, table));
         }
-        if (has_failed && !result_.changes.empty() &&
-            marked_rows_.size() == result_.changes.size()) {
-            result_.differences.clear();
-            for (const std::string& row : marked_rows_)
-                result_.tolerated.insert("the request fails, and leaves only a record of that in " +
-                                         row);
-        }
-        offer_ignores(has_failed);
+        if (circumstances_.has_failed) excuse_failed_request();
+        offer_ignores(circumstances_.has_failed);
+        for (const DetailDifference& hash : wrong_hashes_)
+            add_detail(result_, reference_.roles().ignored, hash);
         return std::move(result_);
     }
 
@@ -88,6 +103,8 @@ private:
         std::vector<const RowPattern*> missing;
         std::vector<const Change*> extra;
         std::vector<RowDifference> broken_links;
+        /// One entry for each copy of a mail that may still come.
+        std::multimap<const RowPattern*, Rule> repeatable;
 
         const RowPattern* pattern_of(const Change& change) const {
             const auto at = std::ranges::find_if(
@@ -112,14 +129,18 @@ private:
         bool is_stored = false;
         for (const Change* const each : rows) {
             if (!row.matches(*each)) continue;
-            if ((*last)
-                    ->cells.at(link.sent_column)
-                    .value.find(each->cells.at(link.row_column).value) != std::string::npos)
-                return;
+            if (link.holds(*each, **last)) return;
             is_stored = true;
         }
         if (!is_stored) return;
         const std::string source = fmt::format("{}.{}", row.place, link.row_column);
+        if (link.is_hashed)
+            return wrong_hashes_.push_back(
+                {table_of(Detail::hash, row.place), link.row_column, "<of another value>",
+                 "<of the value sent>",
+                 fmt::format(
+                     "{} is not the hash of the value in the last {}", source,
+                     sent.kind == Write::Kind::message ? "message to " + sent.place : sent.place)});
         table.broken_links.push_back(
             {.how = How::different,
              .table = sent.place,
@@ -133,13 +154,10 @@ private:
             table.wanted.size(), table.found.size(), [&](std::size_t pattern, std::size_t change) {
                 return table.wanted[pattern]->matches(*table.found[change]);
             });
-        std::multiset<const RowPattern*> unrecorded;
-        std::multiset<const RowPattern*> stalled;
-        for (const Change* const change : table.found) {
-            const Write& write = trial_.writes[change->writes.front()];
-            if (write.is_unrecorded) unrecorded.insert(table.pattern_of(*change));
-            if (write.is_of_stalled_job) stalled.insert(table.pattern_of(*change));
-        }
+        for (const Change* const change : table.found)
+            for (const auto& [position, rule] : circumstances_.repeatable_mails)
+                if (position == change->writes.front())
+                    table.repeatable.emplace(table.pattern_of(*change), rule);
         table.missing = table.wanted;
         for (std::size_t i = 0; i < owners.size(); ++i) {
             const Change& change = *table.found[i];
@@ -147,20 +165,12 @@ private:
                 note_varying(*std::exchange(table.missing[*owner], nullptr), change);
                 continue;
             }
-            const RowPattern* const original = table.pattern_of(change);
-            const auto allows = [&](const RowPattern& each) { return each.matches(change); };
-            if (original && unrecorded.extract(original))
-                result_.tolerated.insert(
-                    "a mail is sent again, because the fault comes between sending it and the "
-                    "sender's next write");
-            else if (original && stalled.extract(original))
-                result_.tolerated.insert(
-                    "a mail is sent again, because another worker takes over the job while its "
-                    "sender is stalled");
-            else if (!(original && change.kind == Write::Kind::message) &&
-                     std::ranges::none_of(reference_.optional(), allows))
+            if (const std::optional<Rule> rule = rule_for_extra(table, change)) {
+                excuse(result_, *rule, change.place);
+                table.found[i] = nullptr;
+            } else {
                 table.extra.push_back(&change);
-            if (table.extra.empty() || table.extra.back() != &change) table.found[i] = nullptr;
+            }
         }
         if (const auto matched = std::ranges::find(table.missing, nullptr);
             matched != table.missing.end())
@@ -168,15 +178,51 @@ private:
                 row_of(How::same, *table.wanted.begin()[matched - table.missing.begin()], false));
         std::erase(table.missing, nullptr);
         std::erase(table.found, nullptr);
+        sim::ensure(
+            table.found.size() - table.extra.size() == table.wanted.size() - table.missing.size(),
+            "each change is matched, excused or extra");
     }
 
-    /// A refund has no pattern, but its amount varies just as that of the charge does.
+    std::optional<Rule> rule_for_extra(Table& table, const Change& change) const {
+        if (const RowPattern* const original = table.pattern_of(change)) {
+            if (const auto mail = table.repeatable.extract(original)) return mail.mapped();
+            if (change.kind == Write::Kind::message) return Rule::repeated_message;
+        }
+        const auto allows = [&](const RowPattern& each) { return each.matches(change); };
+        if (std::ranges::any_of(reference_.optional(), allows)) return Rule::optional_row;
+        return {};
+    }
+
+    void excuse_failed_request() {
+        if (result_.differences.empty()) return;
+        std::multiset<std::string> counters;
+        for (const auto& [name, table] : tables_)
+            if (table.extra.empty() && has_expiring_counters(trial_, name))
+                for (const Change* const change : table.found)
+                    if (counts_one(*change)) counters.insert(change->place);
+        if (marked_rows_.size() + counters.size() != result_.changes.size()) return;
+        for (const std::string& place : counters) excuse(result_, Rule::expiring_counter, place);
+        for (const std::string& row : marked_rows_) excuse(result_, Rule::recorded_failure, row);
+        if (marked_rows_.empty())
+            result_.changes.clear();
+        else
+            result_.differences.clear();
+    }
+
     void note_varying(const RowPattern& pattern, const Change& change) {
-        for (const auto& [column, cell] : pattern.cells)
-            if (const auto found = change.cells.find(column);
-                found != change.cells.end() && !cell.is_exact() && !found->second.old &&
-                cell.matches(found->second))
-                varying_.emplace(std::pair(column, found->second.value), cell.text());
+        for (const auto& [column, found] : change.cells) {
+            const auto cell = pattern.cells.find(column);
+            if (cell == pattern.cells.end()) {
+                excuse(result_, Rule::optional_column, change.place + "." + masked(column));
+                continue;
+            }
+            const CellPattern& wanted = cell->second;
+            if (wanted.is_exact()) continue;
+            if (found.value != wanted.example().value)
+                excuse(result_, Rule::varying_value, change.place + "." + column);
+            // A refund has no pattern, but its amount varies just as that of the charge does.
+            if (!found.old) varying_.emplace(std::pair(column, found.value), wanted.text());
+        }
     }
 
     std::string text_of(const Table& table, const std::string& column, const Cell& cell) const {
@@ -319,6 +365,8 @@ private:
 
     const Reference& reference_;
     const TrialWrites& trial_;
+    const Circumstances& circumstances_;
+    std::vector<DetailDifference> wrong_hashes_;
     std::map<std::string, Table> tables_;
     /// The pattern of each column and value that differs from trial to trial.
     std::map<std::pair<std::string, std::string>, std::string> varying_;
@@ -327,15 +375,53 @@ private:
     Comparison result_;
 };
 
-}  // namespace
-
-Comparison compare(const Reference& reference, const TrialWrites& trial,
-                   const std::vector<Change>& changes, bool has_failed) {
-    return Comparer(reference, trial, changes).finish(has_failed);
+/// Names the rule for each write that is in no change, and checks that there is one.
+void account_for_writes(const Reference& reference, const TrialWrites& trial,
+                        const std::vector<bool>& counts, const std::vector<Change>& changes,
+                        Comparison& result) {
+    const IgnoreList& ignored = reference.roles().ignored;
+    const std::vector<std::size_t> firsts = first_writes(trial.writes);
+    std::map<std::size_t, std::vector<std::size_t>> rows;
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+        const Write& write = trial.writes[i];
+        if (!counts[i] || is_ignored(ignored, write.place)) {
+            excuse(result, counts[i] ? Rule::ignored : Rule::background, write.place);
+            continue;
+        }
+        rows[firsts[i]].push_back(i);
+        if (ignored.empty()) continue;
+        for (const std::string& column : changed_columns(write))
+            if (const std::string name = write.place + "." + column; is_ignored(ignored, name))
+                excuse(result, Rule::ignored, name);
+    }
+    for (const Change& change : changes) rows.erase(firsts[change.writes.front()]);
+    for (const auto& [first, positions] : rows) {
+        // The writes have left their row as it was.
+        if (!change_of(trial, positions, reference.roles())) continue;
+        sim::ensure(trial.writes[first].kind == Write::Kind::message,
+                    "each write is compared, background, ignored or the copy of a message");
+        excuse(result, Rule::repeated_message, trial.writes[first].place);
+    }
+    for (const std::string& place : trial.temporary_places)
+        excuse(result, Rule::temporary_data, place);
 }
 
-Comparison compare(const Reference& reference, const TrialWrites& trial, bool has_failed) {
-    return compare(reference, trial, reference.changes_of(trial), has_failed);
+}  // namespace
+
+Comparison compare_changes(const Reference& reference, const TrialWrites& trial,
+                           const std::vector<Change>& changes, const Circumstances& circumstances) {
+    return Comparer(reference, trial, changes, circumstances).finish();
+}
+
+Comparison compare(const Reference& reference, const TrialWrites& trial,
+                   const Circumstances& circumstances) {
+    TrialWrites own = trial;
+    const std::vector<bool> counts = reference.background().subtract(own);
+    const std::vector<Change> changes = net_changes(own, counts, reference.roles());
+    Comparison result = compare_changes(reference, trial, changes, circumstances);
+    account_for_writes(reference, own, counts, changes, result);
+    reference.details().compare(trial, counts, result);
+    return result;
 }
 
 }  // namespace redeliver::tester

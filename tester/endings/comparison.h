@@ -1,13 +1,27 @@
 #pragma once
 
+#include <map>
+#include <vector>
+
 #include "tester/endings/reference.h"
+#include "tester/endings/rules.h"
 #include "tester/history/ending.h"
 
 namespace redeliver::tester {
 
-/// How the changes of a trial differ from the reference's.
-Comparison compare(const Reference& reference, const TrialWrites& trial, bool has_failed);
+/// What the rules need to know about a trial besides its writes.
+struct Circumstances {
+    bool has_failed = false;
+    /// The positions of the mails that may come once more, and why.
+    std::multimap<std::size_t, Rule> repeatable_mails = {};
+};
+
+/// How a trial differs from the reference.
 Comparison compare(const Reference& reference, const TrialWrites& trial,
-                   const std::vector<Change>& changes, bool has_failed);
+                   const Circumstances& circumstances);
+/// The same for its rows alone.
+Comparison compare_changes(const Reference& reference, const TrialWrites& trial,
+                           const std::vector<Change>& changes,
+                           const Circumstances& circumstances = {});
 
 }  // namespace redeliver::tester

@@ -17,20 +17,24 @@ void RandomCells::learn(const Ending& one, const Ending& other) {
             if (second == other.rows[i].cells.end() || second->second == value) continue;
             // An amount must stay in the ending, and so must a status that a race has decided.
             const std::string both = value + " " + second->second;
-            if (!value.starts_with('~') && !value.starts_with("old") && masked(both) != both)
-                patterns_[{one.rows[i].table, column}] =
-                    TextPattern({value, second->second}, false);
+            if (value.starts_with('~') || value.starts_with("old") || masked(both) == both)
+                continue;
+            const TextPattern pattern({value, second->second}, false);
+            patterns_[{one.rows[i].table, column}].emplace(pattern.text(), pattern);
         }
 }
 
 void RandomCells::mask(Comparison& comparison) const {
     for (TableDifference& table : comparison.differences)
         for (RowDifference& row : table.details)
-            for (auto& [column, value] : row.cells)
-                if (const auto pattern = patterns_.find({row.table, column});
-                    pattern != patterns_.end() && row.how != RowDifference::How::missing &&
-                    value != "NULL" && pattern->second.matches(value))
-                    value = pattern->second.text();
+            for (auto& [column, value] : row.cells) {
+                const auto known = patterns_.find({row.table, column});
+                if (known == patterns_.end() || row.how == RowDifference::How::missing ||
+                    value == "NULL")
+                    continue;
+                for (const auto& [text, pattern] : known->second)
+                    if (pattern.matches(value)) value = text;
+            }
 }
 
 }  // namespace redeliver::tester

@@ -17,8 +17,8 @@ public:
     void mask(Comparison& comparison) const;
 
 private:
-    /// By table and column.
-    std::map<std::pair<std::string, std::string>, TextPattern> patterns_;
+    /// By table and column, and then by their text, so that the order of learning does not matter.
+    std::map<std::pair<std::string, std::string>, std::map<std::string, TextPattern>> patterns_;
 };
 
 }  // namespace redeliver::tester

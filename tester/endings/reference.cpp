@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
+#include "tester/endings/column_roles.h"
+#include "tester/endings/hashes.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -57,9 +59,9 @@ bool is_random_token(const Samples& row, const std::string& column) {
     std::set<std::string> values;
     for (const Change* const change : row)
         if (const Cell& cell = change->cells.at(column);
-            cell.value.size() >= shortest && cell.value.size() <= longest &&
-            !time_in(cell.value, cell.span.from) && without_times(cell.value) == cell.value &&
-            !(number_in(cell.value) && (cell.is_new_key || !cell.parent.empty())))
+            cell.value.size() >= shortest && cell.value.size() <= longest && !time_of(cell) &&
+            without_times(cell.value) == cell.value &&
+            !(number_in(cell.value) && (cell.is_new_key || !cell.parents.empty())))
             values.insert(cell.value);
     return values.size() == row.size();
 }
@@ -70,36 +72,50 @@ std::vector<Reference::Link> links_of(const std::vector<RowPattern>& patterns,
     std::vector<std::size_t> sent;
     for (std::size_t i = 0; i < patterns.size() && sent.size() < most_sent; ++i)
         if (patterns[i].kind != Write::Kind::row) sent.push_back(i);
+    // Hashing every word of a mail is too slow to do for thousands of rows.
+    int hashes_left = 100;
     std::vector<Reference::Link> links;
+    const auto try_link = [&](std::size_t row, const std::string& column, bool is_hashed) {
+        for (const std::size_t each : sent)
+            for (const auto& cell : patterns[each].cells) {
+                const Reference::Link link = {row, column, each, cell.first, is_hashed};
+                const auto holds = [&](const Change* from, const Change* to) {
+                    return link.holds(*from, *to);
+                };
+                if (std::ranges::equal(samples[row], samples[each], holds)) links.push_back(link);
+            }
+    };
     for (std::size_t row = 0; row < patterns.size() && !sent.empty(); ++row)
-        for (const auto& stored : patterns[row].cells) {
-            if (patterns[row].kind != Write::Kind::row ||
-                !is_random_token(samples[row], stored.first))
+        for (const auto& [column, cell] : patterns[row].cells) {
+            if (patterns[row].kind != Write::Kind::row || !is_random_token(samples[row], column))
                 continue;
-            for (const std::size_t each : sent)
-                for (const auto& cell : patterns[each].cells)
-                    if (std::ranges::equal(
-                            samples[row], samples[each], [&](const Change* from, const Change* to) {
-                                return to->cells.at(cell.first)
-                                           .value.find(from->cells.at(stored.first).value) !=
-                                       std::string::npos;
-                            }))
-                        links.push_back({row, stored.first, each, cell.first});
+            try_link(row, column, false);
+            if (may_be_hash(cell.example().value) && hashes_left-- > 0) try_link(row, column, true);
         }
     return links;
 }
 
 }  // namespace
 
+bool Reference::Link::holds(const Change& stored, const Change& message) const {
+    const std::string& value = stored.cells.at(row_column).value;
+    const std::string& text = message.cells.at(sent_column).value;
+    return is_hashed ? is_hash_of_a_word(value, text) : text.find(value) != std::string::npos;
+}
+
 Reference::Reference(Evidence evidence)
     : evidence_(std::move(evidence)),
-      background_(evidence_.idle, evidence_.baselines, evidence_.ignored) {
+      roles_(column_roles(evidence_.baselines, evidence_.ignored)),
+      background_(evidence_.idle, evidence_.baselines, roles_),
+      details_(evidence_.ignored, background_.places()) {
     sim::ensure(evidence_.baselines.size() > 1, "only several baselines show what varies");
     using Target = std::pair<std::string, Operation>;
     std::deque<std::vector<Change>> trials;
     std::map<Target, std::vector<Samples>> rows;
     for (const auto* const list : {&evidence_.baselines, &evidence_.controls})
         for (const TrialWrites& trial : *list) {
+            TrialWrites own = trial;
+            details_.learn(trial, background_.subtract(own));
             std::map<Target, Samples> changes;
             for (const Change& change : trials.emplace_back(without_repeats(trial)))
                 changes[{change.place, change.operation}].push_back(&change);
@@ -119,7 +135,7 @@ Reference::Reference(Evidence evidence)
 
 std::vector<Change> Reference::changes_of(TrialWrites trial) const {
     const std::vector<bool> counts = background_.subtract(trial);
-    return net_changes(trial, counts, evidence_.ignored);
+    return net_changes(trial, counts, roles_);
 }
 
 /// One handler may mean to add two equal rows. Two deliveries or processes do not, and nobody wants

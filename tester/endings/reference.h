@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "tester/endings/background.h"
+#include "tester/endings/details.h"
 
 namespace redeliver::tester {
 
@@ -30,6 +31,10 @@ public:
         std::string row_column;
         std::size_t sent = 0;
         std::string sent_column;
+        /// The row has only a hash of the value.
+        bool is_hashed = false;
+
+        bool holds(const Change& stored, const Change& message) const;
     };
 
     explicit Reference(Evidence evidence);
@@ -38,6 +43,8 @@ public:
     std::vector<Change> changes_of(TrialWrites trial) const;
 
     const Evidence& evidence() const { return evidence_; }
+    const ColumnRoles& roles() const { return roles_; }
+    const Details& details() const { return details_; }
     const Background& background() const { return background_; }
     /// Each must match one change of a trial.
     const std::vector<RowPattern>& required() const { return required_; }
@@ -53,7 +60,9 @@ private:
     std::vector<Change> without_repeats(const TrialWrites& trial);
 
     Evidence evidence_;
+    ColumnRoles roles_;
     Background background_;
+    Details details_;
     std::vector<RowPattern> required_;
     std::vector<RowPattern> optional_;
     std::vector<Link> links_;

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "tester/endings/comparison.h"
+#include <fmt/format.h>
 
 namespace redeliver::tester {
 namespace {
@@ -16,6 +16,14 @@ TableDifference other_outcomes(std::size_t successes, std::size_t serial_success
                          .table = table,
                          .cells = {{"succeeded", std::to_string(successes)}},
                          .baseline = {{"succeeded", std::to_string(serial_successes)}}}}};
+}
+
+std::string order_text(const Calls& calls) {
+    std::string text;
+    for (const Call& call : calls)
+        text += fmt::format("{}request {}{}", text.empty() ? "" : " then ", call.request + 1,
+                            call.has_other_key ? " with the other key" : "");
+    return text;
 }
 
 std::size_t distance_of(const Comparison& comparison) {
@@ -37,14 +45,15 @@ SerialOrder mirrored(const SerialOrder& order) {
 }
 
 void compare_with_orders(const std::vector<SerialOrder>& orders, const TrialWrites& trial,
-                         bool compares_outcomes, ApplicationResult& result) {
+                         Circumstances circumstances, bool compares_outcomes,
+                         ApplicationResult& result) {
     const Calls succeeded = succeeded_calls(result.calls);
-    const bool has_failed = std::ranges::any_of(result.calls, [](const SentCall& each) {
+    circumstances.has_failed = std::ranges::any_of(result.calls, [](const SentCall& each) {
         return !each.failure.empty() && each.role != SentCall::Role::serial;
     });
     std::optional<Comparison> nearest;
     for (const SerialOrder& order : orders) {
-        Comparison comparison = compare(*order.reference, trial, has_failed);
+        Comparison comparison = compare(*order.reference, trial, circumstances);
         // Both were told that they have the last seat, although only one can have it.
         if (compares_outcomes && comparison.differences.empty() &&
             !std::ranges::includes(order.succeeded, succeeded))
@@ -56,12 +65,13 @@ void compare_with_orders(const std::vector<SerialOrder>& orders, const TrialWrit
     }
     static_cast<Comparison&>(result) = std::move(nearest.value());
     result.serial_endings.clear();
+    if (result.differences.empty())
+        excuse(result, Rule::serial_order, order_text(result.compared_order));
     if (result.differences.empty() || !result.calls.back().is_rival()) return;
     for (const SerialOrder& order : orders)
         result.serial_endings.push_back(
             {order.calls, order.succeeded.size(),
-             compare(*order.reference, order.reference->evidence().baselines.back(), false)
-                 .changes});
+             compare(*order.reference, order.reference->evidence().baselines.back(), {}).changes});
 }
 
 }  // namespace redeliver::tester

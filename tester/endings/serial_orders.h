@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "tester/endings/reference.h"
+#include "tester/endings/comparison.h"
 #include "tester/history/calls.h"
 #include "tester/history/ending.h"
 
@@ -29,6 +29,7 @@ SerialOrder mirrored(const SerialOrder& order);
 /// none is equal. A call that has succeeded must also succeed in that order, if
 /// `compares_outcomes`.
 void compare_with_orders(const std::vector<SerialOrder>& orders, const TrialWrites& trial,
-                         bool compares_outcomes, ApplicationResult& result);
+                         Circumstances circumstances, bool compares_outcomes,
+                         ApplicationResult& result);
 
 }  // namespace redeliver::tester

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/messages/request_history.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -61,6 +63,10 @@ std::string number_text(Number number) {
                                         : fmt::format("{:.10g}", static_cast<double>(number));
 }
 
+double seconds_since_1970(std::chrono::system_clock::time_point time) {
+    return std::chrono::duration<double>(time.time_since_epoch()).count();
+}
+
 std::optional<double> time_in(std::string_view text, double now) {
     if (!text.empty() && time_length(text) == text.size()) return seconds_of(text);
     constexpr double nearby = 3 * 366 * seconds_per_day;
@@ -104,6 +110,31 @@ std::string without_key(std::string text, const std::string& key, std::string_vi
         if ((at == 0 || !is_in_word(at - 1)) && !is_in_word(at + key.size()))
             text.replace(at, key.size(), mark);
     return text;
+}
+
+bool is_random_id(std::string_view text) {
+    const std::vector<std::string> ids = ids_in(text);
+    return ids.size() == 1 && ids.front() == text && !number_in(text);
+}
+
+std::string in_lower_case(std::string_view text) {
+    std::string lower(text);
+    for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return lower;
+}
+
+std::vector<std::string_view> words_in(std::string_view text, std::string_view also) {
+    const auto is_part = [&](char c) {
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+               also.find(c) != std::string_view::npos;
+    };
+    std::vector<std::string_view> words;
+    while (!text.empty()) {
+        const std::string_view word(text.begin(), std::ranges::find_if_not(text, is_part));
+        if (!word.empty()) words.push_back(word);
+        text.remove_prefix(std::max<std::size_t>(word.size(), 1));
+    }
+    return words;
 }
 
 std::vector<std::string_view> tokens_of(std::string_view text) {

@@ -5,6 +5,22 @@
 #include <fmt/format.h>
 
 namespace redeliver::tester {
+namespace {
+
+constexpr std::array<std::string_view, 6> detail_prefixes = {
+    "answer to ", "headers of ", "ids of ", "expiry of ", "hashes in ", "NOTIFY "};
+
+}  // namespace
+
+std::string table_of(Detail detail, std::string_view place) {
+    return fmt::format("{}{}", detail_prefixes.at(static_cast<std::size_t>(detail)), place);
+}
+
+std::optional<Detail> detail_of(std::string_view table) {
+    for (std::size_t i = 0; i < detail_prefixes.size(); ++i)
+        if (table.starts_with(detail_prefixes[i])) return static_cast<Detail>(i);
+    return {};
+}
 
 std::string how_text(const RowDifference& row) {
     if (row.how == RowDifference::How::different) return "different";
@@ -15,6 +31,7 @@ std::string how_text(const RowDifference& row) {
 }
 
 std::string difference_text(const TableDifference& difference) {
+    if (!difference.sentence.empty()) return difference.sentence;
     const std::string& table = difference.table;
     const std::int64_t rows = difference.rows;
     const std::int64_t wanted = difference.baseline_rows;

@@ -52,13 +52,29 @@ struct TableDifference {
     std::int64_t rows = 0;
     std::int64_t baseline_rows = 0;
     std::vector<RowDifference> details = {};
+    /// Only for a `Detail`, which has no rows to count.
+    std::string sentence = {};
 };
+
+/// What is compared besides rows. Its differences have tables such as `headers of POST /charges`.
+enum class Detail : std::uint8_t { answer, headers, message_ids, expiry, hash, notification };
+std::string table_of(Detail detail, std::string_view place);
+std::optional<Detail> detail_of(std::string_view table);
 
 /// In place of a table, for the number of overlapping requests that have succeeded.
 inline constexpr std::string_view outcomes_name = "the requests";
 
 /// `payments has 2 new rows where the baseline has 1`
 std::string difference_text(const TableDifference& difference);
+
+/// A difference from the baseline that is no violation.
+struct Excuse {
+    /// The name of a row of `every_rule`.
+    std::string rule = {};
+    /// A table, a column or a few words.
+    std::string what = {};
+    friend auto operator<=>(const Excuse&, const Excuse&) = default;
+};
 
 struct Comparison {
     /// Without the background, and without what is ignored.
@@ -77,6 +93,7 @@ struct Comparison {
     bool has_new_values = false;
     /// With these in --ignore, nothing would differ. Empty unless they could be a log or a cache.
     std::set<std::string> ignorable = {};
+    std::set<Excuse> excused = {};
 };
 
 /// What users accept, and what trials are grouped by.
@@ -88,6 +105,13 @@ struct Ending {
 };
 
 Ending ending_of(const Comparison& comparison, bool has_failed);
+
+/// A place from which services consume, and that holds a message which they have not finished.
+struct Leftover {
+    std::string place = {};
+    /// Consumers of a log need not commit what they have done.
+    bool is_in_log = false;
+};
 
 /// What a trial shows about an application. It has no comparison if the user names the effects.
 struct ApplicationResult : Comparison {
@@ -133,6 +157,12 @@ struct ApplicationResult : Comparison {
     /// commands that can be sent with another key.
     std::set<std::string> scalable = {};
     std::set<std::uint32_t> keyed_requests = {};
+
+    /// Null if the user names the effects.
+    std::shared_ptr<const TrialWrites> writes = {};
+    std::vector<Leftover> leftovers = {};
+    /// The trial's number in the evidence, once it has a verdict.
+    std::size_t trial = 0;
 
     Ending ending() const { return ending_of(*this, !request_failure.empty()); }
 };

@@ -63,10 +63,6 @@ struct Write {
     Cause cause = Cause::unknown;
     /// Equal for the writes of one process for one delivery. Empty if that is not known.
     std::string writer = {};
-    /// A fault came between this mail and its sender's next write.
-    bool is_unrecorded = false;
-    /// The job that sent this mail was stalled, so that another worker could take it over.
-    bool is_of_stalled_job = false;
     /// How many steps had begun when it was made, and how many calls. 0 if that is not known.
     std::size_t step = 0;
     std::size_t call = 0;
@@ -97,6 +93,15 @@ struct KeyExpiry {
     bool is_counter = false;
 };
 
+/// A step that has committed something, even if that is no `Write`, such as an acknowledgement.
+struct WritingStep {
+    /// How many steps had begun when it was executed.
+    std::size_t position = 0;
+    std::string service = {};
+    /// The index of its write, if that is a mail.
+    std::optional<std::size_t> mail = {};
+};
+
 struct TrialWrites {
     std::vector<Write> writes = {};
     /// What `{key}` has become.
@@ -114,6 +119,9 @@ struct TrialWrites {
     /// The `ids_in` the messages that brokers have delivered to the services. Only trials without
     /// faults have them.
     std::set<std::string> delivered_ids = {};
+    std::vector<WritingStep> writing_steps = {};
+    /// Places that were written and have no `Write`, such as keys that expire and were only set.
+    std::set<std::string> temporary_places = {};
 };
 
 }  // namespace redeliver::tester

@@ -61,6 +61,8 @@ struct Options {
     /// A file that is older than some kinds of fault leaves them out, and `old_file` says why.
     int fault_generation = model::newest_fault_generation;
     std::string old_file = {};
+    /// The worker file, unless --ignore has replaced its list.
+    std::optional<std::string> ignore_file = {};
 };
 
 /// Returns the bytes of a file that the user has named.

@@ -13,7 +13,6 @@ void WriteRecorder::begin() {
     in_servers_.begin();
     last_step_ = time_.time_of_day();
     trial_ = {.began = last_step_, .machine_began = std::chrono::system_clock::now()};
-    writing_steps_.clear();
     deliveries_.clear();
     removing_steps_.clear();
 }
@@ -51,7 +50,7 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         writes = in_servers_.after(server, connection.request);
 
     const bool commits = is_step && (has_log ? !writes.empty() : connection.reply.changed_data);
-    if (commits) writing_steps_.push_back({trial.record.steps.size(), worker.service});
+    if (commits) trial_.writing_steps.push_back({trial.record.steps.size(), worker.service});
     // That is how a library's acknowledgement looks. Its next job may have been fetched long
     // before.
     const auto removes = [](const Write& write) { return !write.after; };
@@ -74,7 +73,7 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
                           deliveries_[worker.client]);
     for (Write& write : writes) {
         if (commits && write.kind == Write::Kind::mail)
-            writing_steps_.back().mail = trial_.writes.size();
+            trial_.writing_steps.back().mail = trial_.writes.size();
         // A broker may report a message only with a later request.
         if (has_log || !write.clock) write.clock = now;
         write.cause = cause;
@@ -86,32 +85,11 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
     return false;
 }
 
-/// Only a write of its sender can keep a mail from being sent again, and only if that sender runs.
-void WriteRecorder::mark_mail_that_may_repeat(const PlannedFault& fault, const Record& record) {
-    if (fault.fault == Fault::requests_overlap) return;
-    const bool hits_all = fault.fault == Fault::short_outage || fault.fault == Fault::long_outage;
-    const bool stalls = fault.fault == Fault::second_replica || fault.fault == Fault::slow_work;
-    for (const std::size_t position : record.fault_positions) {
-        if (!record.steps.at(position - 1).repeats(fault.at)) continue;
-        std::map<std::string, std::optional<std::size_t>> last_writes;
-        for (const WritingStep& each : writing_steps_)
-            if (each.position <= position) last_writes[each.service] = each.mail;
-        for (const auto& [service, mail] : last_writes)
-            if (mail && (hits_all || service == fault.at.service))
-                trial_.writes[*mail].is_unrecorded = true;
-        const auto next_mail = std::ranges::find_if(writing_steps_, [&](const WritingStep& each) {
-            return each.position > position && each.mail && each.service == fault.at.service;
-        });
-        if (stalls && next_mail != writing_steps_.end())
-            trial_.writes[next_mail->mail.value()].is_of_stalled_job = true;
-    }
-}
-
-TrialWrites WriteRecorder::finish(const TrialPlan& plan, const Record& record) {
+TrialWrites WriteRecorder::finish(const Record& record) {
     for (Store* const store : servers_.stores())
         std::ranges::move(store->take_writes(), std::back_inserter(trial_.writes));
     std::ranges::move(in_servers_.rest(), std::back_inserter(trial_.writes));
-    for (const PlannedFault& fault : faults_of(plan)) mark_mail_that_may_repeat(fault, record);
+    trial_.temporary_places = in_servers_.left_out();
     trial_.expiries = in_servers_.expiries();
     return so_far(record);
 }

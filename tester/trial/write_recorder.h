@@ -29,29 +29,14 @@ public:
     void forget_answer(std::size_t call);
     /// What `note` has collected.
     TrialWrites so_far(const Record& record) const;
-    TrialWrites finish(const TrialPlan& plan, const Record& record);
-
-    /// Redis keys that expire and were only set.
-    const std::set<std::string>& left_out() const { return in_servers_.left_out(); }
+    TrialWrites finish(const Record& record);
 
 private:
-    /// A step that has committed something.
-    struct WritingStep {
-        /// How many steps had begun when it was executed.
-        std::size_t position = 0;
-        std::string service;
-        /// The index of its write, if that is a mail.
-        std::optional<std::size_t> mail = {};
-    };
-
-    void mark_mail_that_may_repeat(const PlannedFault& fault, const Record& record);
-
     const ServerSet& servers_;
     SharedTime& time_;
     ServerWrites in_servers_;
     TrialWrites trial_;
     TimeOfDay last_step_;
-    std::vector<WritingStep> writing_steps_;
     /// How often each worker has got or settled a message.
     std::map<ClientId, std::uint32_t> deliveries_;
     std::set<std::string> removing_steps_;

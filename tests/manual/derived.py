@@ -93,6 +93,15 @@ def worker_case_schema(case: str, worker_file: str) -> str:
     return json.dumps(schema, indent=2) + "\n"
 
 
+def rules(program: Path) -> list[str]:
+    rows = []
+    for rule in json.loads(subprocess.check_output([program, "review", "--rules", "--json"])):
+        sentence = re.sub(r"--[a-z]+", r"`\g<0>`", rule["sentence"])
+        note = " The result has a note." if rule["has_note"] else ""
+        rows.append(f"| `{rule['name']}` | {sentence}{note} | {rule['example']} |")
+    return rows
+
+
 def derived(program: Path) -> dict[Path, str]:
     """What each file should hold."""
     faults = listed(program, "faults")
@@ -103,6 +112,8 @@ def derived(program: Path) -> dict[Path, str]:
     page = ROOT / "docs/reference/findings.md"
     header = "| finding | what happens to the message or the worker |"
     written[page] = with_rows(page.read_text(), header, findings())
+    page = ROOT / "docs/guides/verdicts.md"
+    written[page] = with_rows(page.read_text(), "| rule | what it allows | example |", rules(program))
     for path in sorted(SCHEMAS.glob("*.json")):
         schema = with_words(path.read_text(), "no_run_lost", [promise["name"] for promise in promises])
         schema = with_words(schema, "lose_machine", [each["name"] for each in faults["singles"]])

@@ -38,7 +38,7 @@ std::string file_for(const Breach& breach) {
 
 TEST(AcceptedEndings, AnEndingIsValidUnderAnyFaultAndAcceptsNoOther) {
     const std::string text = file_for(breach_of(7, saga(7, "cancelled", "POST /refunds")));
-    EXPECT_THAT(text, HasSubstr("version 7\n"));
+    EXPECT_THAT(text, HasSubstr("version 8\n"));
     EXPECT_THAT(text, HasSubstr("  extra in POST /refunds: amount=~980 at=<time> order={key}\n"));
     const KnownBreaches known(text, "accept.txt");
     const auto accepts = [&](const Writes& writes, bool has_failed = false) {
@@ -64,6 +64,23 @@ TEST(AcceptedEndings, AnEndingIsNoLongerValidOnceTheApplicationDoesMoreBeforeIt)
     const KnownBreaches known(
         file_for(breaches_of(before, trial(7, free_of_charge(cancelled))).at(0)), "accept.txt");
     EXPECT_FALSE(known.has(breach_of(7, cancelled), {}));
+}
+
+TEST(AcceptedEndings, OnlyAnOlderEndingIgnoresALostHeader) {
+    const auto signed_saga = [](Writes writes) {
+        writes[1].headers = {{"account", "7"}};
+        return writes;
+    };
+    const Reference reference(evidence_of([&](int n) { return signed_saga(saga(n)); }));
+    const auto breach = [&](const Writes& writes) {
+        return breaches_of(reference, trial(7, writes)).at(0);
+    };
+    const Writes refunded = saga(7, "cancelled", "POST /refunds");
+    const std::string text = file_for(breach(signed_saga(refunded)));
+    const KnownBreaches older(replaced(text, "version 8", "version 7"), "accept.txt");
+    EXPECT_FALSE(KnownBreaches(text, "accept.txt").has(breach(refunded), {}));
+    EXPECT_TRUE(older.has(breach(refunded), {}));
+    EXPECT_FALSE(older.has(breach(saga(7)), {}));
 }
 
 TEST(AcceptedEndings, AnyTextSurvivesTheFile) {

@@ -645,8 +645,8 @@ TEST(KnownBreaches, CoverTheFaultsOfTheirVersion) {
     EXPECT_THAT(known.text(1), Not(HasSubstr("version")));
     EXPECT_EQ(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").fault_generation(), 1);
     EXPECT_EQ(KnownBreaches("version 2\n", "known.txt").fault_generation(), 2);
-    EXPECT_THAT([] { KnownBreaches("\nversion 8", "known.txt"); },
-                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '8'")));
+    EXPECT_THAT([] { KnownBreaches("\nversion 9", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '9'")));
 }
 
 }  // namespace processes_test

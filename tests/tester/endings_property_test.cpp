@@ -1,136 +1,156 @@
-// Random applications run against a small model of a database. Losing or repeating any of their
-// statements must be noticed, or the result must name the table.
+// Properties of the verdict on random applications. As in a real run, `Verdicts` decides, and each
+// trial that it asks for is run and added to the evidence.
 
 #include <gtest/gtest.h>
 
-#include <random>
-
-#include "tester/endings/blind_spots.h"
-#include "tests/tester/recorded_writes.h"
+#include "tester/campaign/evidence_gaps.h"
+#include "tests/tester/random_application.h"
 
 namespace redeliver::tester::recorded {
 namespace endings_property_test {
 
-using std::to_string;
+constexpr std::uint32_t seeds = 100;
 
-struct Statement {
-    enum class Verb : std::uint8_t { insert, add, set, remove };
-    enum class Value : std::uint8_t { fixed, rate, wide, token, deadline, key };
-    Verb verb;
-    Value value;
-    std::string table;
-    /// Of the statement. It chooses the row and the column.
-    int number;
+struct ModelRun {
+    /// With `always`, even the baselines have that mutation.
+    explicit ModelRun(std::uint32_t seed, const Disguise& disguise = {},
+                      const Mutation& always = {})
+        : application(seed, disguise), mutations({always}) {
+        const Writes idle = application.run(0);
+        evidence = stored(evidence_of([&](int n) { return application.run(n, always); }, idle));
+        for (const RandomStatement& each : application.statements()) {
+            if (always.times > 1) break;
+            mutations.push_back({each.number, 0});
+            if (each.verb <= RandomStatement::Verb::add) mutations.push_back({each.number, 2});
+            if (each.value == RandomStatement::Value::child &&
+                each.verb != RandomStatement::Verb::remove)
+                mutations.push_back({each.number, 1, true});
+        }
+        for (std::uint32_t i = 0; i < mutations.size(); ++i)
+            planned.push_back(run({.plan = {.fault = PlannedFault{{"COMMIT", 1, i}}}}));
+        // The controls of a later trial may change what an earlier one needs.
+        const Verdicts verdicts(evidence, setup);
+        for (std::size_t size = 0;
+             std::exchange(size, evidence.trials().size()) < evidence.trials().size();) {
+            results.clear();
+            for (const TrialId id : planned) {
+                Verdict verdict = verdicts.of(id);
+                for (; std::holds_alternative<TrialRequest>(verdict); verdict = verdicts.of(id))
+                    run(std::get<TrialRequest>(verdict));
+                const Record& record = std::get<Record>(verdict);
+                results.push_back(verdict_of(record));
+            }
+        }
+    }
+
+    TrialId run(const TrialRequest& request) {
+        const int n = static_cast<int>(evidence.trials().size());
+        const std::uint32_t mutation = request.plan.fault ? request.plan.fault->at.occurrence : 0;
+        return evidence
+            .add({request, record_of(trial(n, application.run(n, mutations.at(mutation))))})
+            .id;
+    }
+
+    /// The places that the `result` line names as blind spots.
+    std::set<std::string> blind_spots() const {
+        std::set<std::string> names;
+        for (const Gap& gap : evidence_gaps(evidence, setup))
+            if (gap.prevents_pass || gap.text.starts_with("the loss or repeat"))
+                for (const auto word :
+                     words_in(std::string_view(gap.text).substr(gap.text.rfind(':') + 1), "._"))
+                    names.emplace(word);
+        return names;
+    }
+
+    RandomApplication application;
+    std::vector<Mutation> mutations;
+    Setup setup = setup_of();
+    Evidence evidence;
+    std::vector<TrialId> planned;
+    /// One for each mutation.
+    std::vector<std::string> results;
 };
 
-struct Application {
-    explicit Application(std::uint32_t seed) : random(seed) {
-        for (int i = 0, count = 1 + below(6); i < count; ++i) {
-            const auto verb = static_cast<Statement::Verb>(below(4));
-            const auto value =
-                static_cast<Statement::Value>(below(verb == Statement::Verb::add ? 3 : 6));
-            statements.push_back({verb, value, "table_" + to_string(below(3)), i});
-        }
-    }
-
-    int below(std::uint32_t limit) { return static_cast<int>(random() % limit); }
-
-    std::string draw(const Statement& statement, int n) {
-        switch (statement.value) {
-        case Statement::Value::fixed: return to_string(100 + statement.number);
-        case Statement::Value::rate: return to_string(980 + below(40));
-        case Statement::Value::wide: return to_string(50 + below(5000));
-        case Statement::Value::token: return fmt::format("tok_{:x}", random());
-        case Statement::Value::deadline: return time(n, 30);
-        default: return key(n);
-        }
-    }
-
-    /// Runs the statement with that number so many times, and the others once.
-    Writes run(int n, int number = -1, int times = 1) {
-        std::map<std::pair<std::string, std::string>, Write> rows;
-        Writes log;
-        const auto execute = [&](const Statement& statement, const std::string& value,
-                                 Write::Cause cause) {
-            using Verb = Statement::Verb;
-            const std::string id =
-                to_string(statement.verb == Verb::insert   ? ++last_id
-                          : statement.verb == Verb::remove ? 10 + statement.number
-                                                           : statement.number % 2);
-            const Row old = {{"id", id}, {"total", "100000"}};
-            Write& row = rows.try_emplace({statement.table, id}, update(statement.table, old, {}))
-                             .first->second;
-            if (statement.verb == Verb::insert) row.before = row.after = std::nullopt;
-            Write write = with_cause(cause, row);
-            write.before = row.after;
-            if (statement.verb == Verb::insert)
-                row.after = Row{{"id", id}, {"value", value}, {"at", time(n)}};
-            if (statement.verb == Verb::add)
-                row.after.value()["total"] =
-                    to_string(std::stoi(row.after.value()["total"]) + std::stoi(value));
-            if (statement.verb == Verb::set)
-                row.after.value()[std::string(1, static_cast<char>('p' + statement.number))] =
-                    value;
-            if (statement.verb == Verb::remove) row.after.reset();
-            write.after = row.after;
-            log.push_back(write);
-        };
-        for (const Statement& statement : statements) {
-            const std::string value = draw(statement, n);
-            for (int i = 0; n > 0 && i < (statement.number == number ? times : 1); ++i)
-                execute(statement, value, Write::Cause::step);
-        }
-        for (int i = 0, hours = n == 0 ? 2 : below(3); has_job && i < hours; ++i)
-            for (const auto verb : {Statement::Verb::insert, Statement::Verb::add})
-                execute({verb, Statement::Value::fixed, "table_0", 0}, "5", Write::Cause::timer);
-        if (has_log) return log;
-        Writes sums;
-        for (const auto& [id, row] : rows) sums.push_back(with_cause(Write::Cause::unknown, row));
-        return sums;
-    }
-
-    std::mt19937 random;
-    bool has_log = below(3) > 0;
-    bool has_job = below(2) > 0;
-    std::vector<Statement> statements;
-    int last_id = 100;
-};
+const ModelRun& plain_run(std::uint32_t seed) {
+    static std::map<std::uint32_t, ModelRun> runs;
+    return runs.try_emplace(seed, seed).first->second;
+}
 
 TEST(EndingsProperty, EveryLostOrRepeatedWriteIsNoticedOrNamed) {
     int mutations = 0;
     int noticed = 0;
-    for (std::uint32_t seed = 0; seed < 1000; ++seed) {
-        Application application(seed);
-        const Writes idle = application.run(0);
-        const Reference reference(evidence_of([&](int n) { return application.run(n); }, idle));
-        const BlindSpots blind = blind_spots_of(reference);
-        // Three draws from a wide range may lie close together. A control sorts that out.
-        if (std::ranges::count(application.statements, Statement::Value::wide, &Statement::value) ==
-                0 &&
-            !verdict_of(reference, trial(9, application.run(9))).empty())
-            ADD_FAILURE() << "false alarm with seed " << seed;
-        for (const Statement& statement : application.statements) {
-            const bool adds = statement.verb <= Statement::Verb::add;
-            const auto names_it = [&](const std::string& name) {
-                return name.starts_with(statement.table);
-            };
-            const bool is_named =
-                std::ranges::any_of(blind.serious, names_it) ||
-                ((!adds || !application.has_log) && std::ranges::any_of(blind.others, names_it));
-            for (int times = 0; times <= (adds ? 2 : 0); times += 2) {
-                const bool is_noticed =
-                    !verdict_of(reference, trial(9, application.run(9, statement.number, times)))
-                         .empty();
-                EXPECT_TRUE(is_noticed || is_named)
-                    << "seed " << seed << ", statement " << statement.number << " runs " << times
-                    << " times";
-                ++mutations;
-                noticed += is_noticed ? 1 : 0;
-            }
+    for (std::uint32_t seed = 0; seed < 3 * seeds; ++seed) {
+        const ModelRun& run = plain_run(seed);
+        EXPECT_EQ(run.results[0], "") << "false alarm with seed " << seed;
+        const std::set<std::string> named = run.blind_spots();
+        for (std::size_t i = 1; i < run.mutations.size(); ++i) {
+            const Mutation& mutation = run.mutations[i];
+            const std::string place = run.application.place_of(
+                run.application.statements().at(static_cast<std::size_t>(mutation.statement)));
+            EXPECT_TRUE(!run.results[i].empty() || named.contains(place))
+                << "seed " << seed << ": the write to " << place << " runs " << mutation.times
+                << " times";
+            ++mutations;
+            noticed += run.results[i].empty() ? 0 : 1;
         }
     }
     // Naming everything would satisfy the property too.
     EXPECT_GT(noticed, mutations * 9 / 10);
+}
+
+TEST(EndingsProperty, NamesChangeNoVerdict) {
+    const Disguise renamed = {{"people", "deliveries", "audit_log"},
+                              {"person_id", "delivery_id", "nr"},
+                              "owner",
+                              "updated_at"};
+    int doubled = 0;
+    for (std::uint32_t seed = 0; seed < seeds; ++seed) {
+        EXPECT_EQ(ModelRun(seed, renamed).results, plain_run(seed).results) << "seed " << seed;
+        if (plain_run(seed).application.statements()[0].verb != RandomStatement::Verb::insert)
+            continue;
+        const std::vector<std::string> results = ModelRun(seed, {}, {0, 2}).results;
+        EXPECT_EQ(ModelRun(seed, renamed, {0, 2}).results, results) << "seed " << seed;
+        doubled += results[0] == "TWICE" ? 1 : 0;
+    }
+    EXPECT_GT(doubled, 10);
+}
+
+TEST(EndingsProperty, TheSizeOfACounterChangesNoVerdict) {
+    const std::int64_t now = std::chrono::system_clock::to_time_t(start_of(0));
+    const std::array<std::int64_t, 6> totals = {0,          -5000, 1'750'000'000,
+                                                now - 1000, now,   1000 * now};
+    for (std::uint32_t seed = 0; seed < 2 * seeds; ++seed) {
+        const ModelRun run(seed, {.first_total = totals.at(seed % totals.size())});
+        EXPECT_EQ(run.results, plain_run(seed).results) << "seed " << seed;
+        EXPECT_EQ(run.blind_spots(), plain_run(seed).blind_spots()) << "seed " << seed;
+    }
+}
+
+TEST(EndingsProperty, TheOrderOfTrialsChangesNoVerdict) {
+    int widened = 0;
+    for (std::uint32_t seed = 0; seed < 2 * seeds; ++seed) {
+        const ModelRun& run = plain_run(seed);
+        std::vector<Observation> rest(run.evidence.trials().begin(), run.evidence.trials().end());
+        std::mt19937 random(seed);
+        std::map<TrialId, TrialId> new_ids = {{0, 0}};
+        Evidence shuffled;
+        while (!rest.empty()) {
+            std::swap(rest[random() % rest.size()], rest.back());
+            Observation& next = rest.back();
+            if (!new_ids.contains(next.parent)) continue;
+            next.parent = new_ids.at(next.parent);
+            new_ids[next.id] = shuffled.add(next).id;
+            rest.pop_back();
+        }
+        const Verdicts verdicts(shuffled, run.setup);
+        for (std::size_t i = run.planned.size(); i-- > 0;)
+            EXPECT_EQ(verdict_of(std::get<Record>(verdicts.of(new_ids.at(run.planned[i])))),
+                      run.results[i])
+                << "seed " << seed;
+        widened += verdicts.references().baseline()->evidence().controls.empty() ? 0 : 1;
+    }
+    // Only a control can make the order matter.
+    EXPECT_GT(widened, 5);
 }
 
 }  // namespace endings_property_test

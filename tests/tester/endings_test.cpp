@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tester/endings/blind_spots.h"
+#include "tester/endings/hashes.h"
 #include "tests/tester/recorded_writes.h"
 
 namespace redeliver::tester::recorded {
@@ -191,7 +192,7 @@ TEST(Endings, EqualRowsOfDifferentWritersAreTwiceWithoutAnyFault) {
 
 TEST(Endings, OneMoreMailIsUnavoidableIfTheFirstWasNotRecorded) {
     Write unrecorded = mail("Hello");
-    unrecorded.is_unrecorded = true;
+    unrecorded.step = 1;
     expect(evidence_of([](int) {
                return Writes{mail("Hello"), mail("Bye")};
            }),
@@ -204,7 +205,7 @@ TEST(Endings, OneMoreMailIsUnavoidableIfTheFirstWasNotRecorded) {
 TEST(Endings, TheLastMailMustHaveTheCodeThatIsStored) {
     const auto code = [](int n) { return fmt::format("GIFT{}X", n * 7919); };
     Write first = mail("Use " + code(5));
-    first.is_unrecorded = true;
+    first.step = 1;
     expect(evidence_of([&](int n) {
                return Writes{set("NULL", code(n)), mail("Use " + code(n))};
            }),
@@ -230,9 +231,9 @@ TEST(Endings, IgnoringIsOfferedForALogAndNeverForABalance) {
     const Reference reference(evidence_of(purchase));
     Writes writes = purchase(later);
     writes.push_back(insert("audit", {{"event", "retry"}}));
-    EXPECT_THAT(compare(reference, trial(later, writes), false).ignorable, ElementsAre("audit"));
+    EXPECT_THAT(compare(reference, trial(later, writes), {}).ignorable, ElementsAre("audit"));
     writes.push_back(debit(9001, 999));
-    EXPECT_THAT(compare(reference, trial(later, writes), false).ignorable, IsEmpty());
+    EXPECT_THAT(compare(reference, trial(later, writes), {}).ignorable, IsEmpty());
 }
 
 TEST(Endings, OneOfThousandsOfRowsIsMissed) {
@@ -244,6 +245,117 @@ TEST(Endings, OneOfThousandsOfRowsIsMissed) {
     Writes fewer = script(later);
     fewer.erase(fewer.begin() + 700);
     expect(evidence_of(script), {{script(later), ""}, {fewer, "LOST"}});
+}
+
+std::string uuid(int n) { return fmt::format("5f0c1a2e-77aa-4b1c-9d3e-{:012x}", n * 7919); }
+
+std::set<std::string> notes_of(const Record& record) {
+    return record.application.value().tolerated;
+}
+
+TEST(Endings, AKeyThatComesFromAMessageTellsRowsApart) {
+    const auto script = [](int n) {
+        Writes writes = {insert("inbox", {{"id", uuid(n)}, {"order", key(n)}}),
+                         insert("inbox", {{"id", uuid(n + 100)}, {"order", key(n)}})};
+        writes.back().writer = "second delivery";
+        return writes;
+    };
+    Reference::Evidence evidence = evidence_of(script);
+    expect(evidence, {{script(later), "TWICE"}});
+    for (int n = 0; TrialWrites & each : evidence.baselines) {
+        ++n;
+        each.delivered_ids = {uuid(n), uuid(n + 100)};
+    }
+    expect(evidence, {{script(later), ""}});
+}
+
+TEST(Endings, AUnixTimeFollowsTheClock) {
+    const auto unix_time = [](int n, int days) {
+        return to_string(
+            std::chrono::system_clock::to_time_t(start_of(n) + std::chrono::days(days)));
+    };
+    for (const std::string& old : {std::string("NULL"), unix_time(0, -3)}) {
+        const auto script = [&](int n, int days = 30) {
+            return Writes{set(old, unix_time(n, days))};
+        };
+        expect(evidence_of(script), {{script(500), "DIFFERENT"}, {script(later), ""}});
+        expect(evidence_of([&](int n) { return script(n, 0); }), {{script(later, 0), ""}});
+    }
+}
+
+TEST(Endings, AnAnswerMustNameARowAndMayHaveAnotherStatus) {
+    const auto answered = [](int n, int id, std::uint32_t status) {
+        TrialWrites writes = trial(n, {order(n)});
+        writes.answers = {{.status = status, .cells = {{"@location", "/orders/" + to_string(id)}}}};
+        return writes;
+    };
+    const Reference reference(
+        {.baselines = {answered(1, 1, 201), answered(2, 2, 201), answered(3, 3, 201)}});
+    EXPECT_EQ(verdict_of(reference, answered(later, later + 1, 201)), "DIFFERENT");
+    EXPECT_THAT(notes_of(assessed(reference, answered(later, later, 201))), IsEmpty());
+    const Record retry = assessed(reference, answered(later, later, 200));
+    EXPECT_EQ(verdict_of(retry), "");
+    EXPECT_THAT(notes_of(retry), ElementsAre(testing::HasSubstr("status (200)")));
+}
+
+TEST(Endings, ACallMayChangeAHeaderButNotLoseIt) {
+    const auto call = [](Row headers) {
+        Write write = insert("POST /charges", {{"cents", "999"}}, Kind::call);
+        write.headers = std::move(headers);
+        return Writes{write};
+    };
+    const Reference reference(evidence_of([&](int n) {
+        return call({{"account", "7"}, {"attempt", "1"}, {"traceparent", uuid(n)}});
+    }));
+    EXPECT_EQ(verdict_of(reference, trial(later, call({{"attempt", "1"}}))), "DIFFERENT");
+    const Record retry =
+        assessed(reference, trial(later, call({{"account", "7"}, {"attempt", "2"}})));
+    EXPECT_EQ(verdict_of(retry), "");
+    EXPECT_EQ(notes_of(retry).size(), 2U);
+}
+
+TEST(Endings, TheCopyOfAMessageMustKeepItsId) {
+    const auto sent = [](int id, int trace) {
+        return insert("Kafka events", {{"event", uuid(id)}, {"trace_id", uuid(trace)}},
+                      Kind::message);
+    };
+    expect(evidence_of([&](int n) { return Writes{sent(n, n + 50)}; }),
+           {{{sent(8, 9), sent(8, 9)}, ""},
+            {{sent(8, 9), sent(8, 10)}, ""},
+            {{sent(8, 9), sent(7, 9)}, "TWICE"}});
+}
+
+TEST(Endings, ACounterMustKeepItsExpiryEvenIfItIsIgnored) {
+    const auto counted = [](int n, Writes writes, bool expires, const char* value = "1") {
+        writes.push_back(insert("Redis limit", {{"value", value}}));
+        TrialWrites all = trial(n, writes);
+        all.expiries = {{.place = "Redis limit", .is_counter = true}};
+        if (expires) all.expiries[0].lifetime = std::chrono::hours(1);
+        return all;
+    };
+    for (const IgnoreList& ignored : {IgnoreList(), IgnoreList{"Redis limit"}}) {
+        const Reference reference(
+            {.baselines = {counted(1, {order(1)}, true), counted(2, {order(2)}, true),
+                           counted(3, {order(3)}, true)},
+             .ignored = ignored});
+        EXPECT_EQ(verdict_of(reference, counted(later, {}, true), true), "");
+        EXPECT_EQ(verdict_of(reference, counted(later, {}, false), true), "HALF DONE");
+        EXPECT_EQ(verdict_of(reference, counted(later, {order(later)}, false)), "DIFFERENT");
+    }
+    const auto sold = [&](int n) { return counted(n, {order(n)}, true, "-1"); };
+    const Reference stock({.baselines = {sold(1), sold(2), sold(3)}});
+    EXPECT_EQ(verdict_of(stock, counted(later, {}, true, "-1"), true), "HALF DONE");
+}
+
+TEST(Endings, AStoredHashMustFitTheTokenThatWasSent) {
+    // From FIPS 180-4.
+    EXPECT_THAT(hashes_of("abc"), testing::Contains("a9993e364706816aba3e25717850c26c9cd0d89d"));
+    const auto reset = [](int kept, int sent) {
+        return Writes{set("NULL", hashes_of(uuid(kept)).front()),
+                      mail("Open /reset?t=" + uuid(sent))};
+    };
+    expect(evidence_of([&](int n) { return reset(n, n); }),
+           {{reset(8, 8), ""}, {reset(8, 9), "DIFFERENT"}});
 }
 
 TEST(Endings, ComparesTheMembersOfJson) {

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "tester/checks/checks.h"
-#include "tester/endings/comparison.h"
+#include "tester/verdict/verdicts.h"
 
 /// Trials of an application, as lists of writes that are made by hand.
 namespace redeliver::tester::recorded {
@@ -68,20 +68,62 @@ inline Reference::Evidence evidence_of(const Script& script, Writes idle = {}) {
             .idle = {trial(0, std::move(idle))}};
 }
 
+inline Record record_of(TrialWrites writes, bool has_failed = false) {
+    Record record = {.was_struck = true, .has_worker_clock = true};
+    ApplicationResult& result = record.application.emplace();
+    result.request_failure = has_failed ? "exit code 22" : "";
+    result.calls = {{.failure = result.request_failure}};
+    result.writes = std::make_shared<const TrialWrites>(std::move(writes));
+    return record;
+}
+
+inline Setup setup_of(const IgnoreList& ignored = {}) {
+    return {.messages = 1,
+            .services = {"api: ./api"},
+            .requests = {"./order {key}"},
+            .ignored = ignored};
+}
+
+inline Evidence stored(const Reference::Evidence& lists) {
+    Evidence evidence;
+    for (const auto& [purpose, trials] :
+         {std::pair(Purpose::idle, &lists.idle), std::pair(Purpose::baseline, &lists.baselines),
+          std::pair(Purpose::sample, &lists.controls)})
+        for (std::uint32_t i = 0; i < trials->size(); ++i)
+            evidence.add({{purpose, 0, i}, record_of((*trials)[i])});
+    return evidence;
+}
+
+/// A kill after the trial's one step. A mail with `step` 1 is the last write before it.
+inline Record assessed(const Reference& reference, TrialWrites writes, bool has_failed = false) {
+    for (std::size_t i = 0; i < writes.writes.size(); ++i)
+        if (writes.writes[i].kind == Write::Kind::mail && writes.writes[i].step == 1)
+            writes.writing_steps.push_back({1, "", i});
+    Record record = record_of(std::move(writes), has_failed);
+    record.steps = {{"DATA", 1}};
+    record.fault_positions = {1};
+    const Evidence evidence = stored(reference.evidence());
+    const Setup setup = setup_of(reference.evidence().ignored);
+    return Verdicts(evidence, setup)
+        .assessed({.fault = PlannedFault{record.steps[0], Fault::killed_after}}, record);
+}
+
 inline std::vector<Breach> breaches_of(const Reference& reference, const TrialWrites& writes,
                                        bool has_failed = false) {
-    Record record = {.effects = {{1, 1}}};
-    record.application = {compare(reference, writes, has_failed), has_failed ? "exit code 22" : ""};
-    return judge(record, {{1, 1}});
+    return judge(assessed(reference, writes, has_failed), {{1, 1}});
 }
 
 /// `LOST`, or empty for a pass.
-inline std::string verdict_of(const Reference& reference, const TrialWrites& writes,
-                              bool has_failed = false) {
+inline std::string verdict_of(const Record& record) {
     std::string words;
-    for (const Breach& breach : breaches_of(reference, writes, has_failed))
+    for (const Breach& breach : judge(record, {{1, 1}}))
         words += fmt::format("{}{}", words.empty() ? "" : ", ", info_of(breach.promise).breach);
     return words;
+}
+
+inline std::string verdict_of(const Reference& reference, const TrialWrites& writes,
+                              bool has_failed = false) {
+    return verdict_of(assessed(reference, writes, has_failed));
 }
 
 }  // namespace redeliver::tester::recorded

@@ -53,7 +53,7 @@ std::vector<TableDifference> differences_of(int owner, const char* first_failure
     ApplicationResult result;
     result.calls = {{first, Role::in_order, first_failure},
                     {other, Role::overlapping, other_failure}};
-    compare_with_orders({order, mirrored(order)}, seat_of(7, owner), true, result);
+    compare_with_orders({order, mirrored(order)}, seat_of(7, owner), {}, true, result);
     EXPECT_EQ(result.serial_endings.size(), result.differences.empty() ? 0U : 2U);
     return result.differences;
 }

@@ -1,0 +1,175 @@
+#include "cli/review.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "cli/errors.h"
+#include "cli/files.h"
+#include "cli/help.h"
+#include "cli/test.h"
+#include "reports/text/json_text.h"
+#include "reports/text/paragraph.h"
+#include "tester/campaign/review.h"
+#include "tester/evidence/evidence_file.h"
+#include "tester/evidence/secrets.h"
+#include "tester/topology/case.h"
+#include "tester/topology/worker_file.h"
+#include "tester/writes/file_writes.h"
+
+namespace redeliver::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string rules_text(const ReviewOptions& options, const reports::Look& look) {
+    if (options.is_json)
+        return json_text(reports::json_list(tester::every_rule(), [](const tester::RuleInfo& rule) {
+            return reports::Json{{"name", rule.name},
+                                 {"sentence", rule.sentence},
+                                 {"example", rule.example},
+                                 {"has_note", !rule.note.empty()}};
+        }));
+    constexpr std::size_t margin = 18;
+    std::string text;
+    for (const tester::RuleInfo& rule : tester::every_rule())
+        text +=
+            reports::paragraph(std::string(rule.name), rule.name, margin,
+                               fmt::format("{} Example: {}", rule.sentence, rule.example), look);
+    return text;
+}
+
+fs::path evidence_path(const ReviewOptions& options) {
+    const fs::path source = options.source.value_or("out");
+    std::error_code error;
+    for (const fs::path& file : {source, source / tester::evidence_file_name,
+                                 source / fs::path(tester::evidence_file_name).stem()})
+        if (fs::is_regular_file(file, error) && file.extension() != ".json") return file;
+    throw UsageError(
+        fmt::format("review: found no {} in '{}', expected the output folder of redeliver test for "
+                    "an application",
+                    tester::evidence_file_name, source.string()));
+}
+
+bool has_hidden_secret(const std::string* command) {
+    return command->find(tester::secret_prefix) != std::string::npos;
+}
+
+/// A case needs the real commands to be replayed. The cases that the run has written have them.
+void restore_commands(tester::Setup& setup, const fs::path& folder) {
+    const std::vector<std::string*> hidden = commands_of(setup);
+    std::error_code error;
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) try {
+            if (std::ranges::none_of(hidden, has_hidden_secret)) return;
+            if (entry.path().extension() != ".json" || !entry.is_regular_file(error)) continue;
+            tester::Setup other = tester::read_case(read_file(entry.path()), entry.path()).setup;
+            const std::vector<std::string*> plain = commands_of(other);
+            const auto fits = [](const std::string* from, const std::string* to) {
+                return tester::may_be_hidden_as(*from, *to);
+            };
+            if (!std::ranges::equal(plain, hidden, fits)) continue;
+            for (std::size_t i = 0; i < plain.size(); ++i) *hidden[i] = *plain[i];
+        } catch (const std::runtime_error&) {
+            // It is no case.
+            continue;
+        }
+}
+
+bool names_any_data(const std::string& pattern, const tester::Evidence& evidence) {
+    std::set<std::string> names;
+    for (const tester::Observation& trial : evidence.trials()) {
+        names.insert(trial.writes().temporary_places.begin(),
+                     trial.writes().temporary_places.end());
+        for (const tester::Write& write : trial.writes().writes) {
+            names.insert(write.place);
+            for (const std::string& column : changed_columns(write))
+                names.insert(write.place + "." + column);
+        }
+    }
+    for (const tester::Step& step : evidence.facts.steps) names.insert(step.command);
+    const auto is_file = [&](const auto& path) { return tester::matches_file(pattern, path); };
+    const auto is_place = [&](const auto& name) { return tester::is_ignored({pattern}, name); };
+    return tester::detail_of(pattern) || std::ranges::any_of(names, is_place) ||
+           std::ranges::any_of(evidence.facts.changed_files, is_file);
+}
+
+/// Reads the files that the run has named as they are now.
+TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
+                            tester::StoredRun& run) {
+    const auto present = [&](const std::optional<std::string>& file) -> std::optional<std::string> {
+        if (!file) return {};
+        std::error_code error;
+        const std::string path = fs::proximate(folder / *file, error);
+        if (fs::is_regular_file(path, error)) return path;
+        run.summary.notes.push_back(
+            fmt::format("the run has used {}, which is not there now", path));
+        return {};
+    };
+    std::vector<std::string>& ignored = run.setup.ignored;
+    if (const auto file = present(run.ignore_file))
+        ignored = tester::read_worker_file(read_file(*file), *file).setup.ignored;
+    ignored.insert(ignored.end(), typed.ignored.begin(), typed.ignored.end());
+    restore_commands(run.setup, folder);
+    TestOptions options = {.command = run.command,
+                           .setup = run.setup,
+                           .shard = run.shard,
+                           .accepted = typed.accepted ? typed.accepted : present(run.accept_file),
+                           .folder = typed.out.value_or(folder),
+                           .is_json = typed.is_json,
+                           .is_verbose = typed.is_verbose,
+                           .fault_generation = run.fault_generation};
+    if (options.accepted && fs::exists(*options.accepted))
+        options.known = tester::KnownBreaches(read_file(*options.accepted), *options.accepted);
+    return options;
+}
+
+}  // namespace
+
+void add_review_syntax(Syntax command, ReviewOptions& options) {
+    command.option("folder", "DIR", options.source, "the output folder of the test (default: out)");
+    command.option("--ignore", "NAME", options.ignored,
+                   "one more table or column that is not compared (repeatable)");
+    command.option("--accept", "FILE", options.accepted,
+                   "accepted endings; a missing file is written (default: the test's file)");
+    command.option("--out", "DIR", options.out, "folder for the new reports (default: the same)");
+    command.flag("--json", options.is_json, "print one JSON document");
+    command.flag("--verbose", options.is_verbose, "also print which rule excused which difference");
+    command.flag("--rules", options.lists_rules, "list the rules that can excuse a difference");
+    command.teach(help::after_review);
+}
+
+ExitCode review(const ReviewOptions& options, Streams& streams) {
+    if (options.lists_rules) {
+        streams.out.print(rules_text(options, streams.look));
+        return ExitCode::as_expected;
+    }
+    const fs::path file = evidence_path(options);
+    tester::StoredRun run = tester::read_evidence_file(file);
+    if (run.shard && !options.out)
+        throw UsageError(
+            "review: this is a shard, whose files merge needs as they are, so add --out DIR");
+    const TestOptions test =
+        present_options(options, file.has_parent_path() ? file.parent_path() : ".", run);
+    try {
+        tester::Result result =
+            tester::review(run, test.known, test.accepted && !fs::exists(*test.accepted));
+        if (!result.campaign.value().findings.empty() &&
+            std::ranges::any_of(commands_of(run.setup), has_hidden_secret))
+            result.summary.notes.emplace_back(
+                "the cases have checksums in place of the secrets in your commands: put those back "
+                "before a replay");
+        for (const std::string& pattern : options.ignored)
+            if (!names_any_data(pattern, *run.evidence))
+                result.summary.notes.push_back(
+                    fmt::format("--ignore {} names nothing that a trial has written", pattern));
+        streams.typed = run.typed;
+        return report_review(test, result, streams);
+    } catch (const std::out_of_range&) {
+        throw scenarios::BadInput({file},
+                                  "the evidence is damaged, because a trial refers to a step or a "
+                                  "request that it lacks: run redeliver test again");
+    }
+}
+
+}  // namespace redeliver::cli

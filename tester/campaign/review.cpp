@@ -1,0 +1,140 @@
+#include "tester/campaign/review.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+#include "tester/campaign/evidence_gaps.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// The run has ended before it had a plan.
+struct NoBaseline : std::exception {};
+
+std::string fault_text(const TrialPlan& plan) {
+    return plan.fault ? fmt::format("'{}' at {}", plan.fault->fault.name, plan.fault->at.name())
+                      : "the baseline";
+}
+
+std::string missing_text(const std::vector<TrialPlan>& missing,
+                         const std::vector<Finding>& findings) {
+    if (!missing.empty())
+        return fmt::format(
+            "the verdict needs trials that were not run, for {}{}", fault_text(missing.front()),
+            missing.size() > 1 ? fmt::format(" and {} more", missing.size() - 1) : "");
+    const auto unconfirmed = std::ranges::find(findings, 0U, &Finding::tries);
+    if (unconfirmed == findings.end()) return {};
+    return "the verdict needs a trial that was not run, to confirm " +
+           fault_text(unconfirmed->plan);
+}
+
+}  // namespace
+
+StoredTrials::StoredTrials(const StoredRun& run) : verdicts_(*run.evidence, run.setup) {
+    for (const TrialId id : run.campaign)
+        entries_.emplace(run.evidence->at(id).plan.fault, Entry{&run.evidence->at(id)});
+}
+
+bool StoredTrials::has(const TrialPlan& plan) {
+    for (auto [at, end] = entries_.equal_range(plan.fault); at != end; ++at) {
+        Entry& entry = at->second;
+        if (entry.trial->plan != plan) continue;
+        if (entry.verdict) return true;
+        Verdict verdict = verdicts_.of(entry.trial->id);
+        if (!std::holds_alternative<Record>(verdict)) continue;
+        entry.verdict = std::get<Record>(std::move(verdict));
+        return true;
+    }
+    return false;
+}
+
+Record StoredTrials::take(const TrialPlan& plan) {
+    const auto [first, end] = entries_.equal_range(plan.fault);
+    const auto at = std::find_if(first, end, [&](const auto& each) {
+        return each.second.verdict && each.second.trial->plan == plan;
+    });
+    sim::ensure(at != end, "only a trial that is there is taken");
+    return std::move(entries_.extract(at).mapped().verdict).value();
+}
+
+std::optional<Record> StoredTrials::unfinished(const TrialPlan& plan) const {
+    for (auto [at, end] = entries_.equal_range(plan.fault); at != end; ++at) {
+        if (at->second.trial->plan != plan) continue;
+        Record record = verdicts_.assessed(plan, at->second.trial->record);
+        const std::vector<TableDifference>& differences = record.application.value().differences;
+        record.ending = Record::Ending::undecided;
+        record.why = (ending_in(record).rows.empty() ? "the data is right"
+                                                     : difference_text(differences.front())) +
+                     ", but the further trials that check this were not run";
+        return record;
+    }
+    return {};
+}
+
+CampaignPlan plan_again(const StoredRun& run, const KnownBreaches& known, bool lists_everything) {
+    CampaignPlan plan = run.plan;
+    plan.known = known;
+    plan.lists_everything = lists_everything;
+    plan.shard = {run.shard.value_or(Shard()), plan.faults, run.setup.messages, plan.is_exhaustive};
+    plan.limits_long_outages = [&run] { return run.limits_long_outages; };
+    plan.is_hasty = [&run] { return run.is_hasty; };
+    return plan;
+}
+
+Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult& campaign) {
+    Summary summary = run.summary;
+    Usage usage = run.usage;
+    if (run.evidence)
+        for (Gap& gap : evidence_gaps(*run.evidence, run.setup))
+            usage.own_gaps.push_back(std::move(gap));
+    summary.gaps = gaps_of(campaign, plan, run.setup, usage, run.faults_left_out);
+    std::vector<PlannedFault> ignored;
+    for (const PlannedFault& fault : plan.shard.select(campaign.whole_plan, ignored))
+        if (std::ranges::count(
+                strikes_at_start({.fault = fault}) ? campaign.starts.tried : campaign.tried, fault,
+                &Tried::fault) == 0)
+            campaign.untried.push_back(fault);
+    summary.passes = passes(campaign, summary.gaps);
+    summary.endings = endings_of(campaign, plan.known);
+    const std::vector<std::string> notes = tolerance_notes(campaign);
+    summary.notes.insert(summary.notes.begin(), notes.begin(), notes.end());
+    add_windows(campaign, plan.known);
+    return summary;
+}
+
+Result review(const StoredRun& run, const KnownBreaches& known, bool lists_everything) {
+    Result result = {.setup = run.setup, .broker = run.broker, .effect_places = run.effect_places};
+    StoredTrials trials(run);
+    std::vector<TrialPlan> missing;
+    CampaignPlan plan = plan_again(run, known, lists_everything);
+    plan.can_run = [&](const TrialPlan& trial) {
+        if (trials.has(trial)) return true;
+        if (trial.confirms) return false;
+        missing.push_back(trial);
+        return trials.unfinished(trial).has_value();
+    };
+    const auto stored = [&](const TrialPlan& trial) -> Record {
+        if (trials.has(trial)) return trials.take(trial);
+        if (!trial.fault) throw NoBaseline();
+        // Any other trial would only have made a finding simpler.
+        return trials.unfinished(trial).value_or(Record{.ending = Record::Ending::undecided});
+    };
+    CampaignResult& campaign = result.campaign.emplace();
+    std::string stopped;
+    try {
+        try_every_fault(
+            stored, plan, [](const Record&) {}, campaign);
+        stopped = missing_text(missing, campaign.findings);
+    } catch (const NoBaseline&) {
+        stopped = "the verdict needs the trials with faults, which were not run";
+    }
+    campaign.is_finished &= stopped.empty();
+    result.summary = summarize(run, plan, campaign);
+    result.summary.stopped = stopped.empty() ? "" : stopped + " (run redeliver test again)";
+    for (const Sources& sources : run.sources) add_sources(sources, campaign);
+    return result;
+}
+
+}  // namespace redeliver::tester

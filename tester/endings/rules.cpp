@@ -1,0 +1,135 @@
+#include "tester/endings/rules.h"
+
+#include <array>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::array rule_table = {
+    RuleInfo{.rule = Rule::ignored,
+             .name = "ignored",
+             .sentence = "You have named the place with --ignore.",
+             .example = "`--ignore audit_log`"},
+    RuleInfo{.rule = Rule::background,
+             .name = "background",
+             .sentence = "The services also make this write while they are idle or restart.",
+             .example = "A heartbeat updates `workers.seen_at`."},
+    RuleInfo{.rule = Rule::temporary_data,
+             .name = "temporary-data",
+             .sentence = "A Redis key that expires is not compared unless it is incremented or "
+                         "appended to. Neither are the monitoring events of Celery.",
+             .example = "A cache entry or a lock."},
+    RuleInfo{
+        .rule = Rule::varying_value,
+        .name = "varying-value",
+        .sentence =
+            "A cell that differs between the baselines must only fit what they have in common.",
+        .example = "A serial id, a time stamp or a random token."},
+    RuleInfo{.rule = Rule::optional_row,
+             .name = "optional-row",
+             .sentence = "Only some trials without faults have such a row.",
+             .example = "One request in three is logged."},
+    RuleInfo{.rule = Rule::optional_column,
+             .name = "optional-column",
+             .sentence = "Only some trials without faults write this column.",
+             .example = "A JSON object has a random member name."},
+    RuleInfo{
+        .rule = Rule::control,
+        .name = "control",
+        .sentence = "A later trial without faults differs from the baselines in the same place.",
+        .example = "A due date moves at midnight."},
+    RuleInfo{.rule = Rule::failed_request,
+             .name = "failed-request",
+             .sentence = "A request that fails may change nothing.",
+             .example = "The transaction is rolled back, and the caller gets 500."},
+    RuleInfo{
+        .rule = Rule::recorded_failure,
+        .name = "recorded-failure",
+        .sentence = "A request that fails may leave new rows whose last update set another word.",
+        .example = "A payment is `failed` in place of `paid`.",
+        .note = "the request fails, and leaves only a record of that in {}"},
+    RuleInfo{.rule = Rule::expiring_counter,
+             .name = "expiring-counter",
+             .sentence = "A request that fails may add 1 to a counter in Redis, if the baseline "
+                         "does so too and the counter expires.",
+             .example = "A rate limit counts the attempt.",
+             .note = "the request fails, and is counted in {}, which expires"},
+    RuleInfo{.rule = Rule::repeated_message,
+             .name = "repeated-message",
+             .sentence = "A message that no service reads may come again with the same id.",
+             .example = "An outbox relay is killed before it marks a row as sent."},
+    RuleInfo{.rule = Rule::unrecorded_mail,
+             .name = "unrecorded-mail",
+             .sentence = "A mail may come once more if the fault lies between sending it and the "
+                         "next write of its sender.",
+             .example = "A worker is killed before it sets `sent_at`.",
+             .note = "a mail is sent again, because the fault comes between sending it and the "
+                     "sender's next write"},
+    RuleInfo{
+        .rule = Rule::stalled_mail,
+        .name = "stalled-mail",
+        .sentence =
+            "A mail may come once more if `second-replica` or `slow-work` has stalled its sender.",
+        .example = "A lease ends while its worker is paused.",
+        .note = "a mail is sent again, because another worker takes over the job while its sender "
+                "is stalled"},
+    RuleInfo{.rule = Rule::given_up_job,
+             .name = "given-up-job",
+             .sentence = "A job that a fault makes fail again and again need not do its work, if "
+                         "it repeats none and nothing waits for it.",
+             .example = "The job ends in a dead-letter queue."},
+    RuleInfo{
+        .rule = Rule::later_timer,
+        .name = "later-timer",
+        .sentence = "A timer beyond the horizon finishes the work. With --horizon, redeliver does "
+                    "not wait for it.",
+        .example = "A nightly job sends the missing invoice.",
+        .note = "the data is right only after a timer beyond the horizon, such as a nightly job"},
+    RuleInfo{.rule = Rule::serial_order,
+             .name = "serial-order",
+             .sentence = "Several requests may end as they do in some order, one after the other.",
+             .example = "Either buyer gets the last seat."},
+    RuleInfo{
+        .rule = Rule::no_overlap,
+        .name = "no-overlap",
+        .sentence = "The planned overlap did not happen, because the request took other steps.",
+        .example = "The other key has filled a cache.",
+        .note =
+            "no overlap with another key was possible, because the request then takes other steps"},
+    RuleInfo{.rule = Rule::other_answer,
+             .name = "other-answer",
+             .sentence = "An answer may have another status or other values, unless it names a row "
+                         "that does not exist.",
+             .example = "A retry gets 200 in place of 201.",
+             .note = "an answer differs from the baseline's in {}"},
+    RuleInfo{
+        .rule = Rule::other_header,
+        .name = "other-header",
+        .sentence =
+            "A header may have another value, and one for transport or tracing may be missing.",
+        .example = "An SDK counts its attempts in a header.",
+        .note = "a call differs from the baseline's in {}"},
+    RuleInfo{.rule = Rule::other_message_id,
+             .name = "other-message-id",
+             .sentence = "The copy of a message may have another id for tracing. Its message-id "
+                         "property may differ if the ids in its body do not.",
+             .example = "Each attempt has a new `trace_id`.",
+             .note = "the copy of a message differs in {}"},
+};
+
+}  // namespace
+
+std::span<const RuleInfo> every_rule() { return rule_table; }
+
+void excuse(Comparison& comparison, Rule rule, const std::string& what) {
+    const RuleInfo& info = rule_table.at(static_cast<std::size_t>(rule));
+    sim::ensure(info.rule == rule, "the table of rules has the order of the enumeration");
+    comparison.excused.insert({std::string(info.name), what});
+    if (!info.note.empty()) comparison.tolerated.insert(fmt::format(fmt::runtime(info.note), what));
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tester/campaign/stored_run.h"
+
+namespace redeliver::tester {
+
+inline constexpr std::string_view evidence_file_name = "evidence.jsonl.gz";
+inline constexpr std::uint32_t evidence_version = 1;
+/// Before compression: for the whole file, and for the line of one trial.
+inline constexpr std::size_t most_evidence_bytes = std::size_t{512} << 20U;
+inline constexpr std::size_t most_trial_bytes = std::size_t{64} << 20U;
+
+/// The compressed file. The variables are not stored, but may name secrets that are elsewhere in
+/// the run. Throws std::length_error past a limit.
+std::string write_evidence(const StoredRun& run, const std::vector<EnvVariable>& variables);
+
+/// Both throw scenarios::BadInput. The first also reads a file that was unpacked.
+StoredRun read_evidence_file(const std::string& path);
+StoredRun read_evidence(std::string_view lines, const std::string& file);
+
+/// The options that may hold secrets.
+std::vector<std::string*> commands_of(Setup& setup);
+
+}  // namespace redeliver::tester

@@ -1,0 +1,484 @@
+#pragma once
+
+#include <array>
+#include <string_view>
+#include <type_traits>
+
+#include "tester/campaign/stored_run.h"
+
+namespace redeliver::tester {
+
+/// The members of each stored type, for writing and for reading. `io.data` marks texts that may
+/// hold secrets, and `io.page` what is stored only for trials that confirm a finding. A member that
+/// is missing in a file is zero or empty, so older files lack a new one without harm.
+namespace evidence_format {
+
+template <class Type>
+using Of = std::type_identity<Type>;
+
+void members(Of<Step> /*type*/, auto& io, auto& it) {
+    io("command", it.command);
+    io("message", it.message);
+    io("occurrence", it.occurrence);
+    io("is_inferred", it.is_inferred);
+    io("service", it.service);
+    io("request", it.request);
+}
+
+void members(Of<PlannedFault> /*type*/, auto& io, auto& it) {
+    io("at", it.at);
+    io("fault", it.fault);
+    io("former_names", it.former_names);
+    io("cause", it.cause);
+    io("rival", it.rival);
+}
+
+void members(Of<Call> /*type*/, auto& io, auto& it) {
+    io("request", it.request);
+    io("has_other_key", it.has_other_key);
+}
+
+void members(Of<SentCall> /*type*/, auto& io, auto& it) {
+    io("call", it.call);
+    io("role", it.role);
+    io("failure", it.failure);
+}
+
+void members(Of<TrialPlan> /*type*/, auto& io, auto& it) {
+    io("fault", it.fault);
+    io("then", it.then);
+    io("processes", it.processes);
+    io("clock", it.clock);
+    io("confirms", it.confirms);
+    io("messages", it.messages);
+    io("workers", it.workers);
+    io("is_single", it.is_single);
+    io("is_probe", it.is_probe);
+    io("awaits_later_timers", it.awaits_later_timers);
+    io("is_slow", it.is_slow);
+    io("serial_order", it.serial_order);
+    io("replicated", it.replicated);
+}
+
+void members(Of<WorkerFault> /*type*/, auto& io, auto& it) {
+    io("name", it.name);
+    io("sentence", it.sentence);
+    io("site", it.site);
+    io("if_executed", it.if_executed);
+    io("needs", it.needs);
+    io("fires_anywhere", it.fires_anywhere);
+    io("needs_clock", it.needs_clock);
+    io("is_default", it.is_default);
+    io("generation", it.generation);
+    io("before", it.before);
+    io("after", it.after);
+    io("when_idle", it.when_idle);
+}
+
+void members(Of<StepTraits> /*type*/, auto& io, auto& it) {
+    io("is_late", it.is_late);
+    io("can_undo", it.can_undo);
+    io("is_fetch", it.is_fetch);
+    io("is_for_broker", it.is_for_broker);
+    io("changes_broker", it.changes_broker);
+    io("is_incidental", it.is_incidental);
+    io("server_faults", it.server_faults);
+    io("server", it.server);
+    io("former_names", it.former_names);
+    io("leaves_trace", it.leaves_trace);
+    io("state_before", it.state_before);
+    io("state_after", it.state_after);
+    io("is_during_request", it.is_during_request);
+    io("is_job", it.is_job);
+    io("is_work", it.is_work);
+    io("settles", it.settles);
+    io("is_from_child", it.is_from_child);
+}
+
+void members(Of<model::Column> /*type*/, auto& io, auto& it) {
+    io("name", it.name);
+    io("shows", it.shows);
+    io("is_compared", it.is_compared);
+}
+
+void members(Of<model::Table> /*type*/, auto& io, auto& it) {
+    io.data("title", it.title);
+    io("columns", it.columns);
+    io.data("rows", it.rows);
+    io("node", it.node);
+}
+
+void members(Of<Event> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io("at_us", it.at);
+    io("who", it.who);
+    io("message", it.message);
+    io("what", it.what);
+    io("deliveries", it.deliveries);
+    io("from", it.from);
+    io("service", it.service);
+    io("fault", it.fault);
+    io("sentence", it.sentence);
+    io("server", it.server);
+    io.data("request", it.request);
+    io.data("reply", it.reply);
+    io.page("tables", it.tables);
+    io("broker_time_us", it.broker_time);
+    io("connection", it.connection);
+}
+
+void members(Of<OutputLine> /*type*/, auto& io, auto& it) {
+    io("at_us", it.at);
+    io("who", it.who);
+    io.data("text", it.text);
+}
+
+void members(Of<EndedWorker> /*type*/, auto& io, auto& it) {
+    io("name", it.name);
+    io("how", it.how);
+    io("log", it.log);
+    io("is_restarted", it.is_restarted);
+    io("service", it.service);
+}
+
+void members(Of<DeafWorker> /*type*/, auto& io, auto& it) {
+    io("name", it.name);
+    io("log", it.log);
+    io("service", it.service);
+}
+
+void members(Of<TakenMessage> /*type*/, auto& io, auto& it) {
+    io("message", it.message);
+    io("from", it.from);
+    io("by", it.by);
+}
+
+void members(Of<Column> /*type*/, auto& io, auto& it) {
+    io("type", it.type);
+    io("is_generated", it.is_generated);
+    io("references", it.references);
+}
+
+void members(Of<Write> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io("place", it.place);
+    io("key", it.key);
+    io.data("before", it.before);
+    io.data("after", it.after);
+    io("clock_ns", it.clock);
+    io("cause", it.cause);
+    io("writer", it.writer);
+    io("step", it.step);
+    io("call", it.call);
+    io("columns", it.columns);
+    io.data("headers", it.headers);
+}
+
+void members(Of<Answer> /*type*/, auto& io, auto& it) {
+    io("call", it.call);
+    io("request", it.request);
+    io("status", it.status);
+    io.data("cells", it.cells);
+}
+
+void members(Of<KeyExpiry> /*type*/, auto& io, auto& it) {
+    io("place", it.place);
+    io("lifetime_ms", it.lifetime);
+    io("is_counter", it.is_counter);
+}
+
+void members(Of<WritingStep> /*type*/, auto& io, auto& it) {
+    io("position", it.position);
+    io("service", it.service);
+    io("mail", it.mail);
+}
+
+void members(Of<TrialWrites> /*type*/, auto& io, auto& it) {
+    io("key", it.key);
+    io("other_key", it.other_key);
+    io("began_ns", it.began);
+    io("ended_ns", it.ended);
+    io("machine_began_ns", it.machine_began);
+    io("machine_ended_ns", it.machine_ended);
+    io("writes", it.writes);
+    io("answers", it.answers);
+    io("expiries", it.expiries);
+    io.data("delivered_ids", it.delivered_ids);
+    io("writing_steps", it.writing_steps);
+    io("temporary_places", it.temporary_places);
+}
+
+void members(Of<Leftover> /*type*/, auto& io, auto& it) {
+    io("place", it.place);
+    io("is_in_log", it.is_in_log);
+}
+
+void members(Of<ApplicationResult::FailedCheck> /*type*/, auto& io, auto& it) {
+    io.data("check", it.check);
+    io("how", it.how);
+    io.data("lines", it.lines);
+}
+
+void members(Of<ApplicationResult> /*type*/, auto& io, auto& it) {
+    io("request_failure", it.request_failure);
+    io("http_status", it.http_status);
+    io("failed_checks", it.failed_checks);
+    io("calls", it.calls);
+    io("is_retried_in_vain", it.is_retried_in_vain);
+    io("has_lock_wait", it.has_lock_wait);
+    io("replicated", it.replicated);
+    io("has_replica_exited", it.has_replica_exited);
+    io("scalable", it.scalable);
+    io("keyed_requests", it.keyed_requests);
+    io("data", it.writes);
+    io("leftovers", it.leftovers);
+}
+
+void members(Of<Record> /*type*/, auto& io, auto& it) {
+    io("ending", it.ending);
+    io.data("why", it.why);
+    io("has_fired", it.was_struck);
+    io("steps", it.steps);
+    io("fault_positions", it.fault_positions);
+    io("traits", it.traits);
+    io("start", it.start);
+    io("settled_by", it.settled_by);
+    io("left", it.left);
+    io("last_seen_in", it.last_seen_in);
+    io("owed_to", it.owed_to);
+    io("given_up", it.given_up);
+    io("waited_ms", it.waited);
+    io("waited_on_broker_ms", it.waited_on_broker);
+    io("has_worker_clock", it.has_worker_clock);
+    io("skipped_ms", it.skipped);
+    io("paused_for_ms", it.paused_for);
+    io("later_timers_ms", it.later_timers);
+    io("last_breaks", it.last_breaks);
+    io("delays_ms", it.delays);
+    io("within_s", it.within);
+    io("idle_faults", it.idle_faults);
+    io("ended", it.ended);
+    io("deaf", it.deaf);
+    io("is_deafness_hidden", it.is_deafness_hidden);
+    io("taken", it.taken);
+    io("effects", it.effects);
+    io("effects_by_place", it.effects_by_place);
+    io("order", it.order);
+    io("application", it.application);
+    io("events", it.events);
+    io.page("output", it.output);
+    io("broker", it.broker);
+    io("uses_broker", it.uses_broker);
+    io("items_left_out", it.items_left_out);
+    io("keys", it.keys);
+    io("is_cut_short", it.is_cut_short);
+    io("outlasts_heartbeats", it.outlasts_heartbeats);
+    io("has_new_group", it.has_new_group);
+    io("in_unread_topic", it.in_unread_topic);
+    io("broker_redelivers", it.broker_redelivers);
+    io("cached_servers", it.cached_servers);
+    io("unpublished", it.unpublished);
+    io.page("logs", it.logs);
+    io("has_free_sleep", it.has_free_sleep);
+    io("lasted_us", it.lasted);
+    io("took_us", it.took);
+}
+
+void members(Of<Observation> /*type*/, auto& io, auto& it) {
+    io("id", it.id);
+    io("purpose", it.purpose);
+    io("parent", it.parent);
+    io("index", it.index);
+    io("plan", it.plan);
+    io("record", it.record);
+    io("elapsed_ms", it.elapsed);
+    io("has_disturbed_process", it.has_disturbed_process);
+    io("alive", it.alive);
+    io("has_stopped_replica", it.has_stopped_replica);
+}
+
+void members(Of<ApplicationFacts> /*type*/, auto& io, auto& it) {
+    io("steps", it.steps);
+    io("replicable", it.replicable);
+    io("needs_fresh_processes", it.needs_fresh_processes);
+    io("changed_files", it.changed_files);
+    io.data("own_failures", it.own_failures);
+}
+
+void members(Of<Shard> /*type*/, auto& io, auto& it) {
+    io("index", it.index);
+    io("count", it.count);
+}
+
+void members(Of<CampaignPlan> /*type*/, auto& io, auto& it) {
+    io("faults", it.faults);
+    io("enough_findings", it.enough_findings);
+    io("has_starts", it.has_starts);
+    io("has_pairs", it.has_pairs);
+    io("random", it.random);
+    io("seed", it.seed);
+    io("expected", it.expected);
+    io("workers", it.workers);
+    io("needs_all_messages", it.needs_all_messages);
+    io("is_exhaustive", it.is_exhaustive);
+    io("optional_faults", it.optional_faults);
+}
+
+void members(Of<EffectPlace> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io("name", it.name);
+}
+
+void members(Of<Gap> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io("text", it.text);
+    io("prevents_pass", it.prevents_pass);
+    io("limits_result", it.limits_result);
+    io("names", it.names);
+}
+
+void members(Of<Usage> /*type*/, auto& io, auto& it) {
+    io("skipped", it.skipped);
+    io("servers", it.servers);
+    io("other_servers", it.other_servers);
+    io("taken_for_dead_letters", it.taken_for_dead_letters);
+    io("disputed_effects", it.disputed_effects);
+    io("was_restarted", it.was_restarted);
+    io("unchecked_effects", it.unchecked_effects);
+    io("commits_by_timer", it.commits_by_timer);
+    io("has_worker_clock", it.has_worker_clock);
+    io("own_gaps", it.own_gaps);
+    io("background_statements", it.background_statements);
+}
+
+void members(Of<Summary> /*type*/, auto& io, auto& it) {
+    io.data("effects_from", it.effects_from);
+    io("seconds", it.seconds);
+    io("on_singles", it.on_singles);
+    io("on_starts", it.on_starts);
+    io("on_pairs", it.on_pairs);
+    io("on_random", it.on_random);
+    io.data("notes", it.notes);
+}
+
+void members(Of<SourceLine> /*type*/, auto& io, auto& it) {
+    io("file", it.file);
+    io("line", it.line);
+    io.data("code", it.code);
+    io("library", it.library);
+}
+
+void members(Of<Sources> /*type*/, auto& io, auto& it) {
+    io("lines", it.lines);
+    io("libraries", it.libraries);
+}
+
+void members(Of<StoredRun> /*type*/, auto& io, auto& it) {
+    io("setup", it.setup);
+    io.data("command", it.command);
+    io.data("typed", it.typed);
+    io("accept_file", it.accept_file);
+    io("ignore_file", it.ignore_file);
+    io("fault_generation", it.fault_generation);
+    io("shard", it.shard);
+    io("plan", it.plan);
+    io("faults_left_out", it.faults_left_out);
+    io("is_hasty", it.is_hasty);
+    io("limits_long_outages", it.limits_long_outages);
+    io("broker", it.broker);
+    io("effect_places", it.effect_places);
+    io("usage", it.usage);
+    io("summary", it.summary);
+    io("sources", it.sources);
+    io("campaign", it.campaign);
+}
+
+// The words for the values of each enumeration, in their order.
+
+template <class Enum>
+inline constexpr auto words = nullptr;
+template <>
+inline constexpr auto words<Purpose> =
+    std::array{"planned", "idle",   "baseline", "late_idle", "late_baseline", "probe",
+               "control", "sample", "repeat",   "fresh",     "two_replicas",  "longer"};
+template <>
+inline constexpr auto words<Rival> = std::array{"same_key", "other_key", "next_request"};
+template <>
+inline constexpr auto words<Processes> = std::array{"kept", "fresh"};
+template <>
+inline constexpr auto words<Clock> = std::array{"stands", "runs"};
+template <>
+inline constexpr auto words<SentCall::Role> =
+    std::array{"in_order", "serial", "overlapping", "following", "repeat"};
+template <>
+inline constexpr auto words<WorkerFault::Site> = std::array{
+    "any_step", "own_request", "consumer_step", "consumer_work", "call", "by_role", "none"};
+template <>
+inline constexpr auto words<WorkerFault::IfExecuted> =
+    std::array{"fires", "needs_undo", "too_late"};
+template <>
+inline constexpr auto words<WorkerFault::Needs> = std::array{"nothing", "messages", "consumers"};
+template <>
+inline constexpr auto words<model::Column::Shows> = std::array{"text", "message", "instant", "age"};
+template <>
+inline constexpr auto words<Event::Kind> =
+    std::array{"published",   "delivered",   "claimed",     "acknowledged", "asked", "took_effect",
+               "crashed",     "paused",      "resumed",     "cut",          "ended", "started",
+               "time_passed", "other_fault", "server_back", "stopped",      "deaf"};
+template <>
+inline constexpr auto words<Column::Type> = std::array{"other", "number", "time"};
+template <>
+inline constexpr auto words<Write::Kind> = std::array{"row", "message", "mail", "call", "line"};
+template <>
+inline constexpr auto words<Write::Cause> = std::array{"unknown", "step", "near_step", "timer"};
+template <>
+inline constexpr auto words<Record::Ending> = std::array{"settled", "unfinished", "undecided"};
+template <>
+inline constexpr auto words<EffectPlace::Kind> =
+    std::array{"call", "stream", "topic", "queue", "list", "counter", "member"};
+template <>
+inline constexpr auto words<Gap::Kind> =
+    std::array{"requests", "faults",   "effects", "option", "settlement",
+               "database", "baseline", "inputs",  "servers"};
+template <>
+inline constexpr auto words<RequestHistory::Skipped> =
+    std::array{"start_up", "no_message", "poll", "background", "repeated"};
+
+/// The first line of a file.
+struct Header {
+    std::uint32_t version = 0;
+    std::size_t trials = 0;
+    StoredRun run = {};
+    ApplicationFacts facts = {};
+};
+
+void members(Of<Header> /*type*/, auto& io, auto& it) {
+    io("evidence", it.version);
+    io("trials", it.trials);
+    io("run", it.run);
+    io("facts", it.facts);
+}
+
+/// A text that is not UTF-8, or that starts with this, is stored as this and its bytes in
+/// hexadecimal.
+inline constexpr std::string_view hex_mark = "hex:";
+
+template <class Type>
+concept Optional = requires(Type item) {
+    item.has_value();
+};
+template <class Type>
+concept Map = requires {
+    typename Type::mapped_type;
+};
+template <class Type>
+concept Object = Map<Type> && std::is_same_v<typename Type::key_type, std::string>;
+template <class Type>
+concept Duration = requires {
+    typename Type::period;
+};
+using FaultAction = decltype(WorkerFault::before);
+
+}  // namespace evidence_format
+
+}  // namespace redeliver::tester

@@ -1,0 +1,213 @@
+#include "tester/verdict/assessment.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "tester/durations.h"
+#include "tester/endings/failed_jobs.h"
+#include "tester/endings/repeatable_mails.h"
+
+namespace redeliver::tester {
+namespace {
+
+class Assessment {
+public:
+    Assessment(const TrialPlan& plan, const Setup& setup, const References& references,
+               Record& record)
+        : plan_(plan), setup_(setup), references_(references), record_(record) {}
+
+    void complete(const RandomCells& random_cells) {
+        // Reports count the request as message 1, and its data as the one effect of that.
+        if (setup_.compares_data()) record_.effects = {{1, 1}};
+        if (reference_ && result_.writes) compare_writes(*result_.writes);
+        random_cells.mask(result_);
+        if (plan_.has(Fault::requests_overlap)) check_overlap();
+        if (has_job_kept_failing()) check_failed_job();
+        check_unfinished_work();
+        add_events();
+    }
+
+private:
+    Comparison& comparison() { return result_; }
+
+    void mark_stuck(const std::string& place) {
+        record_.left = {1};
+        if (!place.empty()) record_.last_seen_in[1] = place;
+        record_.ending = Record::Ending::unfinished;
+    }
+
+    /// Two calls with one key are the same work, so it does not matter which of them succeeds.
+    bool compares_outcomes() const {
+        const SentCall& last = result_.calls.back();
+        return last.is_rival() &&
+               (last.call != result_.calls.end()[-2].call || !setup_.has_key(last.call.request));
+    }
+
+    void compare_writes(const TrialWrites& writes) {
+        const Circumstances circumstances = {!result_.request_failure.empty(),
+                                             repeatable_mails(plan_, record_, writes)};
+        if (references_.has_baseline_order(result_))
+            comparison() = compare(*reference_, writes, circumstances);
+        else if (const auto orders = references_.orders_for(result_); !orders.empty())
+            compare_with_orders(orders, writes, circumstances, compares_outcomes(), result_);
+        else
+            return;
+        name_what_controls_excuse(writes, circumstances);
+        if (circumstances.has_failed && result_.changes.empty() && !result_.differences.empty()) {
+            // A failed request may leave nothing behind, unless one before or beside it succeeded.
+            if (succeeded_calls(result_.calls).empty())
+                excuse(result_, Rule::failed_request, "no change");
+            else
+                result_.request_failure.clear();
+        }
+        if (result_.lacks_writes && result_.request_failure.empty())
+            result_.stranded = stranded_rows(*reference_, writes);
+        if (result_.has_replica_exited)
+            result_.tolerated.insert(
+                "a second replica exits at its start, so its service has run only once");
+    }
+
+    void name_what_controls_excuse(const TrialWrites& writes, const Circumstances& circumstances) {
+        const Calls& calls = result_.compared_order;
+        const References::Pointer used =
+            calls.empty() ? reference_ : references_.order(calls).value().reference;
+        if (used->evidence().controls.empty()) return;
+        const Comparison strict =
+            compare(*references_.without_controls(calls), writes, circumstances);
+        for (const TableDifference& each : strict.differences)
+            if (std::ranges::count(result_.differences, each.table, &TableDifference::table) == 0)
+                excuse(result_, Rule::control, each.table);
+    }
+
+    void check_overlap() {
+        const PlannedFault& fault = plan_.fault.value();
+        if (!record_.was_struck) {
+            const bool follows_other_calls = fault.at.request > 0 || setup_.prepare;
+            if (fault.rival != Rival::other_key || !follows_other_calls) return;
+            record_.was_struck = true;
+            comparison() = {};
+            return excuse(result_, Rule::no_overlap, fault.at.name());
+        }
+        // No fault explains that, so each waits for the other.
+        if (std::ranges::count(result_.calls, never_ends, &SentCall::failure) > 0 &&
+            record_.has_worker_clock)
+            mark_stuck("");
+        if (setup_.compares_data()) return;
+        // The checks expect one effect, so the count becomes its difference from the serial one.
+        const std::vector<SerialOrder> orders = references_.orders_for(result_);
+        std::uint32_t& count = record_.effects[1];
+        record_.effects_by_place.clear();
+        if (orders.empty() || std::ranges::count(orders, count, &SerialOrder::effects) > 0)
+            count = 1;
+        else
+            count = count > orders.front().effects ? std::max(count, 2U) : 0;
+    }
+
+    bool has_job_kept_failing() const {
+        if (!record_.was_struck || record_.is_cut_short) return false;
+        return plan_.has(Fault::always_fails) ||
+               (plan_.has(Fault::killed_twice) && record_.fault_positions.size() > 1);
+    }
+
+    void check_failed_job() {
+        using Kind = TableDifference::Kind;
+        const bool may_drop_job = plan_.has(Fault::always_fails);
+        // 1. Only the effects are known, so a record of the failure cannot be seen.
+        if (!reference_ || !result_.writes) {
+            if (may_drop_job && !record_.effects.contains(1)) record_.given_up[1] = "";
+            return;
+        }
+        // 2. Each attempt repeats a write. That stays, but what the fault prevents is not lost.
+        if (std::ranges::count(result_.differences, Kind::repeated, &TableDifference::kind) > 0) {
+            if (!may_drop_job) return;
+            for (const TableDifference& each : result_.differences)
+                if (each.kind == Kind::lost) excuse(result_, Rule::given_up_job, each.table);
+            std::erase_if(result_.differences,
+                          [](const auto& each) { return each.kind == Kind::lost; });
+            result_.lacks_writes = false;
+            return;
+        }
+        const bool lacks_work =
+            may_drop_job || result_.lacks_writes || !result_.other_values.empty();
+        if (result_.differences.empty() || !lacks_work) return;
+        const FailedJob job =
+            failed_job_in(*references_.baseline(), *result_.writes,
+                          record_.fault_positions.at(record_.fault_positions.size() - 1));
+        // 3. Two kills are no reason to drop a job without a record.
+        if (job.marked_in.empty() && !may_drop_job) return;
+        // 4. A parent job still waits for it.
+        if (!job.awaited_in.empty()) return mark_stuck(*job.awaited_in.begin());
+        for (const TableDifference& each : result_.differences)
+            excuse(result_, Rule::given_up_job, each.table);
+        result_.stranded.clear();
+        record_.given_up[1] = fmt::format("{}", fmt::join(job.marked_in, ", "));
+        comparison() = {.changes = std::move(result_.changes),
+                        .excused = std::move(result_.excused)};
+    }
+
+    void check_unfinished_work() {
+        const bool is_missing =
+            result_.lacks_writes || (!record_.effects.contains(1) && record_.given_up.empty());
+        for (const auto& [place, is_in_log] : result_.leftovers)
+            if (is_missing || !is_in_log) mark_stuck(place);
+        const bool is_refused = !result_.request_failure.empty() && result_.changes.empty();
+        if (!is_missing || is_refused || record_.has_worker_clock || !record_.ended.empty()) return;
+        record_.ending = Record::Ending::undecided;
+        record_.why = fmt::format(
+            "work is missing after {} s, and in real time redeliver cannot tell whether a timer "
+            "would do it later",
+            setup_.patience.count());
+    }
+
+    /// The timeline and the page end with the tables that differ.
+    void add_events() {
+        for (const TableDifference& difference : result_.differences) {
+            const Event last = record_.events.empty() ? Event() : record_.events.back();
+            record_.events.push_back({.kind = Event::Kind::compared,
+                                      .at = last.at + timing::event_gap,
+                                      .message = 1,
+                                      .what = difference_text(difference),
+                                      .broker_time = last.broker_time});
+        }
+    }
+
+    const TrialPlan& plan_;
+    const Setup& setup_;
+    const References& references_;
+    Record& record_;
+    ApplicationResult& result_ = record_.application.value();
+    References::Pointer reference_ =
+        plan_.awaits_later_timers ? references_.late() : references_.baseline();
+};
+
+}  // namespace
+
+Record assess(const TrialPlan& plan, Record record, const Setup& setup,
+              const References& references, const RandomCells& random_cells) {
+    if (record.ending == Record::Ending::undecided) return record;
+    Assessment(plan, setup, references, record).complete(random_cells);
+    return record;
+}
+
+Ending ending_in(const Record& record) { return record.application.value().ending(); }
+
+bool has_right_data(const Record& record) {
+    const Ending ending = ending_in(record);
+    return ending.rows.empty() && record.given_up.empty() &&
+           (ending.has_failed || record.effects.contains(1));
+}
+
+bool is_served(const Record& probe, const std::vector<Step>& baseline_steps) {
+    const ApplicationResult& result = probe.application.value();
+    if (!result.request_failure.empty() || result.lacks_writes || !probe.effects.contains(1))
+        return false;
+    // Without a log, a new row that has missed an update only has other values.
+    return result.other_values.empty() ||
+           std::ranges::all_of(baseline_steps, [&](const Step& step) {
+               return std::ranges::count(probe.steps, step.name(), &Step::name) > 0;
+           });
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,128 @@
+#include "tester/verdict/verdicts.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "tester/checks/checks.h"
+#include "tester/history/overlap.h"
+
+namespace redeliver::tester {
+
+Verdict Verdicts::of(TrialId trial) const try {
+    Record record = conclude(evidence_.at(trial));
+    record.application.value().trial = trial;
+    return record;
+} catch (const Missing& missing) {
+    return missing.request;
+}
+
+Record Verdicts::conclude(const Observation& trial) const {
+    Record record = assessed(trial);
+    if (trial.is_undecided() || !record.was_struck || strikes_at_start(trial.plan)) return record;
+    // This comes first, because any other trial replaces the processes.
+    check_deafness(trial, record);
+    require_orders(record);
+    if (record.ending == Record::Ending::undecided) return record;
+    TrialPlan plan = trial.plan;
+    if (needs_two_replicas(plan, record)) {
+        plan.replicated = plan.fault.value().at.service;
+        const Observation& doubled = require({Purpose::two_replicas, trial.id, 0, plan});
+        return assessed(doubled).was_struck ? conclude(doubled) : record;
+    }
+    if (!record.deaf.empty() || !record.left.empty() || !record.given_up.empty()) return record;
+    switch (blame(trial, record)) {
+    case Blame::time_of_day:
+        // Fresh processes have the baseline's time.
+        plan.processes = Processes::fresh;
+        return conclude(require({Purpose::fresh, trial.id, 0, plan}));
+    case Blame::unknown:
+        record.ending = Record::Ending::undecided;
+        record.why = fmt::format("{}, but so it is in a control without the fault",
+                                 difference_text(record.application.value().differences.front()));
+        break;
+    case Blame::fault: await_later_timers(trial, record);
+    }
+    return record;
+}
+
+/// Asks for one serial order after the other, until one has the trial's ending.
+void Verdicts::require_orders(Record& record) const {
+    const ApplicationResult& result = record.application.value();
+    if (references_.has_baseline_order(result)) return;
+    const bool is_undone = result.changes.empty() && succeeded_calls(result.calls).empty();
+    if (!references_.orders_for(result).empty() && (result.differences.empty() || is_undone))
+        return;
+    for (const Calls& calls : serial_orders(result.calls)) {
+        if (references_.order(calls)) continue;
+        const std::vector<const Observation*> trials = references_.baselines_of(calls);
+        if (trials.empty())
+            throw Missing({.purpose = Purpose::baseline, .plan = {.serial_order = calls}});
+        record.ending = Record::Ending::undecided;
+        record.why = "when the requests are sent one after the other, " + trials.back()->record.why;
+    }
+}
+
+/// A single thread, a lock or a set in memory keeps requests apart only within one process.
+bool Verdicts::needs_two_replicas(const TrialPlan& plan, const Record& record) const {
+    if (!plan.has(Fault::requests_overlap) || record.fault_positions.empty()) return false;
+    const Step& held = plan.fault.value().at;
+    if (plan.replicated || record.application.value().replicated ||
+        !evidence_.facts.replicable.contains(held.service))
+        return false;
+    if (!judge(record, {{1, 1}}).empty() || reach_of_rival(record, held) == Reach::step)
+        return false;
+    const auto is_here = [&](const Step& step) {
+        return step.service == held.service && step.request == held.request;
+    };
+    // A duplicate that an earlier service drops never comes here.
+    return !record.traits.at(held).is_job ||
+           std::ranges::count_if(record.steps, is_here) >
+               std::ranges::count_if(evidence_.facts.steps, is_here);
+}
+
+const Observation& Verdicts::require(const TrialRequest& request) const {
+    const Observation* const trial = evidence_.find(request.purpose, request.parent, request.index);
+    if (trial == nullptr) throw Missing(request);
+    return *trial;
+}
+
+Record Verdicts::assessed(const TrialPlan& plan, const Record& record) const {
+    update_caches();
+    return assess(plan, record, setup_, references_, random_cells_);
+}
+
+void Verdicts::update_caches() const {
+    const std::size_t revision = references_.revision() + evidence_.with(Purpose::repeat).size();
+    if (std::exchange(revision_, revision) == revision) return;
+    endings_.clear();
+    random_cells_ = {};
+    const auto unmasked = [&](const Observation& trial) {
+        return assess(trial.plan, trial.record, setup_, references_, {});
+    };
+    // No baseline shows what varies in a row that only a fault brings, such as a voucher's code.
+    for (const Observation* const repeat : evidence_.with(Purpose::repeat)) {
+        if (repeat->index > 0) continue;
+        const Record first = unmasked(evidence_.at(repeat->parent));
+        if (first.application.value().has_new_values)
+            random_cells_.learn(ending_in(first), ending_in(unmasked(*repeat)));
+    }
+}
+
+std::vector<const Observation*> Verdicts::peers(const Ending& ending, Purpose purpose) const {
+    std::vector<const Observation*> all;
+    for (const Observation* const follow_up : evidence_.with(purpose)) {
+        if (follow_up->index > 0) continue;
+        const Observation& trial = evidence_.at(follow_up->parent);
+        if (!endings_.contains(trial.id)) endings_.emplace(trial.id, ending_in(assessed(trial)));
+        if (endings_.at(trial.id) == ending) all.push_back(&trial);
+    }
+    return all;
+}
+
+Ending Verdicts::baseline_ending() const {
+    const std::vector<const Observation*> trials = references_.baselines_of({});
+    return trials.empty() ? Ending() : ending_in(assessed(*trials.back()));
+}
+
+}  // namespace redeliver::tester

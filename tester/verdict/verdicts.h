@@ -1,0 +1,69 @@
+#pragma once
+
+#include <map>
+#include <variant>
+
+#include "tester/verdict/assessment.h"
+
+namespace redeliver::tester {
+
+/// A record for `judge`, or the next trial that is needed to get one.
+using Verdict = std::variant<Record, TrialRequest>;
+
+/// The verdicts on the trials of an application. Each is a pure function of the evidence and the
+/// setup: nothing here starts a process, reads a clock or changes the evidence. The evidence may
+/// grow between two calls.
+class Verdicts {
+public:
+    Verdicts(const Evidence& evidence, const Setup& setup) : evidence_(evidence), setup_(setup) {}
+
+    Verdict of(TrialId trial) const;
+    /// See `assess`.
+    Record assessed(const TrialPlan& plan, const Record& record) const;
+
+    const References& references() const { return references_; }
+    /// It has rows if the baseline itself repeats a write.
+    Ending baseline_ending() const;
+
+private:
+    /// Leaves the functions below as soon as one lacks a trial.
+    struct Missing : std::exception {
+        explicit Missing(TrialRequest wanted) : request(std::move(wanted)) {}
+        TrialRequest request;
+    };
+    /// What explains an ending that is not the baseline's.
+    enum class Blame : std::uint8_t { fault, time_of_day, unknown };
+
+    // verdicts.cpp
+    const Observation& require(const TrialRequest& request) const;
+    Record assessed(const Observation& trial) const { return assessed(trial.plan, trial.record); }
+    void update_caches() const;
+    /// The trials with this ending that have asked for a trial with this purpose.
+    std::vector<const Observation*> peers(const Ending& ending, Purpose purpose) const;
+    Record conclude(const Observation& trial) const;
+    void require_orders(Record& record) const;
+    bool needs_two_replicas(const TrialPlan& plan, const Record& record) const;
+
+    // probes.cpp
+    void check_deafness(const Observation& trial, Record& record) const;
+
+    // controls.cpp
+    Blame blame(const Observation& trial, const Record& record) const;
+    Blame blame_by_own_controls(const Observation& trial, const Record& record) const;
+    void rule_out_chance(const Observation& trial, const ApplicationResult& result) const;
+
+    // later_timers.cpp
+    void await_later_timers(const Observation& trial, Record& record) const;
+    bool stays_visible(const Ending& ending) const;
+    bool is_repaired_by(const Record& longer, const Record& record) const;
+
+    const Evidence& evidence_;
+    const Setup& setup_;
+    References references_{evidence_, setup_};
+    /// Valid for one revision of the evidence.
+    mutable std::size_t revision_ = 0;
+    mutable RandomCells random_cells_;
+    mutable std::map<TrialId, Ending> endings_;
+};
+
+}  // namespace redeliver::tester
