@@ -1,6 +1,7 @@
 """Small applications for test_endings.py. The path of a request chooses one: POST /saga/KEY."""
 
 import datetime
+import hashlib
 import json
 import os
 import random
@@ -13,6 +14,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from urllib.request import Request, urlopen
 
+import pika
 import psycopg
 import redis
 
@@ -23,6 +25,10 @@ create table sessions (key text);
 create table vouchers (code text);
 create table accounts (id int primary key, balance int);
 insert into accounts values (1, 10000);
+create table deliveries (delivery_id serial primary key, key text);
+create table labels (parcel int);
+create table quotas (id int primary key, used bigint);
+insert into quotas values (1, extract(epoch from now()) - 50000000);
 """
 
 
@@ -32,8 +38,9 @@ def sql(statement, *values):
         return cursor.fetchall() if cursor.description else None
 
 
-def call(path, key):
-    urlopen(Request(os.environ["REDELIVER_SERVICE_URL"] + path, json.dumps({"order": key}).encode())).read()
+def call(path, key, **headers):
+    body = json.dumps({"order": key}).encode()
+    urlopen(Request(os.environ["REDELIVER_SERVICE_URL"] + path, body, headers)).read()
 
 
 def order(key, status="new"):
@@ -117,15 +124,76 @@ def exits(key):
         os._exit(3)
 
 
+def two_deliveries(key):
+    child = os.fork()
+    sql("insert into deliveries (key) values (%s)", key)
+    if child == 0:
+        os._exit(0)
+    os.waitpid(child, 0)
+
+
+FIRST_IDS = {}
+
+
+def stale_link(key):
+    with psycopg.connect(os.environ["DATABASE_URL"]) as database:
+        rows = database.execute("insert into deliveries (key) values (%s) returning delivery_id", [key])
+        database.execute("insert into labels values (%s)", FIRST_IDS.setdefault(key, rows.fetchone()))
+
+
+def large_counter(_):
+    sql("update quotas set used = used + %s", random.randint(5000, 5400))
+
+
+def stale_answer(key):
+    number = str(uuid.uuid4())
+    order(key, number)
+    return {"order": number}
+
+
+def lost_header(key):
+    try:
+        call("/charges", key, account="shop-7", authorization="Bearer hunter22")
+    except OSError:
+        call("/charges", key, authorization="Bearer hunter22")
+    order(key)
+
+
+def new_event_id(key):
+    with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as connection:
+        channel = connection.channel()
+        channel.queue_declare("events")
+        channel.basic_publish("", "events", json.dumps({"event": str(uuid.uuid4()), "order": key}))
+    order(key)
+
+
+def stale_hash(key):
+    token = uuid.uuid4().hex
+    order(key, hashlib.sha256(token.encode()).hexdigest())
+    call("/texts", f"Your code is {token}")
+
+
+def rate_limit(key):
+    redis.Redis().pipeline().incr("limit").expire("limit", 3600).execute()
+    order(key)
+
+
+def lost_expiry(key):
+    if redis.Redis().incr("limit") == 1:
+        redis.Redis().expire("limit", 3600)
+    order(key)
+
+
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         _, design, key = self.path.split("/")
         try:
-            globals()[design](key)
+            answer = globals()[design](key)
         except (OSError, psycopg.Error):
-            globals()[design](key)
+            answer = globals()[design](key)
         self.send_response(201)
         self.end_headers()
+        self.wfile.write(json.dumps(answer).encode())
 
 
 def bill_every(seconds):

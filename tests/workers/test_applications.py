@@ -55,7 +55,21 @@ class WithApplication(InAFolder):
         self.assertGreater(len(report["tried"]), 0)
         found = {each["what"]: each for each in report["findings"] if each["confirmed"]}
         self.assertEqual(set(found), kinds, output)
+        self.review_agrees(report)
         return found
+
+    def review_agrees(self, report):
+        """The stored evidence alone must give each trial the outcome that the run gave it."""
+        if not (self.folder / "out/evidence.jsonl.gz").exists():
+            return self.assertNotIn("baseline_changes", report)
+        if any(note.startswith("wrote ") for note in report["notes"]):
+            return None
+        command = [os.environ["REDELIVER"], "review", "--json", "--out", "out/review"]
+        done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertEqual(done.stderr, "")
+        keys = ("as_expected", "tried", "not_tested")
+        again = json.loads(done.stdout)
+        return self.assertEqual([again[key] for key in keys], [report[key] for key in keys])
 
     def enter_shop(self, form):
         shutil.copytree(HERE.parents[1] / "examples/shop", self.folder / "shop")

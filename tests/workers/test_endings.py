@@ -1,5 +1,6 @@
 """Real applications are judged by their endings. tests/tester/endings_test.cpp has the rules themselves."""
 
+import gzip
 import shlex
 import sys
 
@@ -97,3 +98,35 @@ class Endings(WithApplication):
         self.gives(64, ["the --prepare command failed: exit code 3"], *options, "--prepare", "exit 3")
         finding = "CHECK the check 'false' fails with exit code 1 when without any fault"
         self.gives(1, [finding], *options, "--check", "false")
+
+
+class NoSilentPass(WithApplication):
+    def shows(self, kind, text, *options):
+        self.assertIn(text, self.finds({kind}, *options)[kind]["damage"])
+
+    def test_no_name_hides_a_row_or_a_link(self):
+        self.gives(1, ["TWICE deliveries has 2 new rows"], *application("two_deliveries", "paused"))
+        self.shows("DIFFERENT", "labels.parcel is <another id>", *application("stale_link", "request-lost"))
+
+    def test_counter_near_the_unix_time(self):
+        self.shows("DIFFERENT", "quotas.used", *application("large_counter", "answer-lost"))
+
+    def test_answer_that_names_no_row(self):
+        self.shows("DIFFERENT", "no new row of orders", *application("stale_answer", "request-repeated"))
+
+    def test_lost_header_and_no_stored_secret(self):
+        options = (*application("lost_header", "failed", "request-lost"), "--first")
+        self.shows("DIFFERENT", "lacks the header account", *options, "--prepare", "true password=hunter33")
+        self.assertNotIn(b"hunter", gzip.decompress((self.folder / "out/evidence.jsonl.gz").read_bytes()))
+        self.assertIn("hunter33", next(self.folder.glob("out/review/*.json")).read_text())
+
+    def test_copy_of_a_message_with_another_id(self):
+        self.shows("TWICE", "with another event", *application("new_event_id", "request-repeated"))
+
+    def test_hash_of_another_token(self):
+        self.shows("DIFFERENT", "orders.status is not the hash", *application("stale_hash", "failed"))
+
+    def test_rate_limit_may_count_a_failure_but_must_expire(self):
+        self.finds(set(), *application("rate_limit", "killed-before"))
+        options = (*application("lost_expiry", "killed-before"), "--ignore", "Redis limit")
+        self.shows("HALF DONE", "Redis limit has no expiry", *options)

@@ -34,6 +34,17 @@ class Postgresql(WithOriginals):
             alter table orders enable always trigger guard"""
         self.gives(1, ["DEAF"], *schema(ORDERS + guard), *program("api", "never_reconnects"), *LOST)
 
+    def test_a_failed_undo_is_no_pass(self):
+        table = """create table stock (n int); insert into stock values (0);
+            alter table stock add constraint positive check (n > 0) not valid"""
+        texts = ["inconclusive: redeliver could not undo", "positive"]
+        self.gives(2, texts, *schema(table), *api(psql("update stock set n = 1")), *LOST)
+
+    def test_a_timeout_that_cannot_fire_is_named(self):
+        script = psql("set idle_in_transaction_session_timeout = '5s'; insert into orders values ('a')")
+        text = "not tested: PostgreSQL's idle_in_transaction_session_timeout"
+        self.gives(0, [text], *schema(ORDERS), *api(script), *LOST)
+
     def test_a_restarted_sequence(self):
         insert = "insert into batch default values;"
         tables = schema("create table batch (id serial primary key);" + insert)
