@@ -14,7 +14,9 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/own/sql.h"
 #include "scenarios/tables/column.h"
+#include "tester/campaign/review.h"
 #include "tester/checks/known.h"
+#include "tester/evidence/evidence_file.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/statements.h"
 #include "tester/topology/case.h"
@@ -117,6 +119,18 @@ bool fuzz_mime(std::string_view input) {
     return !parts.front().headers.empty();
 }
 
+/// The verdict trusts the reader, so it runs too.
+bool fuzz_evidence(std::string_view input) {
+    const auto run = unless_refused([&] { return tester::read_evidence(input, "evidence.jsonl"); });
+    try {
+        if (run) review(*run, {});
+        return run.has_value();
+    } catch (const std::out_of_range&) {
+        // `redeliver review` reports that as a damaged file.
+        return false;
+    }
+}
+
 bool fuzz_trace(std::string_view input) {
     const auto read = [](std::string_view text) {
         return reports::read_trace(text, "trace.jsonl");
@@ -192,6 +206,7 @@ std::vector<Target> file_targets() {
             {"case", Input::text, fuzz_case},
             {"worker-case", Input::text, fuzz_worker_case},
             {"ending", Input::text, fuzz_ending},
+            {"evidence", Input::text, fuzz_evidence},
             {"mime", Input::text, fuzz_mime},
             {"trace", Input::text, fuzz_trace}};
 }

@@ -14,7 +14,7 @@ readonly here=tests/fuzz build=build/fuzzers redeliver=build/release/redeliver
 # How many inputs each target tries without --seconds, including its seeds. Each takes a few seconds.
 declare -rA runs=([resp]=2000 [kafka]=1000 [kafka-batch]=20000 [amqp]=2000 [sqs]=1500 [http]=2000 [binlog]=5000
     [postgres]=5000 [sql]=10000 [csv]=10000 [story]=3000 [case]=1500 [worker-case]=10000 [trace]=1000
-    [mysql]=10000 [bson]=10000 [smtp]=3000 [dns]=10000 [mime]=3000 [ending]=2000)
+    [mysql]=10000 [bson]=10000 [smtp]=3000 [dns]=10000 [mime]=3000 [ending]=2000 [evidence]=400)
 mapfile -t all < <(printf '%s\n' "${!runs[@]}" | sort)
 
 usage() {
@@ -66,6 +66,10 @@ seeds_of() {
     case) files+=(tests/cases/*.json tests/released/cases/*.json "$build"/traces/*/case.json) ;;
     worker-case) files+=(tests/released/workers/{cases,accept}/*) ;;
     ending) files+=(tests/released/workers/accept/version-6.txt) ;;
+    evidence)
+        files+=("$build/evidence.jsonl")
+        zcat tests/tester/corpus/lost-expiry.jsonl.gz >"${files[-1]}"
+        ;;
     trace) files+=("$build"/traces/*.jsonl) ;;
     esac
     # The order of the seeds decides which inputs are tried, so it must not depend on the locale.
@@ -84,6 +88,7 @@ fuzz() {
     case | trace) options+=(-max_len=16384) ;;
     resp) options+=(-max_len=1024 -dict=tests/conformance/fuzz/words.dict) ;;
     ending | mime) options+=(-max_len=1024) ;;
+    evidence) options+=(-max_len=131072) ;;
     amqp) options+=(-max_len=2048) ;;
     *) options+=(-max_len=3584) ;;
     esac
