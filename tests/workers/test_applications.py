@@ -1,5 +1,6 @@
 """Whole applications get the right verdict from their data. verdicts.sh runs this."""
 
+import gzip
 import json
 import os
 import shlex
@@ -112,7 +113,8 @@ class Essentials(WithApplication):
             "outbox, compared with the baseline", (self.folder / "out/half-done/report.html").read_text()
         )
         for file in (self.folder / "out").rglob("*.*"):
-            self.assertNotIn("hunter2", file.read_text(), file)
+            data = gzip.decompress(file.read_bytes()) if file.suffix == ".gz" else file.read_bytes()
+            self.assertNotIn(b"hunter2", data, file)
         self.gives(1, ["HALF DONE", "missing in outbox"], "--case", "out/half-done.json")
 
     def test_repaired_shop_survives_lost_replies(self):
