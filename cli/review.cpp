@@ -35,7 +35,7 @@ std::string rules_text(const ReviewOptions& options, const reports::Look& look) 
     std::string text;
     for (const tester::RuleInfo& rule : tester::every_rule())
         text +=
-            reports::paragraph(std::string(rule.name), rule.name, margin,
+            reports::paragraph(rule.name, rule.name, margin,
                                fmt::format("{} Example: {}", rule.sentence, rule.example), look);
     return text;
 }
@@ -100,7 +100,7 @@ TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
     const auto present = [&](const std::optional<std::string>& file) -> std::optional<std::string> {
         if (!file) return {};
         std::error_code error;
-        const std::string path = fs::proximate(folder / *file, error);
+        std::string path = fs::proximate(folder / *file, error);
         if (fs::is_regular_file(path, error)) return path;
         run.summary.notes.push_back(
             fmt::format("the run has used {}, which is not there now", path));

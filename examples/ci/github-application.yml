@@ -27,6 +27,7 @@ jobs:
         run: |
           cat found/summary.md >> "$GITHUB_STEP_SUMMARY"
           cat found/annotations.txt
+      # The folder has rows of the data that you test with, above all in evidence.jsonl.gz.
       - name: Keep the JUnit file and the pages
         if: always()
         uses: actions/upload-artifact@v7

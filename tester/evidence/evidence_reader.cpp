@@ -97,12 +97,12 @@ private:
         text = *own;
     }
 
-    void read(const Json& value, bool& flag) {
+    void read_plain(const Json& value, bool& flag) const {
         expect(value.is_boolean(), "true or false");
         flag = value.get<bool>();
     }
 
-    void read(const Json& value, double& number) {
+    void read_plain(const Json& value, double& number) const {
         expect(value.is_number(), "a number");
         number = value.get<double>();
     }
@@ -124,7 +124,7 @@ private:
         action = [](model::FaultControls&) {};
     }
 
-    void read(const Json& value, Setup& setup) {
+    void read_plain(const Json& value, Setup& setup) const {
         // Printing a value recurses.
         for (const Json& option : value)
             for (const Json& each : option) expect(each.is_primitive(), "plain options");
@@ -181,7 +181,9 @@ private:
     template <class Type>
     void read(const Json& value, Type& item) {
         using namespace evidence_format;
-        if constexpr (std::is_integral_v<Type>) {
+        if constexpr (requires { read_plain(value, item); }) {
+            read_plain(value, item);
+        } else if constexpr (std::is_integral_v<Type>) {
             expect(value.is_number_integer(), "a whole number");
             item = value.get<Type>();
         } else if constexpr (std::is_enum_v<Type>) {

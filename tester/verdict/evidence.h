@@ -87,7 +87,8 @@ struct ApplicationFacts {
 class Evidence {
 public:
     Evidence() = default;
-    Evidence(Evidence&&) = default;
+    /// No copy, because the index points into the trials.
+    Evidence(Evidence&&) noexcept = default;
     Evidence& operator=(Evidence&&) = default;
 
     const Observation& add(Observation trial);

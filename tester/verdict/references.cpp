@@ -80,7 +80,8 @@ bool References::widens(const Observation& control) const {
         return false;
     if (widens_.contains(control.id)) return widens_.at(control.id);
     const Pointer first = without_controls(control.plan.serial_order);
-    return first && (widens_[control.id] = only_varies(compare(*first, control.writes(), {})));
+    if (!first) return false;
+    return widens_[control.id] = only_varies(compare(*first, control.writes(), {}));
 }
 
 std::vector<const Observation*> References::controls() const {

@@ -82,7 +82,7 @@ TEST(EvidenceFile, KeepsAnyBytesAndTheVerdictButNoSecret) {
         return Writes{
             insert("users", {{"secret", hashes_of(password(kept))[0]}, {bytes, "hex:41"}}), call};
     };
-    auto evidence =
+    const auto evidence =
         std::make_shared<Evidence>(stored(evidence_of([&](int n) { return invite(n, n); })));
     StoredRun run = {.setup = setup_of(), .evidence = evidence};
     for (const int sent : {8, 9})
@@ -103,7 +103,7 @@ TEST(EvidenceFile, AVerdictThatNeedsASecretCannotPass) {
     const auto order_with = [](int cents) {
         return Writes{insert("orders", {{"day_pass", std::to_string(cents)}})};
     };
-    auto evidence = std::make_shared<Evidence>(
+    const auto evidence = std::make_shared<Evidence>(
         stored(evidence_of([&](int n) { return order_with(900 + n * n); })));
     const TrialId id =
         evidence->add({{.plan = killed()}, record_of(trial(8, order_with(1800)))}).id;

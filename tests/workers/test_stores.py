@@ -41,7 +41,7 @@ class Postgresql(WithOriginals):
         self.gives(2, texts, *schema(table), *api(psql("update stock set n = 1")), *LOST)
 
     def test_a_timeout_that_cannot_fire_is_named(self):
-        script = psql("set idle_in_transaction_session_timeout = '5s'; insert into orders values ('a')")
+        script = psql("set idle_in_transaction_session_timeout = '5s'", "insert into orders values ('a')")
         text = "not tested: PostgreSQL's idle_in_transaction_session_timeout"
         self.gives(0, [text], *schema(ORDERS), *api(script), *LOST)
 
