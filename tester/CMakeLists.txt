@@ -195,6 +195,7 @@ add_folder_library(tester
         trial/server_set.cpp
         trial/shared_publisher.cpp
         trial/silent_sockets.cpp
+        trial/stale_maps.cpp
         trial/steps.cpp
         trial/supervisor.cpp
         trial/symptom_watch.cpp

@@ -11,7 +11,6 @@
 #include "scenarios/json/printable.h"
 #include "tester/endings/matching.h"
 #include "tester/endings/values.h"
-#include "tester/topology/setup.h"
 
 namespace redeliver::tester {
 namespace {
@@ -112,10 +111,11 @@ bool is_near(std::string_view accepted, std::string found) {
            std::string_view(unit, accepted_end) == std::string_view(found_unit, found_end);
 }
 
-bool fits_glob(const std::string& pattern, const std::string& found) {
+bool fits_glob(std::string pattern, const std::string& found) {
+    for (std::size_t at = 0; (at = pattern.find(secret_mark, at)) != std::string::npos;)
+        pattern.replace(at, secret_mark.size(), "*");
     std::string glob;
-    for (const char c : replaced(pattern, secret_mark, "*"))
-        glob += c == '*' ? std::string("*") : std::string{'\\', c};
+    for (const char c : pattern) glob += c == '*' ? std::string("*") : std::string{'\\', c};
     return glob.find('*') != std::string::npos && ::fnmatch(glob.c_str(), found.c_str(), 0) == 0;
 }
 

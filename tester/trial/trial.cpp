@@ -9,6 +9,7 @@
 #include "sim/ensure.h"
 #include "tester/decide/conclude.h"
 #include "tester/servers/harmless_requests.h"
+#include "tester/trial/stale_maps.h"
 #include "tester/trial/write_recorder.h"
 #include "tester/trial/write_trap.h"
 
@@ -81,20 +82,9 @@ void Trial::begin() {
     injector_.begin(ledger_.name_messages());
 }
 
-void Trial::repeat_if_map_is_stale() {
-    const Sandbox* const sandbox = state_.pool.network().sandbox();
-    if (!sandbox || state_.is_start_up()) return;
-    const auto file = sandbox->take_stale_map([&] { return state_.pool.processes(); });
-    if (!file) return;
-    state_.has_marked_workers = true;
-    state_.repeat(fmt::format(
-        "a read-only map of {0} does not show writes in the sandbox: add --set-up 'touch {0}'",
-        *file));
-}
-
 void Trial::finish() {
     timekeeper_.check_jumps();
-    repeat_if_map_is_stale();
+    repeat_if_map_is_stale(state_);
     Record& record = state_.record;
     sim::ensure((record.ending == Record::Ending::undecided) != record.why.empty(),
                 "exactly the undecided trials have a reason");

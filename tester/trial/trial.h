@@ -36,7 +36,6 @@ public:
 private:
     void begin();
     void finish();
-    void repeat_if_map_is_stale();
 
     void serve();
     void poll();

@@ -35,7 +35,7 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         const bool delivers = meaning == Meaning::reads || meaning == Meaning::claims ||
                               trial.record.traits.at(*step).is_late;
         if (delivers || meaning == Meaning::settles) ++deliveries_[worker.client];
-        if ((delivers || takes_from_redis_queue(connection.request)) && server.inbox() &&
+        if ((delivers || takes_from_queue(connection.request)) && server.inbox() &&
             !trial.plan.fault)
             trial_.delivered_ids.merge(
                 ids_delivered_by(server, connection.request, connection.reply));

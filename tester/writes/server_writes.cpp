@@ -67,7 +67,7 @@ Write write_of_message(std::string_view broker, const model::OutgoingMessage& me
 
 }  // namespace
 
-bool takes_from_redis_queue(const model::Request& request) {
+bool takes_from_queue(const model::Request& request) {
     return std::ranges::any_of(std::array{"POP", "LMOVE", "XREAD"}, [&](const char* part) {
         return request.name.find(part) != std::string::npos;
     });

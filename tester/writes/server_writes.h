@@ -16,7 +16,7 @@ namespace redeliver::tester {
 class RedisWrites;
 
 /// True for commands such as BRPOP, which deliver a message but have no `Request::meaning`.
-bool takes_from_redis_queue(const model::Request& request);
+bool takes_from_queue(const model::Request& request);
 /// The `ids_in` the messages that a broker has just handed out with this reply.
 std::set<std::string> ids_delivered_by(model::Server& broker, const model::Request& request,
                                        const model::Response& reply);

@@ -65,7 +65,7 @@ class Careless(InSandbox):
         postgres.run("create extension postgres_fdw")
         for name, server in (("own", postgres), ("other", other)):
             # Equal rows from different processes would be a finding.
-            server.run("create table hits (way int, number serial)")
+            server.run("create table hits (way int, noise text default 'noise ' || random())")
             for way, host in (("port", "127.0.0.1"), ("socket", server.folder)):
                 postgres.run(f"""create server {name}_{way} foreign data wrapper postgres_fdw
                     options (host '{host}', port '{server.port}', dbname 'shop');
