@@ -137,6 +137,9 @@ def wrong_spans(page: Page, shell: Shell) -> list[str]:
             continue
         if PLACEHOLDER.search(span):
             continue
+        if span.startswith("redeliver review"):
+            (shell.folder / "out").mkdir(exist_ok=True)
+            shutil.copy(ROOT / "tests/tester/corpus/login.jsonl.gz", shell.folder / "out/evidence.jsonl.gz")
         ended, printed = shell.run(span, seconds=0.5)
         # `redeliver explore --json` is no command, but the name of one.
         if ended in REFUSED and "is required" not in printed:
