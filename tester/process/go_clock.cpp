@@ -2,6 +2,8 @@
 
 #include <elf.h>
 #include <fcntl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -163,11 +165,39 @@ void GoClock::wake() const {
     // Reading fails once the process has ended, so no signal goes to another one with its id.
     if (Offsets offsets{}; !read_at(memory_, offsets_, &offsets)) return;
     // Go uses this signal itself. An interrupted wait works out its timeout again.
-    for (const pid_t thread : thread_ids_of(process_)) ::tgkill(process_, thread, SIGURG);
+    list_threads();
+    for (const auto& [thread, file] : threads_) ::tgkill(process_, thread, SIGURG);
 }
 
 std::optional<GoClock::Duration> GoClock::next_deadline() const {
-    return shortest_epoll_timeout(process_);
+    if (const auto timeout = shortest_epoll_timeout()) return timeout;
+    // The thread that waits for the timers may be a new one.
+    list_threads();
+    return shortest_epoll_timeout();
+}
+
+void GoClock::list_threads() const {
+    std::map<pid_t, Descriptor> before = std::exchange(threads_, {});
+    for (const pid_t thread : thread_ids_of(process_)) {
+        Descriptor& file = threads_[thread] = std::move(before[thread]);
+        if (!file.is_open())
+            file =
+                Descriptor(::open(fmt::format("/proc/{}/task/{}/syscall", process_, thread).c_str(),
+                                  O_RDONLY | O_CLOEXEC));
+    }
+}
+
+std::optional<GoClock::Duration> GoClock::shortest_epoll_timeout() const {
+    std::optional<Duration> shortest;
+    for (const auto& [thread, file] : threads_) {
+        std::array<char, 256> line{};
+        if (::pread(file.get(), line.data(), line.size() - 1, 0) <= 0) continue;
+        const SystemCall call(line.data());
+        if (call.number != SYS_epoll_pwait || !call.may_time_out()) continue;
+        const Duration timeout = std::chrono::milliseconds{static_cast<int>(call.arguments[3])};
+        shortest = std::min(shortest.value_or(timeout), timeout);
+    }
+    return shortest;
 }
 
 }  // namespace redeliver::tester

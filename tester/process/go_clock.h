@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "tester/process/descriptor.h"
@@ -30,7 +31,12 @@ public:
 private:
     GoClock(pid_t process, Descriptor memory, std::uintptr_t offsets, Duration ahead);
 
+    void list_threads() const;
+    std::optional<Duration> shortest_epoll_timeout() const;
+
     pid_t process_;
+    /// The file with the system call of each thread. Opening them at every jump would be slow.
+    mutable std::map<pid_t, Descriptor> threads_;
     /// It stays with this process, even if its id is given to another.
     Descriptor memory_;
     /// The address of the two offsets.

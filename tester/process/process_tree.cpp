@@ -222,17 +222,6 @@ std::vector<pid_t> thread_ids_of(pid_t process) {
     return threads;
 }
 
-std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process) {
-    std::optional<std::chrono::milliseconds> shortest;
-    for (const std::string& thread : entries_of(process, "task")) {
-        const SystemCall call = system_call_of(thread);
-        if (call.number != SYS_epoll_pwait || !call.may_time_out()) continue;
-        const std::chrono::milliseconds timeout{static_cast<int>(call.arguments[3])};
-        shortest = std::min(shortest.value_or(timeout), timeout);
-    }
-    return shortest;
-}
-
 std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process) {
     std::vector<std::uint64_t> addresses;
     for (const std::string& thread : entries_of(process, "task")) {

@@ -46,8 +46,6 @@ bool has_armed_timerfd(pid_t process);
 /// Whether a thread is in a blocking read of a socket. Its timeout cannot be seen here.
 bool is_reading_socket(pid_t process);
 std::vector<pid_t> thread_ids_of(pid_t process);
-/// As it was when the wait began.
-std::optional<std::chrono::milliseconds> shortest_epoll_timeout(pid_t process);
 /// The address of each thread's next instruction. Nothing until all threads have stopped.
 std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process);
 

@@ -338,12 +338,15 @@ void Gate::hear_server(ConnectionId id) try {
 }
 
 std::vector<ConnectionId> Gate::connections_of(ClientId client) const {
-    std::vector<ConnectionId> ids;
-    for (const auto& [id, socket] : sockets_)
-        if (socket.client == client) ids.push_back(id);
+    std::vector<std::pair<std::uint64_t, ConnectionId>> numbered;
+    numbered.reserve(sockets_.size());
     // Unsigned arithmetic puts connections without a request last.
-    std::ranges::sort(ids, {},
-                      [&](ConnectionId id) { return std::pair(sockets_.at(id).number - 1, id); });
+    for (const auto& [id, socket] : sockets_)
+        if (socket.client == client) numbered.emplace_back(socket.number - 1, id);
+    std::ranges::sort(numbered);
+    std::vector<ConnectionId> ids;
+    ids.reserve(numbered.size());
+    for (const auto& [number, id] : numbered) ids.push_back(id);
     return ids;
 }
 

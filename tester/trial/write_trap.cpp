@@ -55,7 +55,8 @@ void trap_writes_of(TrialState& trial, Worker& worker) {
 
 void trap_writes(TrialState& trial) {
     const auto pushes = [&](const model::Server* broker) {
-        return trial.servers.style_of(*broker).pushes;
+        return trial.servers.style_of(*broker).pushes &&
+               trial.seen.servers.contains(std::string(broker->name()));
     };
     if (std::ranges::none_of(trial.servers.brokers(), pushes)) return;
     for (Worker& worker : trial.pool.workers())
