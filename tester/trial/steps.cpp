@@ -140,7 +140,11 @@ std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange
     std::vector<Step> addresses = {step};
     std::vector<std::string>& former_names = trial_.record.traits.at(step).former_names;
     for (const std::string& each : request.former_names) {
-        const std::string former = ledger_.tracker().generalised(each);
+        const bool has_key = !request.target.empty() && each.starts_with(request.name + " ");
+        const std::string former =
+            has_key ? inferred_name(
+                          {.name = request.name, .target = each.substr(request.name.size() + 1)})
+                    : ledger_.tracker().generalised(each);
         if (step.is_inferred || std::ranges::count(former_names, former) > 0) continue;
         addresses.push_back({former, step.message,
                              ++former_occurrences_[{former + step.service, step.message}], false,

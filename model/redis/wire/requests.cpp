@@ -66,6 +66,12 @@ void RedisProtocol::describe(Client& client) {
     client.pop = parse_blocking_pop(words);
     if (client.pop)
         for (const std::string& key : client.pop->keys) queues_.emplace(client.database, key);
+    // Celery and Sidekiq list their queues in another order each time, which must not rename the
+    // step.
+    if (client.pop && !client.pop->keys.empty() && request.target == client.pop->keys.front()) {
+        request.target = std::ranges::min(client.pop->keys);
+        if (request.target != words[1]) request.former_names.push_back(command + " " + words[1]);
+    }
     if (client.read && (client.read->block || !client.read->group.empty()))
         for (const auto& [key, after] : client.read->streams) queues_.emplace(client.database, key);
     describe_script(words, request);
