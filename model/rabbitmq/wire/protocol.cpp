@@ -227,7 +227,20 @@ TimeLimits RabbitmqProtocol::time_limits() {
         if (const auto half = std::chrono::milliseconds{connection.heartbeat} / 2;
             half.count() > 0 && (!shortest || half < *shortest))
             shortest = half;
-    return {.next_deadline = next, .longest_jump = shortest, .horizon = horizon_with_heartbeats};
+    // Go's client skips a heartbeat after one that a jump has made late. The next is then due just
+    // before the broker's limit, and must not be late too.
+    std::optional<std::chrono::milliseconds> to_last_chance;
+    for (const auto& [id, connection] : server_.connections()) {
+        const auto left =
+            std::chrono::floor<std::chrono::milliseconds>(
+                connection.last_input + 2 * connection.heartbeat - server_.heartbeat_time()) -
+            std::chrono::milliseconds{900};
+        if (left.count() > 0) to_last_chance = std::min(left, to_last_chance.value_or(left));
+    }
+    return {.next_deadline = next,
+            .longest_jump = shortest,
+            .longest_blind_jump = to_last_chance,
+            .horizon = horizon_with_heartbeats};
 }
 
 std::vector<std::uint16_t> RabbitmqProtocol::pass_client_time(sim::Duration time) {
