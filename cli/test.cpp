@@ -39,7 +39,7 @@ public:
         progress_.show(waiting_for);
     }
 
-    void on_refusal(const std::string& text) override { warn("refused", text); }
+    void on_notice(std::string_view label, const std::string& text) override { warn(label, text); }
 
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
         setup_ = so_far.setup;
@@ -48,7 +48,10 @@ public:
         print(reports::baseline_line(first, so_far.summary, options_.is_verbose, streams_.look));
     }
 
-    void on_planned(const tester::CampaignResult& campaign) override {
+    void on_planned(const tester::CampaignResult& campaign,
+                    std::optional<std::chrono::seconds> estimate) override {
+        if (estimate && !options_.is_json)
+            print(reports::plan_line(campaign, *estimate, streams_.look));
         on_trial(0, campaign.planned);
         if (!options_.is_json && options_.is_verbose)
             print(reports::inferred_line(campaign.baseline, streams_.look));
@@ -178,6 +181,13 @@ private:
                 words_.notes.push_back(fmt::format(
                     "the workers' output in the first undecided trial is in {}",
                     fmt::join(files_.keep_logs(result_.undecided_logs, "undecided"), ", ")));
+            });
+        if (!result_.last_logs.empty())
+            writing.attempt([&] {
+                const std::filesystem::path first =
+                    files_.keep_logs(result_.last_logs, "stopped").at(0);
+                words_.notes.push_back("the last output of the services is in " +
+                                       first.parent_path().string());
             });
         std::vector<reports::ToldFinding> examples;
         writing.attempt([&] { examples = files_.keep_examples(campaign.examples, result_); });

@@ -11,10 +11,10 @@ namespace redeliver::cli {
 void TestProgress::show(std::string_view waiting_for) {
     using namespace std::chrono_literals;
     const Clock::time_point now = Clock::now();
-    if (waiting_for != waiting_for_) {
-        waiting_for_ = waiting_for;
-        waiting_since_ = now;
-    }
+    // A wait may show in brackets how far it has come.
+    const auto subject = [](std::string_view text) { return text.substr(0, text.find(" (")); };
+    if (subject(waiting_for) != subject(waiting_for_)) waiting_since_ = now;
+    waiting_for_ = waiting_for;
     if (now - shown_ < (streams_.err_is_terminal ? 200ms : 10'000ms)) return;
     shown_ = now;
     std::string text = fmt::format("progress   {:.0f} s, {}", seconds(), stage_);

@@ -113,6 +113,8 @@ public:
     virtual bool can_publish() const = 0;
     /// Why they have not, and what to do about it.
     virtual std::string why_cannot_publish() const = 0;
+    /// Sentences for the summary that are not true of an application.
+    virtual std::vector<std::string> worker_notes() const { return {}; }
     /// All streams, topics or queues in which the workers wait for messages.
     virtual std::vector<std::string> inputs() const = 0;
     /// Returns the item that holds the message. With bodies, the first field is `@key`.

@@ -3,18 +3,22 @@ add_folder_library(tester
         campaign/application_data.cpp
         campaign/baseline.cpp
         campaign/campaign.cpp
+        campaign/campaign_result.cpp
         campaign/causes.cpp
         campaign/coverage.cpp
+        campaign/effect_plan.cpp
         campaign/effects_command.cpp
         campaign/ending_baselines.cpp
         campaign/ending_evaluator.cpp
         campaign/ending_follow_ups.cpp
         campaign/ending_gaps.cpp
         campaign/ending_horizon.cpp
+        campaign/ending_recovery.cpp
         campaign/evaluator.cpp
         campaign/evidence_gaps.cpp
         campaign/findings.cpp
         campaign/job_plans.cpp
+        campaign/job_pool.cpp
         campaign/message_evaluator.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
@@ -22,9 +26,11 @@ add_folder_library(tester
         campaign/review.cpp
         campaign/run.cpp
         campaign/runner_observations.cpp
+        campaign/runner_starts.cpp
         campaign/set_up_command.cpp
         campaign/shard_merge.cpp
         campaign/shards.cpp
+        campaign/time_estimate.cpp
         campaign/user_checks.cpp
         checks/accepted_endings.cpp
         checks/checks.cpp
@@ -196,6 +202,7 @@ add_folder_library(tester
         trial/shared_publisher.cpp
         trial/silent_sockets.cpp
         trial/stale_maps.cpp
+        trial/start_log.cpp
         trial/steps.cpp
         trial/supervisor.cpp
         trial/symptom_watch.cpp

@@ -32,8 +32,8 @@ inline constexpr Milliseconds yielding_poll = 50ms;
 inline constexpr Milliseconds job_poll = 20ms;
 /// A trial that is running when --seconds have passed gets this long to end by itself.
 inline constexpr Milliseconds deadline_grace = 2s;
-/// The same for the trial that finds source lines.
-inline constexpr Milliseconds sources_grace = 15s;
+/// The same for a trial that confirms a finding of an application, or finds source lines.
+inline constexpr Milliseconds long_grace = 15s;
 /// Requests of one process that belong together arrive within this time.
 inline constexpr Milliseconds together = 2ms;
 /// A worker that has shown no request for this long no longer holds up the turns of others.
@@ -131,6 +131,8 @@ inline constexpr Milliseconds longest_idle_watch = 10s;
 inline constexpr Milliseconds skipped_idle_watch = 35s;
 /// A trial that leaves a message behind is slow, so a finding's repeats end early after this long.
 inline constexpr Milliseconds long_confirmation = 10s;
+/// The same for an application whose repeats have all shown the finding, with their starts.
+inline constexpr Milliseconds cheap_confirmation = 1s;
 
 // Faults.
 
@@ -253,6 +255,10 @@ inline constexpr Milliseconds undo_lock = 200ms;
 inline constexpr Milliseconds application_start = 30s;
 /// Skipped before the baselines, to see what timers do. It covers jobs that run every hour.
 inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
+/// With --horizon, the watch lasts for at most two horizons and this much more.
+inline constexpr Milliseconds least_idle_watch = 1min + 1s;
+/// If the watch takes more real time than this and three starts, the request is tried before it.
+inline constexpr Milliseconds slow_idle_watch = 5s;
 /// What a step takes more in the slow baseline. It stays below any usual timeout.
 inline constexpr Milliseconds slow_step = 11ms;
 /// A write within this time after a step probably follows from it.

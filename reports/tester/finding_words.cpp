@@ -93,7 +93,7 @@ std::string consequence_of(const tester::Finding& finding) {
     }
     if (record.application && promise == Promise::none_deaf)
         return fmt::format(
-            "{} is alive{}, but does not do its part of three more requests: {}{}",
+            "{} is alive{}, but does not do its part of further requests: {}{}",
             record.deaf.front().name, record.deaf.front().takes_work ? " and takes work" : "",
             record.deaf.front().lacked, record.is_deafness_hidden ? ", which a replica hides" : "");
     if (finding.breach.is_stranded)
@@ -311,6 +311,7 @@ std::string repeats_text(const tester::Finding& finding) {
     if (finding.is_race())
         return fmt::format("a race, which occurred {} of {} times with fresh processes",
                            finding.hits, finding.tries);
+    if (finding.hits == 1 && finding.record.application) return "once more with fresh processes";
     if (finding.is_confirmed())
         return fmt::format("{} of {} times with fresh processes", finding.hits, finding.tries);
     if (finding.tries == 0) return "not confirmed, because the run stopped first";

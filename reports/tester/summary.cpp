@@ -76,6 +76,24 @@ std::string how_many(const std::vector<Tried>& tried, std::size_t planned, doubl
     return text;
 }
 
+/// Most of the table of such a run would say "not reached".
+bool has_stopped_early(const CampaignResult& result, const CampaignWords& words) {
+    return result.calm.application && !words.stopped.empty() && !words.is_verbose;
+}
+
+/// `web: 2 times for the baselines, 10 times after a fault has stopped it`
+std::string start_lines(const CampaignWords& words, const Look& look) {
+    std::map<std::string, std::vector<std::string>> reasons;
+    for (const auto& [service, reason, count] : words.service_starts)
+        reasons[service.empty() ? "worker" : service].push_back(
+            fmt::format("{} {}", counted(count, "time"), reason));
+    std::string text;
+    for (const auto& [service, texts] : reasons)
+        text += labelled(text.empty() ? "started" : "",
+                         fmt::format("{}: {}", service, fmt::join(texts, ", ")), look);
+    return text;
+}
+
 std::string trial_tables(const CampaignResult& result, const CampaignWords& words,
                          const Look& look) {
     const auto first_step = [](const Tried& tried) { return tried.fault.at.name(); };
@@ -85,7 +103,9 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
     std::string text;
     if (result.is_planned)
         text += labelled("faults", how_many(result.tried, result.planned, words.on_singles), look) +
-                fault_table(result.tried, result.untried, first_step, look);
+                (has_stopped_early(result, words)
+                     ? ""
+                     : fault_table(result.tried, result.untried, first_step, look));
     if (const auto& starts = result.starts; starts.planned > 0)
         text += labelled("starts", how_many(starts.tried, starts.planned, words.on_starts), look) +
                 fault_table(starts.tried, {}, first_step, look);
@@ -287,6 +307,16 @@ std::string baseline_line(const Record& first, const tester::Summary& words, boo
         look);
 }
 
+std::string plan_line(const CampaignResult& result, std::chrono::seconds estimate,
+                      const Look& look) {
+    return labelled(
+        "plan",
+        fmt::format("{}{}, about {} if they find nothing", counted(result.planned, "trial"),
+                    result.not_sampled > 0 ? " around the effects" : "",
+                    tester::time_text(estimate)),
+        look);
+}
+
 std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
     std::vector<std::string> names;
     for (const tester::Step& step : baseline.points.steps)
@@ -306,10 +336,11 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     std::string text =
         is_short ? passed_trials(result, words, look) : trial_tables(result, words, look);
     if (words.facts.delay) text += labelled("delay", words.facts.delay->text, look);
-    const std::size_t most_endings = is_short ? 0 : 8;
+    if (words.is_verbose) text += start_lines(words, look);
+    const std::size_t most_endings = is_short || has_stopped_early(result, words) ? 0 : 8;
     for (std::size_t i = 0; i < std::min(words.endings.size(), most_endings); ++i)
         text += labelled(i == 0 ? "endings" : "", ending_text(words.endings[i]), look);
-    if (!is_short && words.endings.size() > most_endings)
+    if (most_endings > 0 && words.endings.size() > most_endings)
         text += labelled(
             "", fmt::format("and {} more, which --json lists", words.endings.size() - most_endings),
             look);

@@ -113,6 +113,13 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                  {"notes", words.notes},
                  {"seconds", words.seconds}};
     if (words.shard) json.add("shard", words.shard->text());
+    if (result.not_sampled > 0) json.add("not_sampled", result.not_sampled);
+    if (!words.service_starts.empty())
+        json.add("service_starts",
+                 json_list(words.service_starts, [](const tester::StartCount& each) {
+                     return Json{
+                         {"service", each.service}, {"reason", each.reason}, {"count", each.count}};
+                 }));
     if (!result.untried.empty()) json.add("untried", json_of(result.untried));
     if (const auto& delay = words.facts.delay)
         json.add("longest_delay",

@@ -76,10 +76,13 @@ bool ApplicationData::restore(const std::set<std::string>& used_servers,
             undo_failure_ = store->undo_failure();
         }
     prepared_files_.reset();
-    for (model::Server* const server : servers_.all())
-        if (is_restored && used_servers.contains(std::string(server->name())))
-            is_restored = server->restore_start_state();
-    return is_restored;
+    return is_restored && restore_servers(used_servers);
+}
+
+bool ApplicationData::restore_servers(const std::set<std::string>& used_servers) const {
+    return std::ranges::all_of(servers_.all(), [&](model::Server* server) {
+        return !used_servers.contains(std::string(server->name())) || server->restore_start_state();
+    });
 }
 
 void ApplicationData::skip_writes() {

@@ -43,6 +43,8 @@ public:
     void begin();
     /// Goes back to the data of `begin` while the services run. False if they must start again.
     bool restore(const std::set<std::string>& used_servers, const std::vector<pid_t>& processes);
+    /// The same for redeliver's own servers alone.
+    bool restore_servers(const std::set<std::string>& used_servers) const;
     /// See `Store::undo_failure`, for the last `restore`.
     const std::string& undo_failure() const { return undo_failure_; }
     /// What was written since `begin` is not compared. `restore` still takes it back.

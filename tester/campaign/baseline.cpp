@@ -33,6 +33,7 @@ class Survey {
 public:
     Survey(const RunTrial& run, const Record& first) : run_(run) {
         baseline_.points = first;
+        baseline_.shortest_trial = first.took;
         add(first);
     }
 
@@ -65,6 +66,7 @@ private:
     StepList steps_of(const TrialPlan& plan) {
         const Record record = run_(plan);
         add(record);
+        baseline_.shortest_trial = std::min(baseline_.shortest_trial, record.took);
         last_took_ = record.lasted + record.skipped;
         has_free_sleep_ = record.has_free_sleep;
         return reliable_steps(record, plan.is_single);

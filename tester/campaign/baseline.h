@@ -22,6 +22,8 @@ struct Baseline {
     std::set<std::string> settling = {};
     /// Why one of the trials was undecided, if any was.
     std::string problem = {};
+    /// The real time of the quickest trial.
+    std::chrono::microseconds shortest_trial{0};
 };
 
 /// Runs more trials without faults, until it is clear which steps can be relied on: again like

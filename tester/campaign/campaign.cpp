@@ -10,6 +10,7 @@
 
 #include "sim/choices.h"
 #include "tester/campaign/causes.h"
+#include "tester/campaign/effect_plan.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/plans.h"
 #include "tester/messages/request_history.h"
@@ -42,6 +43,10 @@ private:
     /// `kept` is a trial without faults, in processes that have run before.
     void try_singles(const std::vector<PlannedFault>& faults, const Record& kept);
     void cover_same_kills(const Record& record);
+    void cover_failure(const Record& record);
+    void confirm_early(Group group, const TrialPlan& trial, const Record& record,
+                       const std::set<Promise>& broken);
+    void queue_repeats(const std::vector<Cause>& causes);
     void try_retries(const std::vector<PlannedFault>& retries, std::size_t planned);
     void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
                   std::size_t planned);
@@ -60,6 +65,8 @@ private:
     void note_delays(const TrialPlan& trial, const Record& record);
     bool has_enough() const;
     bool has_time();
+    /// The causes in an application are told apart even if the run ends early.
+    void unless_stopped(const std::function<void()>& work);
 
     Tried outcome_of(const TrialPlan& trial, const Record& record) const;
     /// Removes the faults that could show nothing new.
@@ -71,11 +78,15 @@ private:
     Findings findings_;
     /// Faults that break a promise alone, with the names of their steps.
     std::set<std::pair<Fault, std::string>> guilty_;
-    /// Kills that run only if the trial of a later kill does not cover them.
+    /// Only for an application.
+    std::optional<EffectPlan> effects_;
+    /// Faults that run only if the trial of a later kill, or of their retry, does not cover them.
     std::vector<PlannedFault> deferred_;
     std::vector<Sequel> sequels_;
     std::map<std::tuple<Group, Theme, Promise>, Slot> slots_;
     bool is_out_of_time_ = false;
+    /// An exception is on its way out, so no trial can run any more.
+    std::exception_ptr stop_;
 };
 
 void Campaign::try_everything(const std::function<void(Record& first)>& inspect) {
@@ -100,21 +111,38 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
             std::erase_if(singles, [](const PlannedFault& each) {
                 return each.fault == Fault::long_outage && is_request(each.at);
             }) > 0;
+    if (result_.calm.application)
+        effects_.emplace(result_.baseline.points, result_.calm, others.front().second);
+    if (effects_ && plan_.is_sample) {
+        const std::size_t all = singles.size();
+        singles = effects_->sample(singles, plan_.faults_at_all_steps);
+        result_.not_sampled = all - singles.size();
+    }
     auto starts = plan_starts(result_.calm, plan_.faults);
     singles = plan_.shard.select(singles, result_.whole_plan);
     if (plan_.has_starts) starts = plan_.shard.select(starts, result_.whole_plan);
     result_.planned = singles.size();
     result_.is_planned = true;
     plan_.on_planned();
-    try_singles(singles, others.front().second);
-    if (!has_enough() && plan_.has_starts) {
-        result_.starts.planned = starts.size();
-        try_each(starts, result_.starts.tried, starts.size());
-    }
-    if (!has_enough() && plan_.has_pairs) try_pairs();
-    if (!has_enough() && plan_.random > 0) try_random();
+    unless_stopped([&] {
+        try_singles(singles, others.front().second);
+        if (!has_enough() && plan_.has_starts) {
+            result_.starts.planned = starts.size();
+            try_each(starts, result_.starts.tried, starts.size());
+        }
+        if (!has_enough() && plan_.has_pairs) try_pairs();
+        if (!has_enough() && plan_.random > 0) try_random();
+    });
     confirm_all();
+    if (stop_) std::rethrow_exception(stop_);
     result_.is_finished = !is_out_of_time_;
+}
+
+void Campaign::unless_stopped(const std::function<void()>& work) try {
+    if (!stop_) work();
+} catch (const std::exception&) {
+    if (!effects_) throw;
+    stop_ = std::current_exception();
 }
 
 bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record) {
@@ -145,19 +173,40 @@ bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record
 void Campaign::try_singles(const std::vector<PlannedFault>& faults, const Record& kept) {
     // Trials with several faults build on the record of each single one.
     const bool merges = !plan_.is_exhaustive && !plan_.has_pairs && plan_.random == 0;
-    std::vector<PlannedFault> first;
+    std::vector<PlannedFault> first =
+        effects_ ? effects_->most_telling(faults) : std::vector<PlannedFault>();
     std::vector<PlannedFault> retries;
+    const auto retries_in_same_trial = [&](const PlannedFault& fault) {
+        const PlannedFault retry = {fault.at, Fault::request_retried, fault.former_names,
+                                    fault.injected()};
+        return merges && plan_.is_sample && effects_ && effects_->precedes_all_effects(fault) &&
+               std::ranges::count(faults, retry) > 0;
+    };
     for (const PlannedFault& fault : likeliest_first(faults, result_.baseline.points)) {
         const auto covers_it = [&](const auto& other) { return is_same_kill(fault, other, kept); };
-        (fault.cause                                        ? retries
-         : merges && std::ranges::any_of(faults, covers_it) ? deferred_
-                                                            : first)
-            .push_back(fault);
+        if (std::ranges::count(first, fault) > 0) continue;
+        if (retries_in_same_trial(fault))
+            (fault.cause ? first : deferred_).push_back(fault);
+        else if (fault.cause)
+            retries.push_back(fault);
+        else
+            (merges && std::ranges::any_of(faults, covers_it) ? deferred_ : first).push_back(fault);
     }
+    // These seldom show anything of their own, and an outage leaves broken connections in pools.
+    const auto rest = std::ranges::stable_partition(first, [&](const PlannedFault& each) {
+        return !effects_ || each.fault == Fault::requests_overlap ||
+               std::ranges::count(causes_of_retries(), each.injected()) > 0;
+    });
+    std::vector<PlannedFault> last(rest.begin(), rest.end());
+    first.erase(rest.begin(), rest.end());
+    std::ranges::stable_partition(last, [](const PlannedFault& each) {
+        return each.fault != Fault::short_outage && each.fault != Fault::long_outage;
+    });
     try_each(first, result_.tried, faults.size());
     const std::vector<PlannedFault> uncovered = std::exchange(deferred_, {});
     if (!has_enough()) try_each(uncovered, result_.tried, faults.size());
     try_retries(retries, faults.size());
+    if (!has_enough()) try_each(last, result_.tried, faults.size());
     std::map<PlannedFault, std::size_t> positions;
     for (const PlannedFault& fault : faults) positions.emplace(fault, positions.size());
     std::ranges::sort(result_.tried, {},
@@ -209,6 +258,19 @@ void Campaign::cover_same_kills(const Record& record) {
     });
 }
 
+/// The request had left nothing behind before its retry, which is all that the fault alone would
+/// show.
+void Campaign::cover_failure(const Record& record) {
+    const Tried run = result_.tried.back();
+    if (run.outcome != Outcome::as_promised ||
+        !record.application.value().has_failed_without_effect)
+        return;
+    const PlannedFault alone = {run.fault.at, run.fault.injected(), run.fault.former_names};
+    if (std::erase(deferred_, alone) > 0)
+        result_.tried.push_back(
+            {.fault = alone, .is_covered = true, .has_failed_request = true, .moment = run.moment});
+}
+
 void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
                         std::size_t planned) {
     std::vector<TrialPlan> trials;
@@ -229,15 +291,27 @@ void Campaign::confirm_all() {
     std::vector<Tried> combined = result_.pairs.tried;
     combined.insert(combined.end(), result_.random.tried.begin(), result_.random.tried.end());
     const std::vector<Cause> causes = causes_of(result_.tried, plan_.known);
+    if (effects_) unless_stopped([&] { queue_repeats(causes); });
     for (const auto& [key, slot] : slots_) {
         const Group group = std::get<Group>(key);
         Finding& finding = result_.findings[slot.index];
         if (group == Group::singles)
             split_by_cause(slot.index, causes);
         else if (group != Group::no_fault && !(is_out_of_time_ && finding.is_confirmed()))
-            findings_.simplify(group == Group::starts ? result_.starts.tried : combined, finding,
-                               plan_.tries_of_a_finding);
+            unless_stopped([&] {
+                findings_.simplify(group == Group::starts ? result_.starts.tried : combined,
+                                   finding, plan_.tries_of_a_finding);
+            });
     }
+}
+
+void Campaign::queue_repeats(const std::vector<Cause>& causes) {
+    std::vector<TrialPlan> repeats;
+    for (const Cause& cause : causes)
+        if (const auto plan = findings_.next_repeat(cause.trials, cause.promise);
+            plan && std::ranges::count(repeats, *plan) == 0)
+            repeats.push_back(*plan);
+    if (!plan_.confirms_at_once) plan_.on_queued(repeats);
 }
 
 void Campaign::split_by_cause(std::size_t index, const std::vector<Cause>& causes) {
@@ -259,9 +333,13 @@ void Campaign::split_by_cause(std::size_t index, const std::vector<Cause>& cause
             result_.findings.emplace_back(*example).extent = extent;
         }
         Finding& finding = is_first ? result_.findings[index] : result_.findings.back();
-        if (!is_out_of_time_ || (is_first && !finding.is_confirmed()))
-            findings_.simplify(cause.trials, finding,
-                               is_first ? plan_.tries_of_a_finding : further_tries);
+        // A simpler trial is not worth another start if time is short.
+        if (findings_.recall(cause.trials, finding) && plan_.confirms_at_once) continue;
+        if (!is_out_of_time_ || ((is_first || effects_) && !finding.is_confirmed()))
+            unless_stopped([&] {
+                findings_.simplify(cause.trials, finding,
+                                   is_first ? plan_.tries_of_a_finding : further_tries);
+            });
     }
 }
 
@@ -350,16 +428,35 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
             // Random trials are in no table.
             if (&tried != &result_.random.tried) add_example(trial, breach, record);
         }
-    // Confirming now means that a campaign that is cut short still has a result.
+    confirm_early(group, trial, record, broken);
+    if (!deferred_.empty())
+        trial.has(Fault::request_retried) ? cover_failure(record) : cover_same_kills(record);
+    plan_.on_trial(tried.size(), planned);
+    return has_enough();
+}
+
+/// Confirming now means that a campaign that is cut short still has a result. In an application
+/// that costs a start, so after the first finding it waits for the simplest trial of each cause.
+void Campaign::confirm_early(Group group, const TrialPlan& trial, const Record& record,
+                             const std::set<Promise>& broken) {
+    const bool can_wait = effects_ && !plan_.confirms_at_once &&
+                          std::ranges::any_of(result_.findings, &Finding::is_confirmed);
+    if (can_wait || broken.empty()) return;
     for (const Promise promise : broken) {
         Slot& slot = slots_.at({group, theme_of(trial, promise), promise});
         Finding& finding = result_.findings[slot.index];
         if (!finding.is_confirmed() && slot.confirmations_tried++ < Findings::most_culprits)
             findings_.repeat(finding, 1);
     }
-    if (!deferred_.empty()) cover_same_kills(record);
-    plan_.on_trial(tried.size(), planned);
-    return has_enough();
+    if (!plan_.confirms_at_once || group != Group::singles) return;
+    const auto is_repeated = [&](const Tried& each) {
+        return findings_.has_repeated(plan_of(each));
+    };
+    for (const Cause& cause : causes_of(result_.tried, plan_.known)) {
+        if (!cause.has(trial) || std::ranges::any_of(cause.trials, is_repeated)) continue;
+        Finding finding = {.breach = {cause.promise}, .plan = trial, .record = record};
+        findings_.repeat(finding, 1);
+    }
 }
 
 void Campaign::add_finding(Group group, const TrialPlan& trial, const Breach& breach,
@@ -445,121 +542,9 @@ void Campaign::narrow(Sequel& sequel) const {
 
 }  // namespace
 
-Theme theme_of(const TrialPlan& trial, Promise promise) {
-    if (!is_about_data(promise) && promise != Promise::checks_hold) return Theme::faults;
-    if (trial.has(Fault::requests_overlap)) return Theme::races;
-    const bool sends_again =
-        trial.has(Fault::request_retried) || trial.has(Fault::request_repeated);
-    // What a failed request leaves behind is its fault's doing, with or without a retry.
-    return sends_again && promise != Promise::none_half_done ? Theme::retries : Theme::faults;
-}
-
-TableCell cell_of(const TrialPlan& trial) {
-    using Table = TableCell::Table;
-    if (!trial.then.empty())
-        return {Table::pairs, trial.fault->fault, trial.then.front().at.name()};
-    return {strikes_at_start(trial) ? Table::starts : Table::singles, trial.fault->fault,
-            trial.fault->at.name()};
-}
-
-std::vector<Tried> every_trial(const CampaignResult& result) {
-    std::vector<Tried> all = result.tried;
-    for (const Further* const further : {&result.starts, &result.pairs, &result.random})
-        all.insert(all.end(), further->tried.begin(), further->tried.end());
-    return all;
-}
-
-std::vector<std::pair<Breach, TrialPlan>> every_breach(const CampaignResult& result) {
-    std::vector<std::pair<Breach, TrialPlan>> all;
-    all.reserve(result.without_faults.size());
-    for (const Breach& breach : result.without_faults) all.emplace_back(breach, TrialPlan());
-    for (const Tried& tried : every_trial(result))
-        for (const Breach& breach : tried.breaches) all.emplace_back(breach, plan_of(tried));
-    return all;
-}
-
-std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known) {
-    std::vector<EndingGroup> endings;
-    for (const Tried& tried : every_trial(result)) {
-        EndingGroup own = {.ending = {}, .trials = 1, .is_accepted = true};
-        for (const Breach& breach : tried.breaches)
-            if (!breach.ending.rows.empty()) {
-                own.ending = breach.ending;
-                own.is_accepted &= known.has(breach, plan_of(tried));
-            }
-        if (!own.ending.rows.empty()) endings.push_back(std::move(own));
-    }
-    return grouped_endings(endings);
-}
-
-std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings) {
-    std::vector<EndingGroup> groups;
-    for (const EndingGroup& own : endings) {
-        const auto same = std::ranges::find_if(groups, [&](const EndingGroup& each) {
-            return each.is_accepted == own.is_accepted && covers(each.ending, own.ending);
-        });
-        if (same == groups.end())
-            groups.push_back(own);
-        else
-            same->trials += own.trials;
-    }
-    std::ranges::stable_sort(groups, std::greater(), [](const EndingGroup& each) {
-        return std::pair(!each.is_accepted, each.trials);
-    });
-    return groups;
-}
-
-std::vector<std::string> tolerance_notes(const CampaignResult& result) {
-    std::map<std::string, std::size_t> tolerated;
-    for (const Tried& tried : every_trial(result))
-        for (const std::string& text : tried.tolerated) ++tolerated[text];
-    std::vector<std::string> notes;
-    notes.reserve(tolerated.size());
-    for (const auto& [text, trials] : tolerated)
-        notes.push_back(fmt::format("in {} trial{}, {}", trials, trials > 1 ? "s" : "", text));
-    return notes;
-}
-
-std::map<std::string, std::map<std::string, std::size_t>> excuses_of(const CampaignResult& result) {
-    std::map<std::string, std::map<std::string, std::size_t>> trials;
-    for (const Tried& tried : every_trial(result))
-        for (const auto& [rule, what] : tried.excused)
-            if (!tried.is_covered) ++trials[rule][what];
-    return trials;
-}
-
-KnownBreaches accepting_everything(const CampaignResult& result) {
-    // A violation without faults that did not recur must not accept itself under every fault.
-    KnownBreaches all;
-    for (const Finding& finding : result.findings)
-        if (!finding.plan.fault && finding.is_confirmed() &&
-            KnownBreaches::can_accept(finding.breach, finding.plan))
-            all.add(finding.breach, finding.plan);
-    for (const auto& [breach, trial] : every_breach(result))
-        if (trial.fault && !all.has(breach, trial)) all.add(breach, trial);
-    return all;
-}
-
 void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
                      const std::function<void(Record& first)>& inspect, CampaignResult& result) {
     Campaign(run, plan, result).try_everything(inspect);
-}
-
-void add_windows(CampaignResult& result, const KnownBreaches& known) {
-    const std::vector<Cause> causes = causes_of(result.tried, known);
-    for (Finding& finding : result.findings) {
-        const auto cause = std::ranges::find_if(causes, [&](const Cause& each) {
-            return each.promise == finding.breach.promise && each.has(finding.plan);
-        });
-        finding.window =
-            window_of(finding, cause == causes.end() ? Cause() : *cause, result.baseline.points);
-    }
-    // Causes of the same kind of damage are read together.
-    std::map<Promise, std::size_t> places;
-    for (const Finding& each : result.findings) places.emplace(each.breach.promise, places.size());
-    std::ranges::stable_sort(result.findings, {}, [&](const Finding& each) {
-        return std::pair(!each.is_confirmed(), places.at(each.breach.promise));
-    });
 }
 
 }  // namespace redeliver::tester

@@ -124,6 +124,12 @@ struct CampaignPlan {
     bool is_exhaustive = false;
     /// The kinds that are not planned, and that --with could add.
     std::vector<Fault> optional_faults = {};
+    /// An application gets the sample of `EffectPlan`, except for these kinds.
+    bool is_sample = false;
+    std::vector<Fault> faults_at_all_steps = {};
+    /// The run may end at any time, so each cause in an application is confirmed as soon as it
+    /// shows.
+    bool confirms_at_once = false;
     ShardFilter shard = {};
     /// Asked before each trial with faults.
     std::function<bool()> has_time = [] { return true; };
@@ -160,6 +166,8 @@ struct CampaignResult {
     bool is_finished = false;
     std::size_t planned = 0;
     std::vector<Tried> tried;
+    /// How many more single faults --all-steps has, in all shards together.
+    std::size_t not_sampled = 0;
     /// The single faults and the faults at start-up, also those that are left to other shards.
     std::vector<PlannedFault> whole_plan;
     /// The faults that were planned and not tried: because the run has stopped early, or after a

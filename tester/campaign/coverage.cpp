@@ -141,9 +141,11 @@ void list_accepted(const CampaignResult& result, const KnownBreaches& known,
     for (const std::string& line : known.unmatched(every_breach(result)))
         lines.insert(fmt::format("'{}'", line));
     if (!lines.empty())
-        gaps.push_back({.kind = Gap::Kind::option,
-                        .text = "these lines of --accept matched no violation: " + listed(lines),
-                        .names = lines});
+        gaps.push_back(
+            {.kind = Gap::Kind::option,
+             .text = fmt::format("these lines of --accept matched no violation{}: {}",
+                                 result.not_sampled > 0 ? " in this sample" : "", listed(lines)),
+             .names = lines});
 }
 
 }  // namespace
@@ -175,6 +177,11 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (!result.baseline.problem.empty())
         gaps.push_back({Gap::Kind::baseline,
                         "a trial without faults was undecided: " + result.baseline.problem, true});
+    if (result.not_sampled > 0)
+        gaps.push_back({.kind = Gap::Kind::faults,
+                        .text = fmt::format("{} trial{} outside this sample (use --all-steps)",
+                                            result.not_sampled, result.not_sampled > 1 ? "s" : ""),
+                        .limits_result = true});
     gaps.insert(gaps.end(), usage.own_gaps.begin(), usage.own_gaps.end());
     if (usage.commits_by_timer &&
         plan_singles(result.baseline.points, {Fault{"killed late"}}, plan.expected).empty())

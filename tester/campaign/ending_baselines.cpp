@@ -6,14 +6,16 @@
 
 #include "tester/campaign/ending_evaluator.h"
 #include "tester/campaign/evidence_gaps.h"
+#include "tester/endings/comparison.h"
 #include "tester/messages/request_history.h"
 #include "tester/process/not_testable.h"
-#include "tester/sandbox/restore_files.h"
 
 namespace redeliver::tester {
 
-/// A wrong port or path must not wait for the idle watch, which can take minutes.
+/// A wrong port or path must not wait for an idle watch that takes minutes. What the request leaves
+/// in memory would pass for background, so this costs a start.
 void EndingEvaluator::try_request() {
+    has_tried_request_ = true;
     // Every poll passes for a step, because the background is not known yet.
     const Calibration calibration = context_.calibration;
     const RequestHistory requests = context_.seen.requests;
@@ -24,7 +26,7 @@ void EndingEvaluator::try_request() {
     if (!record.ended.empty()) refuse_broken_baseline(record);
     if (!std::ranges::find(pool_.workers(), request_name, &Worker::service)->child)
         refuse_failed_request(record);
-    host_.prepare(Processes::fresh, {});
+    host_.prepare({Processes::fresh, start_reason::early_request});
 }
 
 void EndingEvaluator::refuse_failed_request(const Record& record) const {
@@ -38,21 +40,47 @@ void EndingEvaluator::refuse_failed_request(const Record& record) const {
         record.logs);
 }
 
-/// Watches what the services do without a request: while they are idle, and when they restart.
-void EndingEvaluator::watch_background() {
+Milliseconds EndingEvaluator::idle_watch_length() const {
+    if (!setup_.horizon || !pool_.has_clock()) return timing::application_idle_watch;
+    return std::min(2 * *setup_.horizon + timing::least_idle_watch, timing::application_idle_watch);
+}
+
+/// Watches what the services do without a request. False if that was too slow to come first.
+bool EndingEvaluator::watch_idle() {
+    const Shortcuts shortcuts = context_.shortcuts;
+    const Milliseconds length = idle_watch_length();
+    if (length < timing::application_idle_watch) seen().short_idle_watch = length;
+    if (setup_.has_request() && !has_tried_request_)
+        watch_deadline_ = real_now() + timing::slow_idle_watch + 3 * start_time_;
     host_.take_refused();
-    const Record idle = host_.run_trial({.idle_for = timing::application_idle_watch}, 0);
-    if (host_.must_repeat()) return;
+    is_watching_background_ = true;
+    const Record idle = host_.run_trial({.idle_for = length}, 0);
+    is_watching_background_ = false;
+    watch_deadline_.reset();
+    if (host_.must_repeat()) return true;
     refuse_broken_baseline(idle);
+    if (std::exchange(is_watch_cut_short_, false)) {
+        context_.shortcuts = shortcuts;
+        return false;
+    }
     refused_while_idle_ = host_.take_refused();
     for (const auto& [service, left] : idle.later_timers) facts_.scheduled.insert(service);
     add({{Purpose::idle}, idle});
-    host_.stop();
-    const FileState files = sandbox_ ? sandbox_->files().list() : FileState();
-    host_.start_missing();
-    refuse_broken_baseline(add({{Purpose::idle, 0, 1}, host_.run_trial({}, 0)}).record);
-    facts_.has_files_per_process =
-        sandbox_ && have_left_files(sandbox_->files(), files, pool_.processes());
+    data_.skip_writes();
+    return true;
+}
+
+/// The services find what their first start has left, so this also shows what a restart writes.
+void EndingEvaluator::start_second_time() {
+    pool_.log_stacks(false);
+    files_before_restart_.emplace();
+    is_watching_background_ = true;
+    // After a full watch, the first baseline was hours ahead. Otherwise the next ones must be.
+    host_.prepare({Processes::fresh, start_reason::baseline,
+                   seen().short_idle_watch ? idle_watch_length() + timing::application_idle_watch
+                                           : Milliseconds()});
+    is_watching_background_ = false;
+    files_before_restart_.reset();
 }
 
 Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
@@ -71,6 +99,7 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
                         "does after an error: if the request does not need that, add --ignore {}",
                         listed(refused), fmt::join(refused, " --ignore ")),
             telling_log(record));
+    for (const std::string& path : data_.changed_files()) seen().changed_files.insert(path);
     if (!record.steps.empty()) seen().steps = record.steps;
     facts_.scalable = record.application.value().scalable;
     seen().replicable = context_.may_add_replicas ? facts_.scalable : std::set<std::string>();
@@ -79,49 +108,103 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
     return record;
 }
 
-/// The first baseline runs hours after the others on the workers' clock, so that times differ.
-/// The second is slow, so that durations do.
+Record EndingEvaluator::run_fresh_baseline(const TrialPlan& plan, Milliseconds ahead) {
+    host_.prepare({Processes::fresh, start_reason::baseline, ahead});
+    for (Store* const store : servers_.stores()) store->spread_keys();
+    return run_baseline(plan);
+}
+
+/// It also finds the source lines. It is slow, so that the durations that services measure vary.
+Record EndingEvaluator::run_first_baseline() try {
+    return run_baseline({.is_slow = true});
+} catch (const NotTestable& error) {
+    const auto has_had_trouble = [](const Worker& worker) {
+        return worker.stack_log && StackLog::may_have_harmed(worker.log->text());
+    };
+    if (!StackLog::may_have_harmed(error.what()) &&
+        std::ranges::none_of(pool_.workers(), has_had_trouble))
+        throw;
+    if (!pool_.logs_stacks()) throw;
+    host_.announce(
+        fmt::format("{}; the services start again {}", error.what(), start_reason::no_hooks));
+    pool_.log_stacks(false);
+    host_.prepare({Processes::fresh, start_reason::no_hooks, idle_watch_length()});
+    return run_baseline({.is_slow = true});
+}
+
+/// Two starts serve all purposes. Each has a baseline, so that a process's own values vary.
 Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*messages*/) {
     shared_ = std::make_shared<Shared>(setup_);
     spare_baselines_.clear();
-    if (setup_.has_request() && !std::exchange(has_tried_request_, true)) try_request();
+    if (!watch_idle()) {
+        try_request();
+        if (!host_.must_repeat()) watch_idle();
+    }
     if (host_.must_repeat()) return {};
-    is_watching_background_ = true;
-    watch_background();
-    is_watching_background_ = false;
+    const Record first = run_first_baseline();
     if (host_.must_repeat()) return {};
-    begin_data();
-    if (!setup_.compares_data()) return learn_by_key();
-    Record record;
-    for (std::uint32_t i = 0; i < baseline_count; ++i) {
-        if (i > 0) {
-            host_.prepare(Processes::fresh, {});
-            for (Store* const store : servers_.stores()) store->spread_keys();
-        }
-        const TrialPlan plan = {.is_slow = i == 1};
-        record = run_baseline(plan);
-        if (host_.must_repeat()) return record;
-        add({{Purpose::baseline, 0, i, plan}, record});
-        learn_goal(record);
-        if (plan.is_slow) spare_baselines_.emplace(Processes::fresh, record);
-        for (const std::string& path : data_.changed_files()) seen().changed_files.insert(path);
+    start_second_time();
+    return setup_.compares_data() ? learn_by_data(first) : learn_by_key();
+}
+
+Reference EndingEvaluator::reference_of(const Record& first, const Record& second) const {
+    Reference::Evidence evidence = {
+        .baselines = {*first.application.value().writes, *second.application.value().writes},
+        .ignored = setup_.ignored};
+    for (const Observation* const idle : shared_->evidence.with(Purpose::idle))
+        evidence.idle.push_back(idle->writes());
+    return Reference(std::move(evidence));
+}
+
+Record EndingEvaluator::learn_by_data(Record first) {
+    for (Store* const store : servers_.stores()) store->spread_keys();
+    Record second = run_baseline();
+    if (host_.must_repeat()) return {};
+    // A row that only one baseline has is not compared, which must not be the doing of the hooks.
+    if (!first.stacks.empty() && !reference_of(first, second).optional().empty())
+        first = run_fresh_baseline({.is_slow = true}, idle_watch_length());
+    if (host_.must_repeat()) return {};
+    const std::optional<Record> kept = run_kept_baseline(first, second);
+    Record third = kept ? *kept : run_fresh_baseline();
+    if (host_.must_repeat()) return {};
+    std::uint32_t index = 0;
+    for (const Record* const record : {&first, &second, &third}) {
+        add({{Purpose::baseline, 0, index++, {.is_slow = record == &first}}, *record});
+        learn_goal(*record);
     }
     if (const std::string why = why_nothing_is_compared(*reference(), seen(), setup_); !why.empty())
-        throw NotTestable(why, telling_log(record));
-    describe_baseline(record);
-    try_kept_processes();
+        throw NotTestable(why, telling_log(second));
+    describe_baseline(second);
+    spare_baselines_.emplace(Processes::fresh, first);
+    if (!kept) try_kept_processes();
+    if (!seen().needs_fresh_processes) check_rest();
+    if (kept) spare_baselines_.emplace(Processes::kept, third);
+    return second;
+}
+
+/// It counts only if it agrees with the baselines of fresh processes. A total that a service keeps
+/// in memory would otherwise pass for a random value.
+std::optional<Record> EndingEvaluator::run_kept_baseline(const Record& first,
+                                                         const Record& second) {
+    if (!restore_data()) return {};
+    for (Store* const store : servers_.stores()) store->spread_keys();
+    Record record = host_.run_trial({}, 1);
+    const ApplicationResult& result = record.application.value();
+    if (record.ending == Record::Ending::undecided || !record.ended.empty() ||
+        !result.request_failure.empty())
+        return {};
+    if (!compare(reference_of(first, second), *result.writes, {}).differences.empty()) return {};
+    // A probe is judged by these, and never has the steps with which a new process fills its
+    // caches.
+    std::erase_if(seen().steps, [&](const Step& step) { return !record.traits.contains(step); });
     return record;
 }
 
 /// A service may remember in its own memory what restoring the data has taken back. If only the
 /// first of two trials differs, that was chance.
 void EndingEvaluator::try_kept_processes() {
-    const auto is_usual = [&](const Record& record) {
-        return ending_in(assessed({}, record)) == shared_->verdicts.baseline_ending();
-    };
     const TrialPlan probe = {.is_probe = true};
     seen().needs_fresh_processes = true;
-    facts_.needs_rest = false;
     if (!restore_for_probe()) return;
     const Record first = host_.run_trial(probe, 1);
     if (!is_usual(first)) {
@@ -130,16 +213,22 @@ void EndingEvaluator::try_kept_processes() {
         if (!shared_->verdicts.references().widens(add({{Purpose::sample}, first}))) return;
     }
     seen().needs_fresh_processes = false;
-    const bool has_ended_early = first.waited < timing::application_start;
     learn_goal(first);
+}
+
+/// A probe ends with its work, so the next trial's request comes right after it.
+void EndingEvaluator::check_rest() {
+    const TrialPlan probe = {.is_probe = true};
+    facts_.needs_rest = false;
     if (haste_for(probe) == Haste::none) return;
-    // A probe ends with its work, so the next trial's request comes right after it.
-    if (!has_ended_early) run({.plan = probe});
+    const Record first = run({.plan = probe}).record;
     const Record next = run({}).record;
-    facts_.needs_rest = !is_usual(next) || next.steps.size() < first.steps.size();
-    if (facts_.needs_rest) return host_.discard_processes();
-    spare_baselines_.emplace(Processes::kept, next);
-    if (is_usual(first)) spare_baselines_.emplace(Processes::kept, first);
+    facts_.needs_rest = !is_usual(next) ||
+                        next.steps.size() < std::max(first.steps.size(), facts_.goal_steps.size());
+    if (facts_.needs_rest)
+        health_.needs_check = true;
+    else
+        spare_baselines_.emplace(Processes::kept, next);
 }
 
 std::optional<Record> EndingEvaluator::take_baseline(Processes which) {
@@ -159,15 +248,25 @@ Record EndingEvaluator::learn_by_key() {
             return record;
     }
     seen().needs_fresh_processes = true;
-    host_.prepare(Processes::fresh, {});
-    return run_baseline();
+    return run_fresh_baseline();
 }
 
 void EndingEvaluator::before_trial(const TrialPlan& plan) {
-    if (!plan.has(Fault::requests_overlap)) return;
-    Calls calls = calls_of(plan, setup_.requests.size());
-    calls.push_back(rival_of(plan.fault.value()));
-    run_serial_baselines(calls);
+    if (!plan.fault) return;
+    if (plan.has(Fault::requests_overlap)) {
+        Calls calls = calls_of(plan, setup_.requests.size());
+        calls.push_back(rival_of(plan.fault.value()));
+        run_serial_baselines(calls);
+    }
+    // Only a new process has the steps that fill its caches.
+    const auto has_step = [&](std::uint32_t index) {
+        const std::scoped_lock lock(shared_->mutex);
+        const Observation* const baseline = shared_->evidence.find(Purpose::baseline, 0, index);
+        return baseline != nullptr && baseline->record.traits.contains(plan.fault.value().at);
+    };
+    if (plan.processes == Processes::kept && !are_processes_new_ && has_step(0) && has_step(1) &&
+        !has_step(2))
+        host_.prepare({Processes::fresh});
 }
 
 /// The keys in the baselines of one reference must come from one job's sequences. So they are added
@@ -178,6 +277,8 @@ void EndingEvaluator::run_serial_baselines(const Calls& calls) {
         return known.order(calls) || !known.baselines_of(calls).empty();
     };
     if (const std::scoped_lock lock(shared_->mutex); is_known()) return;
+    // A reference must not come from processes that a fault may have harmed.
+    if (health_.has_seen_damage) host_.prepare({Processes::fresh, start_reason::control});
     std::vector<Observation> trials;
     for (std::uint32_t i = 0; i < (setup_.compares_data() ? baseline_count : 1); ++i) {
         trials.push_back(
@@ -194,14 +295,9 @@ void EndingEvaluator::run_serial_baselines(const Calls& calls) {
 
 /// A nightly job may also change the data of a request that had no fault.
 void EndingEvaluator::run_late_baselines() {
-    // Otherwise the job's statements would no longer be steps when a request sends them.
-    RequestHistory requests = context_.seen.requests;
-    host_.prepare(Processes::fresh, {});
-    is_watching_background_ = true;
-    const TrialPlan idle = {.idle_for = timing::application_start, .awaits_later_timers = true};
-    std::vector<Observation> trials = {{{Purpose::late_idle}, host_.run_trial(idle, 0)}};
-    is_watching_background_ = false;
-    context_.seen.requests = std::move(requests);
+    host_.prepare({Processes::fresh, start_reason::later_timers});
+    std::vector<Observation> trials = {
+        {{Purpose::late_idle}, watch_later_timers(timing::application_start)}};
     for (std::uint32_t i = 0; i < baseline_count; ++i) {
         const TrialPlan plan = {
             .processes = Processes::fresh, .awaits_later_timers = true, .is_slow = i == 1};

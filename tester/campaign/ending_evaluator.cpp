@@ -8,6 +8,7 @@
 #include "tester/campaign/set_up_command.h"
 #include "tester/campaign/user_checks.h"
 #include "tester/process/not_testable.h"
+#include "tester/sandbox/restore_files.h"
 
 namespace redeliver::tester {
 
@@ -35,6 +36,10 @@ void EndingEvaluator::before_start() {
     if (!std::exchange(has_loaded_seed_, true)) data_.use_seed(facts_.seed);
     data_.reset();
     are_processes_new_ = true;
+    health_ = {};
+    if (!files_before_restart_) return;
+    data_.restore_servers(context_.seen.servers);
+    if (sandbox_) files_before_restart_ = sandbox_->files().list();
 }
 
 /// The entry is a broker that the application uses, and without a request one that it reads.
@@ -53,6 +58,13 @@ void EndingEvaluator::after_start(const Record& start) {
                 "the "
                 "application its work with --request",
                 telling_log(start));
+    }
+    start_time_ = start.took;
+    if (files_before_restart_) {
+        add({{Purpose::idle, 0, 1}, start});
+        facts_.has_files_per_process =
+            sandbox_ &&
+            have_left_files(sandbox_->files(), *files_before_restart_, pool_.processes());
     }
     begin_data();
 }
@@ -76,12 +88,6 @@ bool EndingEvaluator::restore_for_probe() {
             "go deaf: " +
             data_.undo_failure());
     return false;
-}
-
-bool EndingEvaluator::clean_up(std::map<std::size_t, std::vector<model::Place>> /*used*/) {
-    const auto has_ended = [](const Worker& each) { return !each.child && !each.is_spare; };
-    return !seen().needs_fresh_processes && std::ranges::none_of(pool_.workers(), has_ended) &&
-           restore_data();
 }
 
 std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number) {
@@ -129,7 +135,7 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
         std::optional<Record> failed = run_prepare_commands(plan);
         if (failed && plan.is_probe) return *failed;
         if (failed) {
-            host_.prepare(Processes::fresh, {});
+            host_.prepare({Processes::fresh, start_reason::not_kept});
             failed = run_prepare_commands(plan);
         }
         if (failed) {
@@ -140,9 +146,11 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
     }
     if (messages > 0) are_processes_new_ = false;
     if (plan.only_tries_request) return loop(plan, nullptr, {});
+    for (Worker& worker : pool_.workers())
+        if (worker.stack_log) messages > 0 ? worker.stack_log->resume() : worker.stack_log->stop();
     const bool compares = setup_.compares_data();
     if (compares) recorder_.begin();
-    Record record = compares ? run_with_haste(plan, loop) : loop(plan, nullptr, {});
+    Record record = run_with_haste(plan, loop);
     if (compares) {
         TrialWrites writes = recorder_.finish(record);
         std::ranges::move(data_.file_writes(setup_.compared_files),
@@ -158,7 +166,9 @@ void EndingEvaluator::observe_end(const TrialPlan& plan, Record& record) {
     if (!plan.fault && !plan.is_probe && plan.serial_order.empty()) describe_baseline(record);
     if (plan.confirms) result.files = data_.written_files();
     result.leftovers = data_.leftovers();
-    if (!std::ranges::all_of(result.leftovers, &Leftover::is_in_log)) host_.discard_processes();
+    if (!plan.fault && !plan.is_probe &&
+        !std::ranges::all_of(result.leftovers, &Leftover::is_in_log))
+        host_.discard_processes();
     if (!plan.is_probe)
         result.failed_checks = run_user_checks(context_, sandbox_, record.keys.front());
 }
@@ -181,6 +191,12 @@ void EndingEvaluator::describe_baseline(Record& record) {
             if (const Write& write = result.writes->writes[position];
                 write.cause == Write::Cause::step && write.step > 0)
                 record.traits.at(record.steps.at(write.step - 1)).is_work = true;
+    // The end of a long loop matters as much as its beginning.
+    for (auto& [step, traits] : record.traits) {
+        Step next = step;
+        ++next.occurrence;
+        if (traits.leaves_trace && !record.traits.contains(next)) traits.is_incidental = false;
+    }
     for (std::uint32_t request = 0; request < setup_.requests.size(); ++request)
         if (setup_.has_key(request) && setup_.compares_data())
             result.keyed_requests.insert(request);

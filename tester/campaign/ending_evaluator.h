@@ -24,7 +24,6 @@ public:
     void after_start(const Record& start) override;
     Record observe(const TrialPlan& wanted, std::uint32_t messages, const Loop& loop) override;
     Record assessed(const TrialPlan& plan, const Record& record) const override;
-    bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override;
     std::shared_ptr<const Evidence> evidence() const override {
         return {shared_, &shared_->evidence};
     }
@@ -34,6 +33,9 @@ public:
     void before_trial(const TrialPlan& plan) override;
     // ending_follow_ups.cpp: the trials that a verdict asks for.
     Record conclude(const TrialPlan& plan, Record record) override;
+    void complete(TrialId trial) override { follow_up(trial, Probes::are_too_late); }
+    // ending_recovery.cpp: which processes the next trial gets.
+    bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override;
     // ending_gaps.cpp
     std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const override;
 
@@ -73,6 +75,19 @@ private:
         std::set<std::string> untested;
     };
 
+    /// What trials have done to the processes since all of them were fresh.
+    struct Health {
+        /// The services that must start again.
+        std::set<std::string> damaged = {};
+        /// They must serve a request before the next trial.
+        bool needs_check = false;
+        /// A consumer group still waits for a replica that has gone.
+        bool needs_rebalance = false;
+        /// Some trial has ended with wrong data.
+        bool has_seen_damage = false;
+    };
+    enum class Probes : std::uint8_t { can_run, are_too_late };
+
     void begin_data();
     bool restore_data();
     /// The same where fresh processes would not show as much, so that a failure matters.
@@ -97,12 +112,22 @@ private:
     static std::set<std::string> shapes_written(const TrialWrites& trial);
     /// Whether the trial has the baseline's whole state, with nothing pending in any server.
     bool is_at_goal(const TrialPlan& plan, const Record& record) const;
+    /// Whether a fault has come, and has kept none of the baseline's steps and writes away.
+    bool has_done_all_work(const Record& record) const;
     Record run_with_haste(const TrialPlan& plan, const Loop& loop);
 
     // ending_baselines.cpp
     void try_request();
     void refuse_failed_request(const Record& record) const;
-    void watch_background();
+    Milliseconds idle_watch_length() const;
+    bool watch_idle();
+    Record run_first_baseline();
+    void start_second_time();
+    Record run_fresh_baseline(const TrialPlan& plan = {}, Milliseconds ahead = {});
+    std::optional<Record> run_kept_baseline(const Record& first, const Record& second);
+    Reference reference_of(const Record& first, const Record& second) const;
+    Record learn_by_data(Record first);
+    void check_rest();
     Record run_baseline(const TrialPlan& plan = {});
     Record learn_by_key();
     void try_kept_processes();
@@ -113,9 +138,18 @@ private:
     const Observation& add(Observation trial);
     Observation run(const TrialRequest& request, Milliseconds ahead = {});
     Observation run_probe(const TrialRequest& request);
-    /// Both return whether the next trial may have the same processes.
-    bool run_requested(const TrialRequest& request);
-    bool leaves_sound_processes(const Observation& trial) const;
+    Record follow_up(TrialId trial, Probes probes);
+    void run_requested(const TrialRequest& request);
+    void run_continuation(const Observation& trial);
+    /// Records what the services write without a request, until their later timers have fired.
+    Record watch_later_timers(Milliseconds idle);
+
+    // ending_recovery.cpp
+    void note_health(const Observation& trial);
+    /// Both return false if all processes must start again.
+    bool restart_damaged();
+    bool check_health();
+    bool is_usual(const Record& record) const;
 
     TrialHost& host_;
     TrialContext context_;
@@ -128,6 +162,13 @@ private:
 
     Facts facts_;
     std::shared_ptr<Shared> shared_ = std::make_shared<Shared>(setup_);
+    Health health_;
+    /// The time that the first start took, and when the idle watch gives way to an early request.
+    Elapsed start_time_{};
+    std::optional<Moment> watch_deadline_;
+    bool is_watch_cut_short_ = false;
+    /// Set during the second start: the files from before it.
+    std::optional<FileState> files_before_restart_;
     bool has_loaded_seed_ = false;
     bool has_tried_request_ = false;
     bool are_processes_new_ = true;

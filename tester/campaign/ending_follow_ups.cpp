@@ -37,35 +37,68 @@ Milliseconds lead_for(std::optional<TimeOfDay> time) {
 
 Record EndingEvaluator::conclude(const TrialPlan& plan, Record record) {
     const Observation& trial = add({{.plan = plan}, std::move(record)});
-    bool are_sound = leaves_sound_processes(trial);
+    note_health(trial);
+    run_continuation(trial);
+    return follow_up(trial.id, Probes::can_run);
+}
+
+Record EndingEvaluator::follow_up(TrialId trial, Probes probes) {
     while (!host_.must_repeat()) {
         std::unique_lock lock(shared_->mutex);
-        Verdict verdict = shared_->verdicts.of(trial.id);
+        Verdict verdict = shared_->verdicts.of(trial);
         lock.unlock();
         const auto* const request = std::get_if<TrialRequest>(&verdict);
-        // A probe may yet show that the processes work.
-        if (!are_sound && (!request || request->purpose != Purpose::probe || request->index > 0))
-            host_.discard_processes();
-        if (!request) return std::get<Record>(std::move(verdict));
-        are_sound = run_requested(*request);
+        if (!request) {
+            for (const DeafWorker& deaf : std::get<Record>(verdict).deaf)
+                health_.damaged.insert(deaf.service);
+            return std::get<Record>(std::move(verdict));
+        }
+        if (request->purpose == Purpose::probe && request->parent == trial &&
+            probes == Probes::are_too_late)
+            break;
+        run_requested(*request);
     }
     return {};
 }
 
-bool EndingEvaluator::run_requested(const TrialRequest& request) {
+void EndingEvaluator::run_continuation(const Observation& trial) {
+    if (const std::scoped_lock lock(shared_->mutex);
+        !shared_->verdicts.wants_continuation(trial.id))
+        return;
+    // The probes that follow must still know who has seen the fault.
+    std::vector<Worker*> disturbed;
+    for (Worker& worker : pool_.workers())
+        if (has_seen_an_error(worker)) disturbed.push_back(&worker);
+    Record record = watch_later_timers(timing::long_timer);
+    for (Worker* const worker : disturbed) worker->is_disturbed = true;
+    if (!host_.must_repeat()) add({{Purpose::continuation, trial.id}, std::move(record)});
+}
+
+Record EndingEvaluator::watch_later_timers(Milliseconds idle) {
+    // Otherwise a job's statements would no longer be steps when a request sends them.
+    RequestHistory requests = context_.seen.requests;
+    is_watching_background_ = true;
+    Record record = host_.run_trial({.idle_for = idle, .awaits_later_timers = true}, 0);
+    is_watching_background_ = false;
+    context_.seen.requests = std::move(requests);
+    return record;
+}
+
+void EndingEvaluator::run_requested(const TrialRequest& request) {
     if (request.purpose == Purpose::late_baseline) {
         run_late_baselines();
-        return false;
+        return host_.discard_processes();
     }
     if (request.purpose == Purpose::baseline) {
-        // A reference must not come from processes that a fault may have harmed.
-        host_.discard_processes();
-        run_serial_baselines(request.plan.serial_order);
-        return true;
+        // Without this reference, nothing has shown that the last trial was harmless.
+        health_.has_seen_damage = true;
+        return run_serial_baselines(request.plan.serial_order);
     }
+    // The control is that check.
+    if (request.purpose == Purpose::kept_control) health_.needs_check = false;
     Observation result = request.purpose == Purpose::probe ? run_probe(request)
                                                            : run(request, lead_for(request.time));
-    if (host_.must_repeat()) return false;
+    if (host_.must_repeat()) return;
     const Observation& trial = add(std::move(result));
     if (request.purpose == Purpose::two_replicas) {
         const PlannedFault& fault = request.plan.fault.value();
@@ -74,19 +107,7 @@ bool EndingEvaluator::run_requested(const TrialRequest& request) {
             reach_of_rival(trial.record, fault.at) != Reach::none)
             shared_->one_at_a_time.emplace(fault.at.service, fault.rival);
     }
-    return leaves_sound_processes(trial);
-}
-
-/// A service that the fault has not touched may have been damaged by an error from another.
-bool EndingEvaluator::leaves_sound_processes(const Observation& trial) const {
-    // These have a fault, and get no probe.
-    if (trial.purpose == Purpose::repeat || trial.purpose == Purpose::longer) return false;
-    const Record record = assessed(trial.plan, trial.record);
-    // Not even a probe that is served takes a stuck message away.
-    if (!record.left.empty()) host_.discard_processes();
-    if (record.ending == Record::Ending::undecided || !record.ended.empty()) return false;
-    if (trial.purpose == Purpose::probe && !is_served(record, seen().steps)) return false;
-    return has_right_data(record);
+    note_health(trial);
 }
 
 const Observation& EndingEvaluator::add(Observation trial) {
@@ -98,7 +119,10 @@ const Observation& EndingEvaluator::add(Observation trial) {
 
 Observation EndingEvaluator::run(const TrialRequest& request, Milliseconds ahead) {
     const Moment began = real_now();
-    host_.prepare(request.plan.processes, ahead);
+    host_.prepare(
+        {request.plan.processes,
+         request.plan.awaits_later_timers ? start_reason::later_timers : start_reason::control,
+         ahead});
     Observation trial = {request, host_.run_trial(request.plan, 1)};
     trial.elapsed = std::chrono::ceil<Milliseconds>(real_now() - began);
     return trial;
@@ -107,7 +131,6 @@ Observation EndingEvaluator::run(const TrialRequest& request, Milliseconds ahead
 Observation EndingEvaluator::run_probe(const TrialRequest& request) {
     Observation probe = {request};
     probe.has_stopped_replica = request.index == 0 && stop_stand_ins(pool_);
-    if (probe.has_stopped_replica) host_.discard_processes();
     if (restore_for_probe())
         probe.record = host_.run_trial(request.plan, 1);
     else
@@ -115,7 +138,7 @@ Observation EndingEvaluator::run_probe(const TrialRequest& request) {
                         .why = "their data cannot be restored while they run",
                         .application = ApplicationResult()};
     for (const Worker& worker : pool_.workers())
-        if (worker.child && request.plan.confirms)
+        if (worker.child && request.index > 0)
             probe.alive.push_back({worker.name, worker.log, worker.service});
     return probe;
 }

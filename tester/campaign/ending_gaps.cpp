@@ -32,6 +32,11 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
               "services that take no step and get no call");
     gaps.list(Kind::faults, Weight::limits_result, facts_.scheduled,
               "faults in any scheduled work of services with long timers (raise --horizon)");
+    if (const auto& watch = seen().short_idle_watch)
+        gaps.add(Kind::baseline, Weight::listed,
+                 fmt::format("jobs that run less often than every {}, because --horizon has "
+                             "shortened the idle watch",
+                             time_text(*watch)));
     std::set<std::string> single;
     for (const Step& step : seen().steps) {
         const auto service =

@@ -90,19 +90,35 @@ bool EndingEvaluator::is_at_goal(const TrialPlan& plan, const Record& record) co
            });
 }
 
+bool EndingEvaluator::has_done_all_work(const Record& record) const {
+    const References::Pointer known = reference();
+    if (!known || !record.was_struck || context_.is_exhaustive || !data_.leftovers().empty())
+        return false;
+    if (!record.application.value().request_failure.empty()) return false;
+    return std::ranges::includes(executed_steps(record), facts_.goal_steps) &&
+           !compare(*known, recorder_.so_far(record), {}).lacks_writes;
+}
+
 Record EndingEvaluator::run_with_haste(const TrialPlan& plan, const Loop& loop) {
     const Haste allowed = haste_for(plan);
     std::optional<std::size_t> steps_at_goal;
     std::size_t events = 0;
     bool is_there = false;
     const auto haste = [&](const Record& so_far) {
+        is_watch_cut_short_ = watch_deadline_ && real_now() > *watch_deadline_;
+        // A request that fails without any fault ends the run.
+        const std::string& failure = so_far.application.value().request_failure;
+        const bool is_refused =
+            !context_.calibration.has_baseline && !failure.empty() && failure != never_ends;
+        if (is_watch_cut_short_ || is_refused) return Haste::end;
         // Jumps in a row are one event.
         if (std::exchange(events, so_far.events.size()) != so_far.events.size())
-            is_there = is_at_goal(plan, so_far);
+            is_there = plan.confirms ? has_done_all_work(so_far) : is_at_goal(plan, so_far);
+        if (plan.confirms) return is_there ? Haste::usual_jumps : Haste::none;
         if (is_there && !steps_at_goal) steps_at_goal = so_far.steps.size();
         return is_there && steps_at_goal == so_far.steps.size() ? allowed : Haste::none;
     };
-    Record record = loop(plan, &recorder_, haste);
+    Record record = loop(plan, setup_.compares_data() ? &recorder_ : nullptr, haste);
     if (plan.fault && steps_at_goal) {
         const std::scoped_lock lock(shared_->mutex);
         shared_->has_late_steps |= record.steps.size() > *steps_at_goal;

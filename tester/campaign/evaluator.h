@@ -11,19 +11,26 @@ namespace redeliver::tester {
 
 class Evidence;
 
+/// The processes that the next trial needs.
+struct Preparation {
+    Processes processes = Processes::kept;
+    /// For fresh ones: a `start_reason`, and how far their clock is ahead of the machine's.
+    std::string_view reason = start_reason::fresh_trial;
+    Milliseconds ahead{0};
+};
+
 /// What an evaluator can ask of the runner of the processes.
 class TrialHost {
 public:
     virtual ~TrialHost() = default;
 
-    /// Returns when no broker holds a message and every worker waits for one. Fresh processes start
-    /// with a clock that is `ahead` of the machine's.
-    virtual void prepare(Processes which, Milliseconds ahead) = 0;
+    /// Returns when no broker holds a message and every worker waits for one.
+    virtual void prepare(const Preparation& wanted) = 0;
     /// Runs a trial with the processes as they are. Without messages, it waits until they rest.
     virtual Record run_trial(const TrialPlan& plan, std::uint32_t messages) = 0;
-    virtual void start_missing() = 0;
-    /// Kills the workers, and throws if one survives.
-    virtual void stop() = 0;
+    virtual void start_missing(std::string_view reason) = 0;
+    /// Tells the user at once why something takes longer.
+    virtual void announce(const std::string& text) = 0;
     /// The next trial gets fresh processes.
     virtual void discard_processes() = 0;
     /// Whether redeliver's handling of time has spoilt a trial, so that all begins again.
@@ -62,6 +69,8 @@ public:
     }
     /// The same after the further trials that its verdict needs.
     virtual Record conclude(const TrialPlan& /*plan*/, Record record) { return record; }
+    /// Runs the trials that the verdict on an earlier trial has come to need.
+    virtual void complete(std::size_t /*trial*/) {}
     /// Takes back what the last trial has left in these places, and anywhere else. False if the
     /// processes must start again.
     virtual bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) = 0;

@@ -20,6 +20,12 @@ std::vector<Breach> new_breaches(std::vector<Breach> breaches, const TrialPlan& 
     return breaches;
 }
 
+TrialPlan confirming(TrialPlan plan) {
+    plan.processes = Processes::fresh;
+    plan.confirms = true;
+    return plan;
+}
+
 /// What breaks the promise, what is most plainly told first.
 std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
                               const KnownBreaches& known) {
@@ -70,9 +76,10 @@ void add_sources(const Sources& sources, CampaignResult& result) {
 
 TrialPlan plan_of(const Tried& tried) { return {.fault = tried.fault, .then = tried.then}; }
 
-void Findings::simplify(const std::vector<Tried>& tried, Finding& finding,
-                        std::uint32_t tries) const {
+void Findings::simplify(const std::vector<Tried>& tried, Finding& finding, std::uint32_t tries) {
     const Promise promise = finding.breach.promise;
+    // The repeats that have run are counted again below.
+    if (!finding.is_confirmed() && finding.record.application) finding.tries = 0;
     const std::vector<Tried> culprits = that_break(tried, promise, plan_.known);
     for (std::size_t i = 0; i < std::min<std::size_t>(culprits.size(), most_culprits); ++i) {
         const Breach breach = *std::ranges::find(culprits[i].breaches, promise, &Breach::promise);
@@ -140,25 +147,64 @@ std::vector<Breach> Findings::breaches_in(const TrialPlan& trial, const Record& 
     return new_breaches(judge(record, expected), trial, plan_.known);
 }
 
-void Findings::repeat(Finding& finding, std::uint32_t tries) const {
+bool Findings::count(Finding& finding, const Record& repeat) const {
+    ++finding.tries;
+    const std::vector<Breach> breaches = breaches_in(finding.plan, repeat);
+    const auto breach = std::ranges::find(breaches, finding.breach.promise, &Breach::promise);
+    if (breach == breaches.end() || finding.hits++ > 0) return false;
+    finding.breach = *breach;
+    finding.record = repeat;
+    return true;
+}
+
+void Findings::repeat(Finding& finding, std::uint32_t tries) {
     // A trial that leaves a message behind is slow, so two repeats must do.
     constexpr std::uint32_t few = 2;
     finding.plan.processes = Processes::fresh;
+    const TrialPlan plan = confirming(finding.plan);
+    std::vector<Record> earlier;
+    for (const auto& [its_plan, record] : repeats_)
+        if (its_plan == plan) earlier.push_back(record);
     std::chrono::microseconds took{0};
     for (std::uint32_t i = 0; i < tries && (i < few || took < timing::long_confirmation); ++i) {
-        TrialPlan plan = finding.plan;
-        plan.confirms = true;
-        if (!plan_.can_run(plan)) return;
-        Record record = run_(plan);
-        ++finding.tries;
+        const bool is_new = i >= earlier.size();
+        if (is_new && !plan_.can_run(plan)) return;
+        const Record record = is_new ? run_(plan) : std::move(earlier[i]);
+        if (is_new && record.application) repeats_.emplace_back(plan, record);
         took += record.took;
-        const std::vector<Breach> breaches = breaches_in(finding.plan, record);
-        const auto breach = std::ranges::find(breaches, finding.breach.promise, &Breach::promise);
-        if (breach == breaches.end() || finding.hits++ > 0) continue;
-        finding.breach = *breach;
-        finding.record = std::move(record);
-        plan_.on_confirmed(finding);
+        if (count(finding, record)) plan_.on_confirmed(finding);
+        if (record.application && finding.hits == finding.tries &&
+            took >= timing::cheap_confirmation)
+            return;
     }
+}
+
+bool Findings::recall(const std::vector<Tried>& tried, Finding& finding) const {
+    for (const Tried& culprit : that_break(tried, finding.breach.promise, plan_.known)) {
+        Finding known = {.breach = finding.breach,
+                         .plan = plan_of(culprit),
+                         .extent = finding.extent,
+                         .record = {}};
+        known.plan.processes = Processes::fresh;
+        for (const auto& [plan, record] : repeats_)
+            if (plan == confirming(known.plan)) count(known, record);
+        if (!known.is_confirmed()) continue;
+        finding = std::move(known);
+        return true;
+    }
+    return false;
+}
+
+bool Findings::has_repeated(const TrialPlan& trial) const {
+    return std::ranges::any_of(repeats_,
+                               [&](const auto& each) { return each.first == confirming(trial); });
+}
+
+std::optional<TrialPlan> Findings::next_repeat(const std::vector<Tried>& tried,
+                                               Promise promise) const {
+    const std::vector<Tried> culprits = that_break(tried, promise, plan_.known);
+    if (culprits.empty() || plan_.workers > 1 || has_repeated(plan_of(culprits.front()))) return {};
+    return confirming(plan_of(culprits.front()));
 }
 
 }  // namespace redeliver::tester

@@ -17,21 +17,30 @@ public:
     Findings(const RunTrial& run, const CampaignPlan& plan) : run_(run), plan_(plan) {}
 
     /// Repeats the finding's trial with fresh processes, and counts the results in the finding.
-    void repeat(Finding& finding, std::uint32_t tries) const;
+    void repeat(Finding& finding, std::uint32_t tries);
     /// Replaces the finding by the one that shows its promise breaking with the fewest faults,
     /// messages and workers. It stays as it is if none of those can be confirmed.
-    void simplify(const std::vector<Tried>& tried, Finding& finding, std::uint32_t tries) const;
+    void simplify(const std::vector<Tried>& tried, Finding& finding, std::uint32_t tries);
+    /// The same with only the repeats that have run. Returns whether any of them confirms it.
+    bool recall(const std::vector<Tried>& tried, Finding& finding) const;
+    /// The repeat with which `simplify` begins, unless that has run or others must come first.
+    std::optional<TrialPlan> next_repeat(const std::vector<Tried>& tried, Promise promise) const;
+    bool has_repeated(const TrialPlan& trial) const;
 
     /// How many of the trials that broke a promise are repeated before giving up.
     static constexpr std::uint32_t most_culprits = 3;
 
 private:
+    /// Returns whether this repeat is the first to confirm the finding.
+    bool count(Finding& finding, const Record& repeat) const;
     TrialPlan shrunk(const TrialPlan& trial, Promise promise) const;
     TrialPlan thinned(const TrialPlan& trial, const Breach& breach) const;
     std::vector<Breach> breaches_in(const TrialPlan& trial, const Record& record) const;
 
     const RunTrial& run_;
     const CampaignPlan& plan_;
+    /// Those of an application, where each costs a start. One serves all promises that it breaks.
+    std::vector<std::pair<TrialPlan, Record>> repeats_;
 };
 
 }  // namespace redeliver::tester

@@ -93,7 +93,7 @@ public:
                         places.push_back(place);
             broker->clear(places);
         }
-        host_.start_missing();
+        host_.start_missing(start_reason::exited);
         // What ends a worker here may have come from the last trial, so a fresh start decides.
         const Record record = host_.run_trial({}, 0);
         return record.ended.empty() && record.ending != Record::Ending::undecided;

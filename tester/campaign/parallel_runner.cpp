@@ -20,14 +20,26 @@ ParallelRunner::ParallelRunner(ProcessRunner::Options options, std::uint32_t job
 
 ParallelRunner::~ParallelRunner() { stop_jobs(); }
 
+/// In real time, even the processors count as shared.
+bool ParallelRunner::shares_nothing() const {
+    const Setup& setup = options_.setup;
+    return setup.is_application() && setup.has_sandbox() && setup.relays.empty() &&
+           setup.allowed_ports.empty() && setup.allowed_paths.empty() && !setup.effects &&
+           alone_.has_worker_clock();
+}
+
 void ParallelRunner::queue(std::vector<TrialPlan> plans) {
-    stop_jobs();
+    if (!pool_) stop_jobs();
+    if (!pool_ && shares_nothing()) pool_.emplace(alone_, options_, jobs_);
+    if (pool_) return pool_->queue(plans);
+    std::erase_if(plans, [](const TrialPlan& plan) { return plan.confirms; });
     plans_ = std::move(plans);
     records_.assign(plans_.size(), std::nullopt);
     next_ = 0;
 }
 
 Record ParallelRunner::run(const TrialPlan& plan) {
+    if (pool_) return pool_->run(plan);
     const bool is_queued = plans_.size() > 1 && next_ < plans_.size() && plan == plans_[next_];
     if (is_queued && jobs_ > 1) {
         std::optional<Record> record = await_next();
@@ -97,7 +109,7 @@ void ParallelRunner::run_job(std::uint32_t meeting) try {
     if (meeting > 0) {
         // Without this wait, a slow job could take a fixed port just while a fault has freed it.
         // The worker that restarts would then fail, and be blamed.
-        runner.learn_from(alone_);
+        runner.learn_from(alone_.lessons());
         lock.unlock();
         runner.start();
         lock.lock();
@@ -112,11 +124,11 @@ void ParallelRunner::run_job(std::uint32_t meeting) try {
         while (next_to_start_ < plans_.size() && records_[next_to_start_]) ++next_to_start_;
         if (next_to_start_ == plans_.size()) return;
         index = next_to_start_++;
-        runner.learn_from(alone_);
+        runner.learn_from(alone_.lessons());
         lock.unlock();
         Record record = runner.run(plans_[index]);
         lock.lock();
-        alone_.learn_from(runner);
+        alone_.learn_from(runner.lessons());
         records_[index] = std::move(record);
         changed_.notify_all();
     }
@@ -174,6 +186,7 @@ void ParallelRunner::fall_back(std::string why) {
 }
 
 void ParallelRunner::stop_jobs() {
+    pool_.reset();
     is_stopping_ = true;
     for (std::thread& thread : threads_) thread.join();
     threads_.clear();
@@ -185,7 +198,7 @@ void ParallelRunner::stop() {
     alone_.stop();
 }
 
-const ProcessRunner& ParallelRunner::alone() {
+ProcessRunner& ParallelRunner::alone() {
     stop_jobs();
     return alone_;
 }

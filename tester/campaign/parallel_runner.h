@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "tester/campaign/job_pool.h"
 #include "tester/campaign/process_runner.h"
 #include "tester/checks/known.h"
 
@@ -25,6 +26,8 @@ namespace redeliver::tester {
 /// of all jobs have once run at the same time. The first trial with each kind of bad result is also
 /// repeated alone. If either check fails, all further trials run one at a time. A violation is
 /// returned even then, because a rare race looks just the same.
+///
+/// An application whose jobs share nothing needs none of that, and gets a `JobPool`.
 class ParallelRunner {
 public:
     ParallelRunner(ProcessRunner::Options options, std::uint32_t jobs);
@@ -42,7 +45,8 @@ public:
 
     /// Stops the jobs, and returns the runner of trials that run alone. It knows what all jobs have
     /// observed.
-    const ProcessRunner& alone();
+    ProcessRunner& alone();
+    std::uint32_t jobs() const { return jobs_; }
     /// Why trials stopped running side by side. Empty if they did not.
     const std::string& why_serial() const { return why_serial_; }
 
@@ -53,6 +57,7 @@ private:
     /// What is wrong with a trial, such as `TWICE` or why it is undecided.
     std::set<std::string> troubles_of(const TrialPlan& plan, const Record& record) const;
     bool is_violation(const TrialPlan& plan, const Record& record) const;
+    bool shares_nothing() const;
     bool needs_processors() const;
     /// Unless `meeting` is 0, waits until that many jobs have started their workers.
     void run_job(std::uint32_t meeting);
@@ -63,6 +68,7 @@ private:
     std::uint32_t jobs_;
     bool adapts_to_load_ = false;
     ProcessRunner alone_;
+    std::optional<JobPool> pool_;
     std::vector<TrialPlan> plans_;
     std::set<std::string> seen_alone_;
     std::uint32_t disturbed_trials_ = 0;

@@ -56,15 +56,17 @@ ProcessRunner::ProcessRunner(Options options)
                             : std::function<void(std::string_view)>(),
              .why_real_time = options_.setup.is_real_time ? "--real-time is given" : "",
              .allowed_ports = allowed_ports(options_.setup),
-             .is_application = options_.setup.is_application()}),
+             .is_application = options_.setup.is_application(),
+             .start_log = options_.start_log}),
       numbers_(message_, options_.folder) {
     evaluator_ = options_.setup.is_application()
                      ? ending_evaluator(*this, context(), servers_, sandbox_.get())
                      : message_evaluator(*this, context());
-    if (sandbox_)
+    if (options_.setup.is_application() || sandbox_)
         options_.attend = [this, attend = options_.attend](std::string_view waiting_for) {
-            report_refusals();
-            attend(waiting_for);
+            if (sandbox_) report_refusals();
+            const std::string starting = starting_text();
+            attend(starting.empty() ? waiting_for : starting);
         };
     for (model::Server* const broker : servers_.brokers()) {
         if (broker->has_own_clock()) continue;
@@ -108,6 +110,7 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     numbers_.start_after(other.numbers_);
     shared_publisher_.copy_baseline(other.shared_publisher_);
     has_checked_clock_ = true;
+    late_services_ = other.late_services_;
     evaluator_->copy_baseline(*other.evaluator_);
 }
 
@@ -123,6 +126,11 @@ Record ProcessRunner::run(const TrialPlan& plan) {
     return plan.confirms ? confirm(plan) : run_until_unspoilt(plan);
 }
 
+void ProcessRunner::complete(std::size_t trial) {
+    must_repeat_ = false;
+    evaluator_->complete(trial);
+}
+
 /// Other trials neither teach this one anything nor learn from it.
 Record ProcessRunner::confirm(const TrialPlan& plan) {
     Knowledge other = before_faults_.value_or(Knowledge{calibration_, shortcuts_, seen_.requests});
@@ -135,7 +143,11 @@ Record ProcessRunner::confirm(const TrialPlan& plan) {
     };
     exchange();
     try {
+        const Moment began = real_now();
         Record record = run_until_unspoilt(plan);
+        // Whether it is worth another repeat depends most on its start.
+        if (record.application)
+            record.took = std::chrono::ceil<std::chrono::microseconds>(real_now() - began);
         exchange();
         return record;
     } catch (...) {
@@ -160,14 +172,14 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     if (plan.logs_stacks) {
         crew_ = 0;
         pool_.log_stacks(true);
-        prepare(Processes::fresh);
+        prepare({Processes::fresh});
         Record record = run_trial(plan, message_count_of(options_.setup));
         pool_.log_stacks(false);
         can_keep_ = false;
         return record;
     }
     if (plan.idle_for.count() > 0) {
-        prepare(Processes::kept);
+        prepare({});
         return run_trial(plan, 0);
     }
     std::uint32_t messages = message_count_of(options_.setup);
@@ -180,10 +192,14 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
         return plan.fault && server->is_cached_by_clients() &&
                plan.fault->at.command == idle_step_of(server->name());
     });
-    prepare(needs_empty_caches ? Processes::fresh : plan.processes);
+    prepare({needs_empty_caches ? Processes::fresh : plan.processes,
+             plan.confirms ? start_reason::confirmation : start_reason::fresh_trial});
     const bool were_worn = are_worn_;
     Record record = run_until_fired(plan, messages);
     if (were_worn) check_with_new_processes(plan, messages, record);
+    if (record.application)
+        for (const Breach& breach : judge(evaluator_->assessed(plan, record), expected()))
+            seen_.violations.insert(breach);
     return record;
 }
 
@@ -195,13 +211,13 @@ void ProcessRunner::check_with_new_processes(const TrialPlan& plan, std::uint32_
         const Record seen = evaluator_->assessed(plan, record);
         return seen.ending == Record::Ending::undecided ||
                std::ranges::any_of(judge(seen, expected()), [&](const Breach& breach) {
-                   return !options_.known.has(breach, plan);
+                   return !options_.known.has(breach, plan) && !seen_.violations.contains(breach);
                });
     };
     if (must_repeat_ || !has_trouble()) return;
     const bool was_undecided = record.ending == Record::Ending::undecided;
     for (int i = 0; i < attempts; ++i) {
-        prepare(Processes::fresh);
+        prepare({Processes::fresh});
         record = run_until_fired(plan, messages);
         if (was_undecided || has_trouble()) return;
     }
@@ -217,7 +233,7 @@ Record ProcessRunner::run_until_fired(const TrialPlan& plan, std::uint32_t messa
         if (seen.was_struck || seen.ending == Record::Ending::undecided) break;
         // Another attempt would hide a violation that needed no fault.
         if (plan.then.empty() && plan.messages == 0 && !judge(seen, expected()).empty()) break;
-        prepare(which);
+        prepare({which});
         record = run_trial(plan, messages, true);
     }
     return record;
@@ -230,15 +246,16 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     numbers_.start_after(existing, message_);
     for (const std::string& input : options_.setup.inputs)
         numbers_.start_after(existing, input_template(input));
+    pool_.log_stacks(options_.logs_first_stacks && !first_stacks_);
     if (has_checked_clock_)
-        prepare(Processes::fresh);
+        prepare({Processes::fresh, start_reason::clock});
     else
         start_and_check_clock();
     Record record = evaluator_->learn(plan, messages);
     if (must_repeat_) return record;
     calibration_.needs_single_messages |= effects_.needs_single_messages();
     if (calibration_.needs_single_messages && record.unpublished.empty() && messages > 1) {
-        prepare(Processes::fresh);
+        prepare({Processes::fresh});
         record = run_trial(plan, messages);
     }
     refuse_broken_baseline(record);
@@ -256,26 +273,9 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     return record;
 }
 
-void ProcessRunner::start_and_check_clock() {
-    has_checked_clock_ = true;
-    try {
-        prepare(Processes::fresh);
-    } catch (const NotTestable& error) {
-        // Programs that are built with a sanitizer refuse to run behind a preloaded library.
-        const auto& log = error.log();
-        const auto mentions = [&](const char* word) {
-            return log && log->text().find(word) != std::string::npos;
-        };
-        if (!pool_.has_clock() || (!mentions("LD_PRELOAD") && !mentions("Error relocating"))) throw;
-        pool_.use_real_time("the worker does not start with the preloaded clock");
-        return prepare(Processes::fresh);
-    }
-    pool_.check_clock();
-}
-
 /// The messages come when all workers have started as well as they can.
 Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint32_t messages) {
-    start_all();
+    start_all({});
     Record before = run_trial(plan, 0);
     if (before.ending == Record::Ending::undecided) return before;
     // The fault cannot fire again, but it keeps this trial from counting as a baseline.
@@ -299,6 +299,7 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
 
 Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches) {
+    sim::ensure(!plan.fault || !pool_.logs_stacks(), "no fault runs under the hooks");
     Record record = evaluator_->observe(
         plan, messages, [&](const TrialPlan& exact, WriteRecorder* writes, const auto& haste) {
             TrialContext parts = context();
@@ -319,6 +320,9 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (!message_.is_ordered()) record.order.clear();
     if (messages == 0) return record;
     record.start = start_;
+    if (options_.logs_first_stacks && pool_.logs_stacks() && !plan.only_tries_request &&
+        !must_repeat_)
+        first_stacks_ = record;
     if (has_outrun_a_timer(plan, record, messages)) {
         must_repeat_ = true;
         can_keep_ = false;
@@ -356,98 +360,6 @@ bool ProcessRunner::has_outrun_a_timer(const TrialPlan& plan, const Record& reco
         return false;
     pool_.check_waits();
     return !pool_.has_clock();
-}
-
-void ProcessRunner::start_all(Milliseconds ahead) {
-    stop();
-    pool_.restore_names();
-    time_.reset();
-    if (pool_.has_clock()) time_.set_ahead(ahead);
-    // Message numbers never repeat, and no message needs this many ids.
-    constexpr std::uint64_t ids_per_message = 100;
-    for (model::Server* const broker : servers_.brokers())
-        broker->inbox()->start_ids_at(ids_per_message * numbers_.next());
-    for (model::Server* const server : servers_.all()) server->reset();
-    used_places_.clear();
-    evaluator_->before_start();
-    start_missing();
-}
-
-void ProcessRunner::start_missing() {
-    for (Worker& worker : pool_.workers())
-        if (!worker.child && !worker.is_spare && (crew_ == 0 || worker.replica < crew_))
-            pool_.start(worker);
-}
-
-bool ProcessRunner::has_stale_connections() {
-    return std::ranges::any_of(pool_.workers(), [](const Worker& worker) {
-        return worker.child && worker.may_have_stale_connection;
-    });
-}
-
-/// Messages without a fault make the workers replace those connections, which is much cheaper than
-/// new processes. False if that fails.
-bool ProcessRunner::flush_stale_connections() {
-    for (std::size_t i = 0; i < 2 * pool_.workers().size() && has_stale_connections(); ++i) {
-        if (!can_keep_ || !evaluator_->clean_up(std::exchange(used_places_, {}))) return false;
-        // Its retries say nothing about how long work usually takes.
-        Knowledge before = {calibration_, shortcuts_, seen_.requests};
-        const Record record = run_trial({.is_probe = true}, message_count_of(options_.setup));
-        calibration_ = std::move(before.calibration);
-        seen_.requests = std::move(before.requests);
-        if (!judge(evaluator_->assessed({}, record), expected()).empty()) return false;
-    }
-    // A standby gets no message. If it stumbles later, that trial is repeated with new processes.
-    for (Worker& worker : pool_.workers()) worker.may_have_stale_connection = false;
-    return true;
-}
-
-void ProcessRunner::prepare(Processes which, Milliseconds ahead) {
-    if (which == Processes::kept && flush_stale_connections() && can_keep_ &&
-        evaluator_->clean_up(std::exchange(used_places_, {})))
-        return;
-    start_all(ahead);
-    const Record record = run_trial({}, 0);
-    if (!record.ended.empty()) {
-        const EndedWorker& ended = record.ended.front();
-        // Another service may have the same port, which redeliver had opened on its localhost.
-        const std::string output = ended.log ? ended.log->text() : "";
-        if (record.application &&
-            (output.find("already in use") != std::string::npos ||
-             output.find("EADDRINUSE") != std::string::npos) &&
-            network_.let_bind_first(ended.name.substr(0, ended.name.rfind('-'))))
-            return prepare(Processes::fresh);
-        throw NotTestable(
-            fmt::format("{} exited with {} before it got a message", ended.name, ended.how),
-            ended.log);
-    }
-    if (record.ending == Record::Ending::undecided) {
-        check_guess();
-        throw NotTestable(record.why, telling_log(record));
-    }
-    evaluator_->after_start(record);
-    start_ = record.steps;
-    can_keep_ = true;
-}
-
-/// Some consumers join no group and read no lasting queue. Only their own broker can tell, by
-/// watching them for a while.
-void ProcessRunner::check_guess() const {
-    const auto is_used = [&](const model::Server& server) {
-        return seen_.servers.contains(std::string(server.name()));
-    };
-    if (!options_.topology.is_entry_guessed || options_.setup.publish ||
-        calibration_.has_baseline || is_used(servers_.entry()))
-        return;
-    for (model::Server* const server : servers_.all())
-        if (server->inbox() && is_used(*server) && !server->inbox()->can_publish())
-            throw WrongGuess(server->name());
-}
-
-void ProcessRunner::stop() {
-    can_keep_ = are_worn_ = false;
-    shared_publisher_.stop();
-    for (Worker& worker : pool_.workers()) pool_.stop(worker);
 }
 
 Effects ProcessRunner::expected() const {

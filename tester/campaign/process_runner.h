@@ -29,11 +29,24 @@ public:
         std::function<void(std::string_view waiting_for)> attend = [](std::string_view) {};
         /// Null unless the test has a sandbox.
         std::shared_ptr<const ViewPlan> view = {};
-        /// Hears at once what the sandbox refuses, in the runner's thread.
-        std::function<void(const std::string& text)> on_refusal = [](const std::string&) {};
+        /// Hears at once, in the runner's thread, what the sandbox refuses or why a start is
+        /// repeated.
+        std::function<void(std::string_view label, const std::string& text)> on_notice =
+            [](std::string_view, const std::string&) {};
         KnownBreaches known = {};
         bool is_exhaustive = false;
         bool may_add_replicas = true;
+        /// The first processes get the hooks that find source lines.
+        bool logs_first_stacks = false;
+        std::shared_ptr<StartLog> start_log = std::make_shared<StartLog>();
+    };
+    /// What a runner has observed, for the runners of other jobs.
+    struct Lessons {
+        Observations seen;
+        Calibration calibration;
+        Shortcuts shortcuts;
+        std::vector<std::string> refusals;
+        std::string why_real_time;
     };
 
     explicit ProcessRunner(Options options);
@@ -45,13 +58,19 @@ public:
     /// Call it before `learn_from` brings what trials with faults have shown.
     void end_baseline();
     /// Adds what another runner of the same workers has observed since.
-    void learn_from(const ProcessRunner& other);
+    void learn_from(const Lessons& other);
+    Lessons lessons() const {
+        return {seen_, calibration_, shortcuts_, refusals(), pool_.why_real_time()};
+    }
 
     /// The first trial must have no fault. It throws unless that trial shows the workers at work.
     Record run(const TrialPlan& plan);
     /// Starts the workers for the next trial, and returns when they wait for a message.
-    void start() { prepare(Processes::kept); }
-    void stop() override;
+    void start() { prepare({}); }
+    /// Kills the workers, and throws if one survives.
+    void stop();
+    /// See `Evaluator::complete`.
+    void complete(std::size_t trial);
 
     /// How often each message of a full trial must take effect.
     Effects expected() const;
@@ -65,16 +84,21 @@ public:
     bool is_hasty() const;
     Usage usage(const Baseline& baseline) const;
     std::shared_ptr<const Evidence> evidence() const { return evaluator_->evidence(); }
+    /// The trial of the first processes, if they have logged their stacks.
+    const std::optional<Record>& first_stacks() const { return first_stacks_; }
+    /// The real time that the last start of all workers has taken.
+    Elapsed start_time() const { return start_time_; }
     std::vector<std::string> notes() const;
     /// Requests that a server refused. They often explain why a worker fails.
     std::vector<std::string> refusals() const;
 
 private:
-    void prepare(Processes which, Milliseconds ahead) override;
+    void prepare(const Preparation& wanted) override;
     Record run_trial(const TrialPlan& plan, std::uint32_t messages) override {
         return run_trial(plan, messages, false);
     }
-    void start_missing() override;
+    void start_missing(std::string_view reason) override;
+    void announce(const std::string& text) override { options_.on_notice("start", text); }
     void discard_processes() override { can_keep_ = false; }
     bool must_repeat() const override { return must_repeat_; }
     std::set<std::string> take_refused() override;
@@ -93,10 +117,13 @@ private:
     Record run_with_faults_at_start(const TrialPlan& plan, std::uint32_t messages);
     void describe_servers(Record& record);
     bool has_outrun_a_timer(const TrialPlan& plan, const Record& record, std::uint32_t messages);
-    void prepare(Processes which) { prepare(which, {}); }
+    Record await_start();
+    bool is_missing(const Worker& worker) const;
+    bool frees_port_for(const EndedWorker& ended);
+    std::string starting_text();
     /// Throws WrongGuess if workers that have not started talk only to another broker.
     void check_guess() const;
-    void start_all(Milliseconds ahead = {});
+    void start_all(const Preparation& wanted);
     void report_refusals();
 
     Options options_;
@@ -135,6 +162,10 @@ private:
     bool can_keep_ = false;
     /// They have had stale connections, and a pool may hold more of those.
     bool are_worn_ = false;
+    /// The services that fail unless others have started, in the order in which they can start.
+    std::vector<std::set<std::string>> late_services_;
+    std::optional<Record> first_stacks_;
+    Elapsed start_time_{};
     /// The requests of the last start-up.
     std::vector<Step> start_;
     /// Where the last trial has left something, in each server.

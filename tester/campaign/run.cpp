@@ -12,6 +12,7 @@
 
 #include "tester/campaign/parallel_runner.h"
 #include "tester/campaign/review.h"
+#include "tester/campaign/time_estimate.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/fault_choice.h"
 
@@ -56,18 +57,21 @@ public:
 
     Result finish() && {
         try {
-            runner_.emplace(ProcessRunner::Options{
-                                .topology = topology_,
-                                .setup = options_.setup,
-                                .folder = options_.folder,
-                                .attend = [this](auto what) { attend(what); },
-                                .view = view_for(options_.setup),
-                                .on_refusal = [this](const auto& text) { add_refusal(text); },
-                                .known = options_.known,
-                                .is_exhaustive = options_.is_exhaustive,
-                                .may_add_replicas = std::ranges::count(options_.without,
-                                                                       Fault::second_replica) == 0},
-                            jobs_for(options_));
+            runner_.emplace(
+                ProcessRunner::Options{
+                    .topology = topology_,
+                    .setup = options_.setup,
+                    .folder = options_.folder,
+                    .attend = [this](auto what) { attend(what); },
+                    .view = view_for(options_.setup),
+                    .on_notice = [this](auto label, const auto& text) { add_notice(label, text); },
+                    .known = options_.known,
+                    .is_exhaustive = options_.is_exhaustive,
+                    .may_add_replicas =
+                        std::ranges::count(options_.without, Fault::second_replica) == 0,
+                    .logs_first_stacks = options_.setup.is_application() && !options_.replayed,
+                    .start_log = start_log_},
+                jobs_for(options_));
             if (!options_.jobs) runner_->adapt_to_load();
             options_.replayed ? replay(*options_.replayed) : try_everything();
         } catch (const NotTestable& error) {
@@ -77,6 +81,8 @@ public:
         } catch (const Interrupted&) {
             result_.is_interrupted = true;
         }
+        if (options_.setup.is_application() && !summary_.stopped.empty() && !result_.failure)
+            result_.last_logs = start_log_->last_logs();
         return std::move(result_);
     }
 
@@ -91,14 +97,16 @@ private:
     }
 
     /// Any job calls this, but only the main thread may call the listener.
-    void add_refusal(const std::string& text) {
-        const std::scoped_lock lock(refusals_mutex_);
-        if (std::ranges::count(refusals_, text) == 0) refusals_.push_back(text);
+    void add_notice(std::string_view label, const std::string& text) {
+        const std::scoped_lock lock(notices_mutex_);
+        if (std::ranges::count(notices_, std::pair(label, text)) == 0)
+            notices_.emplace_back(label, text);
     }
 
     void attend(std::string_view waiting_for) {
-        for (const std::scoped_lock lock(refusals_mutex_); shown_refusals_ < refusals_.size();)
-            listener_.on_refusal(refusals_[shown_refusals_++]);
+        for (const std::scoped_lock lock(notices_mutex_); shown_notices_ < notices_.size();
+             ++shown_notices_)
+            listener_.on_notice(notices_[shown_notices_].first, notices_[shown_notices_].second);
         listener_.attend(waiting_for);
         if (is_past_deadline(grace_)) throw OutOfTime();
         if (!waiting_for.empty()) last_wait_ = waiting_for;
@@ -117,7 +125,9 @@ private:
             why +=
                 "; channel_binding=require cannot work through redeliver's proxy, so use prefer "
                 "for the test";
-        result_.failure.emplace(why, error.log(), error.other_logs());
+        const bool lacks_logs = options_.setup.is_application() && error.other_logs().empty();
+        result_.failure.emplace(why, error.log(),
+                                lacks_logs ? start_log_->last_logs() : error.other_logs());
     }
 
     void replay(const Case& recorded) {
@@ -143,7 +153,7 @@ private:
                             [this](const Record& first) { inspect(first); }, campaign);
             revise(campaign);
             runner_->stop();
-            if (!campaign.is_finished && is_past_deadline()) summary_.stopped = "--seconds ran out";
+            if (!campaign.is_finished && !plan.has_time()) summary_.stopped = "--seconds ran out";
         } catch (const OutOfTime&) {
             summary_.stopped = "--seconds ran out";
             if (!campaign.is_planned && !last_wait_.empty())
@@ -158,8 +168,16 @@ private:
         }
         store_observations(campaign);
         summary_ = summarize(*stored_, plan, campaign);
-        if (!result_.is_interrupted && !result_.failure) find_sources(campaign);
+        if (const std::optional<Record>& record = runner_->alone().first_stacks())
+            keep_sources(*record, campaign);
+        if (!options_.setup.is_application() && !result_.is_interrupted && !result_.failure)
+            find_sources(campaign);
         result_.campaign = std::move(campaign);
+    }
+
+    void keep_sources(const Record& record, CampaignResult& campaign) {
+        stored_->sources.push_back(sources_of(record, std::filesystem::current_path()));
+        add_sources(stored_->sources.back(), campaign);
     }
 
     /// The result is complete by now, so nothing that the hooks do to a worker can change it.
@@ -168,15 +186,14 @@ private:
         for (const Finding& finding : campaign.findings)
             for (const Step& step : finding.window.steps()) needs_single.insert(step.is_inferred);
         // With --seconds, a short time more is worth the lines.
-        grace_ = timing::sources_grace;
+        grace_ = timing::long_grace;
         try {
             for (const bool is_single : needs_single) {
                 const Record record = runner_->run({.processes = Processes::fresh,
                                                     .is_single = is_single,
                                                     .is_probe = true,
                                                     .logs_stacks = true});
-                stored_->sources.push_back(sources_of(record, std::filesystem::current_path()));
-                add_sources(stored_->sources.back(), campaign);
+                keep_sources(record, campaign);
             }
             runner_->stop();
         } catch (const NotTestable& error) {
@@ -192,6 +209,9 @@ private:
 
     /// The part of the plan that a review shares.
     CampaignPlan lasting_plan() {
+        const bool is_application = options_.setup.is_application();
+        const bool needs_all_steps = options_.has_all_steps || options_.is_exhaustive ||
+                                     !options_.only.empty() || options_.faults_at_a_time > 1;
         return {.faults = faults_.faults,
                 .enough_findings = options_.enough_findings,
                 .has_starts = options_.has_starts,
@@ -202,7 +222,10 @@ private:
                 .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
                 .needs_all_messages = !options_.setup.inputs.empty(),
                 .is_exhaustive = options_.is_exhaustive,
-                .optional_faults = faults_.optional};
+                .optional_faults = faults_.optional,
+                .is_sample = is_application && !needs_all_steps,
+                .faults_at_all_steps = options_.with,
+                .confirms_at_once = is_application && options_.seconds.has_value()};
     }
 
     CampaignPlan plan_without_listener() const {
@@ -210,11 +233,29 @@ private:
                           options_.accepted && !std::filesystem::exists(*options_.accepted));
     }
 
+    std::optional<std::chrono::seconds> estimate(const CampaignResult& campaign) {
+        const ProcessRunner& runner = runner_->alone();
+        if (!runner.evidence()) return {};
+        std::vector<PlannedFault> ignored;
+        return estimate_time(plan_without_listener().shard.select(campaign.whole_plan, ignored),
+                             campaign.baseline,
+                             {.start = runner.start_time(),
+                              .services = static_cast<std::size_t>(std::ranges::count(
+                                  topology_.services, false, &Service::is_request)),
+                              .jobs = runner_->jobs(),
+                              .keeps_processes = !options_.is_exhaustive &&
+                                                 !runner.evidence()->facts.needs_fresh_processes});
+    }
+
     CampaignPlan campaign_plan(const CampaignResult& campaign) {
         stored_->plan = lasting_plan();
         CampaignPlan plan = plan_without_listener();
-        plan.has_time = [this] { return !is_past_deadline(); };
-        plan.on_planned = [this, &campaign] { listener_.on_planned(campaign); };
+        // A trial is of little use without the time to confirm what it finds.
+        plan.has_time = [this] {
+            return !is_past_deadline(
+                std::min(timing::long_grace - 2 * confirmation_time_, Milliseconds()));
+        };
+        plan.on_planned = [this, &campaign] { listener_.on_planned(campaign, estimate(campaign)); };
         plan.on_queued = [this](const auto& trials) { runner_->queue(trials); };
         plan.limits_long_outages = [this] {
             const bool is_wanted = std::ranges::count(options_.only, Fault::long_outage) > 0 ||
@@ -246,17 +287,29 @@ private:
     /// which came first, so the campaign then goes through the stored trials once more.
     void revise(CampaignResult& campaign) {
         stored_->evidence = runner_->alone().evidence();
-        if (!stored_->evidence || !has_outdated_verdict()) return;
+        // Each round may confirm other trials, and one that does not recur needs more controls.
+        constexpr int most_rounds = 4;
+        for (int i = 0; i < most_rounds && stored_->evidence && has_outdated_verdict(); ++i)
+            revise_once(campaign);
+    }
+
+    void revise_once(CampaignResult& campaign) {
+        const bool was_finished = std::exchange(campaign.is_finished, false);
+        // A new trial in its place could hide a rare race.
+        for (const auto& [trial, violations] : std::exchange(violations_, {}))
+            runner_->alone().complete(trial);
         StoredTrials trials(*stored_);
         CampaignPlan plan = plan_without_listener();
         plan.can_run = [&](const TrialPlan& trial) {
             return trials.has(trial) || !is_past_deadline();
         };
         const auto run = [&](const TrialPlan& trial) {
-            return trials.has(trial) ? trials.take(trial) : run_trial(trial);
+            if (!trials.has(trial)) return run_trial(trial);
+            Record record = trials.take(trial);
+            violations_[record.application.value().trial] = judge(record, plan.expected);
+            return record;
         };
         CampaignResult revised;
-        const bool was_finished = std::exchange(campaign.is_finished, false);
         try_every_fault(
             run, plan, [](const Record&) {}, revised);
         revised.is_finished &= was_finished || !is_past_deadline();
@@ -264,7 +317,12 @@ private:
     }
 
     Record run_trial(const TrialPlan& plan) {
+        const bool confirms = plan.confirms && options_.setup.is_application();
+        grace_ = confirms ? timing::long_grace : timing::deadline_grace;
         Record record = runner_->run(plan);
+        if (confirms)
+            confirmation_time_ =
+                std::max(confirmation_time_, std::chrono::ceil<Milliseconds>(record.took));
         if (record.ending == Record::Ending::undecided && result_.undecided_logs.empty())
             result_.undecided_logs = record.logs;
         if (record.application) {
@@ -311,6 +369,7 @@ private:
                 "trials ran one at a time, as with --jobs 1, in case the workers of different "
                 "trials disturb each other: " +
                 runner_->why_serial());
+        if (options_.setup.is_application()) summary_.service_starts = start_log_->counts();
         stored_->broker = result_.broker;
         stored_->effect_places = result_.effect_places;
         stored_->usage = runner.usage(campaign.baseline);
@@ -338,9 +397,12 @@ private:
     std::map<TrialId, std::vector<Breach>> violations_;
     Milliseconds grace_ = timing::deadline_grace;
     std::string last_wait_;
-    std::mutex refusals_mutex_;
-    std::vector<std::string> refusals_;
-    std::size_t shown_refusals_ = 0;
+    /// The longest that a confirmation in an application has taken.
+    Milliseconds confirmation_time_{0};
+    std::mutex notices_mutex_;
+    std::vector<std::pair<std::string_view, std::string>> notices_;
+    std::size_t shown_notices_ = 0;
+    std::shared_ptr<StartLog> start_log_ = std::make_shared<StartLog>();
     std::optional<ParallelRunner> runner_;
 };
 

@@ -11,6 +11,7 @@
 #include "tester/process/not_testable.h"
 #include "tester/topology/options.h"
 #include "tester/topology/topology.h"
+#include "tester/trial/start_log.h"
 
 /// The one entry to the tester.
 namespace redeliver::tester {
@@ -30,6 +31,8 @@ struct Summary {
     bool passes = false;
     /// Why it ended early, if it did.
     std::string stopped;
+    /// Only for an application.
+    std::vector<StartCount> service_starts;
 };
 
 struct StoredRun;
@@ -55,6 +58,9 @@ struct Result {
     /// The workers' output in the first undecided trial.
     std::vector<std::shared_ptr<const WorkerLog>> undecided_logs = {};
 
+    /// The output of the last processes of an application, if the run has ended early.
+    StartLog::Logs last_logs = {};
+
     /// Only for the campaign of an application.
     std::shared_ptr<const StoredRun> stored = {};
 
@@ -76,11 +82,13 @@ public:
 
     /// Called all the time.
     virtual void attend(std::string_view /*waiting_for*/) {}
-    /// The sandbox has just refused a connection or a write.
-    virtual void on_refusal(const std::string& /*text*/) {}
+    /// The sandbox has just refused a connection or a write, or a start has failed.
+    virtual void on_notice(std::string_view /*label*/, const std::string& /*text*/) {}
     /// After the first trial. The result has its setup, its broker and the source of effects.
     virtual void on_first_trial(const Record& /*first*/, const Result& /*so_far*/) {}
-    virtual void on_planned(const CampaignResult& /*campaign*/) {}
+    /// Only an application has an estimate of the time that its single faults take.
+    virtual void on_planned(const CampaignResult& /*campaign*/,
+                            std::optional<std::chrono::seconds> /*estimate*/) {}
     virtual void on_trial(std::size_t /*done*/, std::size_t /*of*/) {}
     /// A finding is confirmed long before the campaign ends.
     virtual void on_confirmed(const Finding& /*finding*/, double /*seconds*/) {}

@@ -23,7 +23,7 @@ void ProcessRunner::report_refusals() {
         if (text.empty()) continue;
         if (!server.empty()) seen_.other_servers.insert(server);
         if (other_refusals_.size() < most_refusals && other_refusals_.insert(text).second)
-            options_.on_refusal(text);
+            options_.on_notice("refused", text);
     }
 }
 
@@ -32,8 +32,8 @@ std::set<std::string> ProcessRunner::take_refused() {
     return std::exchange(refused_, {});
 }
 
-void ProcessRunner::learn_from(const ProcessRunner& other) {
-    const Observations& theirs = other.seen_;
+void ProcessRunner::learn_from(const Lessons& other) {
+    const Observations& theirs = other.seen;
     seen_.fatal_outages.insert(theirs.fatal_outages.begin(), theirs.fatal_outages.end());
     seen_.servers.insert(theirs.servers.begin(), theirs.servers.end());
     seen_.other_servers.insert(theirs.other_servers.begin(), theirs.other_servers.end());
@@ -52,10 +52,10 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     seen_.polls_database |= theirs.polls_database;
     seen_.background_statements.insert(theirs.background_statements.begin(),
                                        theirs.background_statements.end());
-    calibration_.has_claims |= other.calibration_.has_claims;
+    calibration_.has_claims |= other.calibration.has_claims;
     calibration_.longest_threshold =
-        std::max(calibration_.longest_threshold, other.calibration_.longest_threshold);
-    const Shortcuts& shortcuts = other.shortcuts_;
+        std::max(calibration_.longest_threshold, other.calibration.longest_threshold);
+    const Shortcuts& shortcuts = other.shortcuts;
     shortcuts_.futile_waits.insert(shortcuts.futile_waits.begin(), shortcuts.futile_waits.end());
     shortcuts_.ignores_sigterm |= shortcuts.ignores_sigterm;
     if (shortcuts.jump_limits > shortcuts_.jump_limits) {
@@ -64,9 +64,10 @@ void ProcessRunner::learn_from(const ProcessRunner& other) {
     }
     for (const auto& [name, reason] : theirs.requests.skipped())
         seen_.requests.add_skipped(name, reason);
-    for (std::string& refusal : other.refusals()) other_refusals_.insert(std::move(refusal));
-    if (pool_.has_clock() && !other.pool_.has_clock()) {
-        pool_.use_real_time(other.pool_.why_real_time());
+    other_refusals_.insert(other.refusals.begin(), other.refusals.end());
+    seen_.violations.insert(theirs.violations.begin(), theirs.violations.end());
+    if (pool_.has_clock() && !other.why_real_time.empty()) {
+        pool_.use_real_time(other.why_real_time);
         can_keep_ = false;
     }
 }
@@ -93,6 +94,11 @@ std::vector<std::string> ProcessRunner::notes() const {
     std::vector<std::string> notes = refusals();
     for (const model::Server* const server : servers_.all())
         for (std::string& note : server->notes()) notes.push_back(std::move(note));
+    // These are about the messages that redeliver publishes and follows.
+    const bool is_application = options_.setup.is_application();
+    for (model::Server* const broker : servers_.brokers())
+        for (std::string& note : broker->inbox()->worker_notes())
+            if (!is_application) notes.push_back(std::move(note));
     for (const Store* const store : servers_.stores())
         for (std::string& note : store->notes()) notes.push_back(std::move(note));
     if (calibration_.needs_single_messages)
@@ -111,8 +117,9 @@ std::vector<std::string> ProcessRunner::notes() const {
             "a worker exited because of an outage of {}, and was restarted: it needs a supervisor",
             server));
     for (const auto& [topic, delay] : seen_.retry_delays)
-        notes.push_back(
-            fmt::format("a message in '{}' is retried after about {}", topic, time_text(delay)));
+        if (!is_application)
+            notes.push_back(fmt::format("a message in '{}' is retried after about {}", topic,
+                                        time_text(delay)));
     if (seen_.has_failed_when_worn)
         notes.emplace_back(
             "a violation showed only in processes that had lost connections in an earlier trial, "

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "tester/decide/decider.h"
 
 namespace redeliver::tester {
@@ -20,8 +22,10 @@ bool Decider::chooses_for_application() {
     if (memory_.later && plan.awaits_later_timers) return awaits_later_timers() || act(end);
     if (plan.is_start_up) {
         const Milliseconds length = std::max(plan.idle_for, timing::application_start);
-        return skips_quiet_time(length, "the services to settle") || awaits_later_timers() ||
-               act(end);
+        const bool is_watch = plan.idle_for.count() > 0 && !plan.awaits_later_timers;
+        return (is_watch ? watches_idle(length)
+                         : skips_quiet_time(length, "the services to settle")) ||
+               awaits_later_timers() || act(end);
     }
     if (plan.only_tries_request) {
         const bool runs = std::ranges::any_of(trial_.workers, [](const WorkerView& worker) {
@@ -54,6 +58,16 @@ bool Decider::chooses_for_application() {
     if (skips_quiet_time(horizon(), "the services to finish", true)) return true;
     if (trial_.has_late_duplicate) return act(Proceed::publish_duplicate);
     return awaits_later_timers() || act(end);
+}
+
+bool Decider::watches_idle(Milliseconds length) {
+    using std::chrono::minutes;
+    if (!skips_quiet_time(length, "the idle watch", true)) return false;
+    if (trial_.has_clock && !decision_.reason.empty())
+        decision_.reason += fmt::format(
+            " ({} of {} minutes)", std::chrono::floor<minutes>(trial_.progress.skipped).count(),
+            std::chrono::ceil<minutes>(length).count());
+    return true;
 }
 
 /// Notes the long timers that are pending. If the plan says so, it goes to each of them, and lets
@@ -106,12 +120,13 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, boo
     // Some job libraries recover their work at every thousandth poll, and not after a certain time.
     constexpr int thorough_jumps = 3600;
     const int growth = haste == Haste::long_jumps ? 1 : 5;
-    const bool is_thorough = trial_.plan.confirms && !memory_.later &&
+    const bool awaits_work = trial_.plan.confirms && haste == Haste::none;
+    const bool is_thorough = awaits_work && !memory_.later &&
                              length >= model::TimeLimits().horizon && elapsed > length / 2;
     Milliseconds least = is_thorough ? length / 2 / thorough_jumps : elapsed / growth;
     // A service that has seen an error may retry after so many rounds of its loop.
-    const int rounds = trial_.plan.confirms ? 500 : 100;
-    if (may_hurry && haste == Haste::none &&
+    const int rounds = awaits_work ? 500 : 100;
+    if (may_hurry && haste <= Haste::usual_jumps &&
         std::ranges::any_of(trial_.workers, &WorkerView::is_disturbed))
         least = std::min(least, length / rounds);
     least = std::max(least, timing::least_jump);

@@ -64,6 +64,7 @@ private:
 
     // application.cpp: services that are judged by their data.
     bool chooses_for_application();
+    bool watches_idle(Milliseconds length);
     bool awaits_later_timers();
     bool skips_quiet_time(Milliseconds length, const std::string& what, bool may_hurry = false);
 

@@ -225,6 +225,7 @@ void members(Of<ApplicationResult> /*type*/, auto& io, auto& it) {
     io("failed_checks", it.failed_checks);
     io("calls", it.calls);
     io("is_retried_in_vain", it.is_retried_in_vain);
+    io("has_failed_without_effect", it.has_failed_without_effect);
     io("has_lock_wait", it.has_lock_wait);
     io("replicated", it.replicated);
     io("has_replica_exited", it.has_replica_exited);
@@ -301,6 +302,7 @@ void members(Of<ApplicationFacts> /*type*/, auto& io, auto& it) {
     io("steps", it.steps);
     io("replicable", it.replicable);
     io("needs_fresh_processes", it.needs_fresh_processes);
+    io("short_idle_watch_ms", it.short_idle_watch);
     io("changed_files", it.changed_files);
     io.data("own_failures", it.own_failures);
 }
@@ -322,6 +324,9 @@ void members(Of<CampaignPlan> /*type*/, auto& io, auto& it) {
     io("needs_all_messages", it.needs_all_messages);
     io("is_exhaustive", it.is_exhaustive);
     io("optional_faults", it.optional_faults);
+    io("is_sample", it.is_sample);
+    io("faults_at_all_steps", it.faults_at_all_steps);
+    io("confirms_at_once", it.confirms_at_once);
 }
 
 void members(Of<EffectPlace> /*type*/, auto& io, auto& it) {
@@ -351,6 +356,12 @@ void members(Of<Usage> /*type*/, auto& io, auto& it) {
     io("background_statements", it.background_statements);
 }
 
+void members(Of<StartCount> /*type*/, auto& io, auto& it) {
+    io("service", it.service);
+    io("reason", it.reason);
+    io("count", it.count);
+}
+
 void members(Of<Summary> /*type*/, auto& io, auto& it) {
     io.data("effects_from", it.effects_from);
     io("seconds", it.seconds);
@@ -359,6 +370,7 @@ void members(Of<Summary> /*type*/, auto& io, auto& it) {
     io("on_pairs", it.on_pairs);
     io("on_random", it.on_random);
     io.data("notes", it.notes);
+    io("service_starts", it.service_starts);
 }
 
 void members(Of<SourceLine> /*type*/, auto& io, auto& it) {
@@ -399,8 +411,9 @@ template <class Enum>
 inline constexpr auto words = nullptr;
 template <>
 inline constexpr auto words<Purpose> =
-    std::array{"planned", "idle",   "baseline", "late_idle", "late_baseline", "probe",
-               "control", "sample", "repeat",   "fresh",     "two_replicas",  "longer"};
+    std::array{"planned",      "idle",    "baseline",     "late_idle",   "late_baseline",
+               "probe",        "control", "sample",       "repeat",      "fresh",
+               "two_replicas", "longer",  "kept_control", "continuation"};
 template <>
 inline constexpr auto words<Rival> = std::array{"same_key", "other_key", "next_request"};
 template <>

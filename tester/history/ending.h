@@ -148,6 +148,8 @@ struct ApplicationResult : Comparison {
     std::vector<SerialEnding> serial_endings = {};
     /// The request was retried until the horizon had passed, and has failed each time.
     bool is_retried_in_vain = false;
+    /// No step had left anything behind when the request was first retried.
+    bool has_failed_without_effect = false;
     /// A held request was released because another one waited for its lock.
     bool has_lock_wait = false;
     /// The service that had a second replica, and whether that has exited by itself.

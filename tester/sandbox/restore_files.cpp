@@ -20,10 +20,16 @@ bool is_channel(const struct ::stat& status) {
     return S_ISSOCK(status.st_mode) || S_ISFIFO(status.st_mode);
 }
 
-/// What `mkdtemp` makes. A process may keep one for its whole life, as Python's multiprocessing
-/// does.
-bool is_temporary_folder(const std::string& path, const struct ::stat& status) {
-    return status.st_mode == (S_IFDIR | S_IRWXU) && parent_of(path) == "/tmp";
+/// What `mkdtemp` makes, and the folders in a new one. A process may keep them for its whole life,
+/// as Python's multiprocessing and Tomcat do.
+bool is_temporary_folder(const std::string& path, const struct ::stat& status, const FileState& now,
+                         const FileState& before) {
+    constexpr std::string_view parent = "/tmp/";
+    if (!S_ISDIR(status.st_mode) || !path.starts_with(parent)) return false;
+    const std::string top = path.substr(0, path.find('/', parent.size()));
+    if (top == path) return status.st_mode == (S_IFDIR | S_IRWXU);
+    return file_in(now, top).status.st_mode == (S_IFDIR | S_IRWXU) &&
+           file_in(before, top).status.st_mode == 0;
 }
 
 /// One path in the sandbox, and what is there now.
@@ -167,7 +173,8 @@ private:
                 FileSlot inner(files_, path + entry.substr(entry.rfind('/')));
                 is_empty &= remove(inner);
             }
-            if (!is_empty || (is_live() && is_temporary_folder(path, slot.status))) return false;
+            if (!is_empty || (is_live() && is_temporary_folder(path, slot.status, found_, wanted_)))
+                return false;
         } else if (open_files().is_log(path)) {
             write(slot, "", 0);
             return false;
@@ -230,9 +237,10 @@ bool restore_files(const PrivateFiles& files, const FileState& state,
 bool have_left_files(const PrivateFiles& files, const FileState& state,
                      const std::vector<pid_t>& processes) {
     const OpenFiles open(processes);
-    return std::ranges::any_of(files.list(), [&](const auto& each) {
+    const FileState now = files.list();
+    return std::ranges::any_of(now, [&](const auto& each) {
         const auto& [path, file] = each;
-        return !is_channel(file.status) && !is_temporary_folder(path, file.status) &&
+        return !is_channel(file.status) && !is_temporary_folder(path, file.status, now, state) &&
                !open.is_mapped(path) && !open.is_log(path) &&
                !looks_unchanged(file.status, file_in(state, path).status);
     });

@@ -1,5 +1,5 @@
 // Logs the call stack behind each write to a TCP socket, in Python, Ruby and the JVM. It is
-// preloaded only in the one trial that finds source lines. `stack_log.h` describes the format.
+// preloaded only in processes that never get a fault. `stack_log.h` describes the format.
 //
 // The runtimes' functions are looked up by name, so that no header of theirs is needed.
 

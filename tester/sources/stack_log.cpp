@@ -1,6 +1,7 @@
 #include "tester/sources/stack_log.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdlib>
 #include <fstream>
@@ -31,6 +32,29 @@ void StackLog::install(std::map<std::string, std::string>& environment) const {
         environment.try_emplace("NODE_OPTIONS", inherited == nullptr ? "" : inherited)
             .first->second;
     options += " --enable-source-maps --import data:text/javascript," + script;
+}
+
+bool StackLog::may_have_harmed(std::string_view text) {
+    constexpr std::array signs = {"LD_PRELOAD",
+                                  "Error relocating",
+                                  "NODE_OPTIONS",
+                                  "REDELIVER_STACK_LOG",
+                                  "data:text/javascript",
+                                  "SIGSEGV",
+                                  "SIGABRT",
+                                  "SIGBUS",
+                                  "Segmentation fault",
+                                  "Fatal Python error",
+                                  "signal 6",
+                                  "signal 11",
+                                  "exit code 134",
+                                  "exit code 139",
+                                  "still busy",
+                                  "never ends",
+                                  "exit code 28",
+                                  "exit code 52"};
+    return std::ranges::any_of(
+        signs, [&](const char* sign) { return text.find(sign) != std::string_view::npos; });
 }
 
 void StackLog::read() {
@@ -66,6 +90,12 @@ void StackLog::note_subscription(std::uint16_t port) {
 void StackLog::drop_unused() {
     read();
     new_.clear();
+}
+
+void StackLog::resume() {
+    drop_unused();
+    is_on_ = true;
+    *static_cast<char*>(file_.data()) = '1';
 }
 
 void StackLog::stop() {

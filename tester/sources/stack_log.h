@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tester/process/memory_file.h"
@@ -20,6 +21,9 @@ public:
 
     /// Adds the hooks to what the environment preloads already.
     void install(std::map<std::string, std::string>& environment) const;
+    /// Whether this output or error of a process with the hooks shows a crash, a hang or their
+    /// loading.
+    static bool may_have_harmed(std::string_view text);
     /// The stacks since the last call for this port. One write may hold several requests, so
     /// without new ones it returns the same again.
     std::vector<std::string> take(std::uint16_t port);
@@ -30,6 +34,7 @@ public:
     /// Forgets writes that were no request, such as heartbeats. Call it while the worker sleeps.
     void drop_unused();
     void stop();
+    void resume();
 
 private:
     void read();

@@ -267,14 +267,18 @@ const std::vector<OptionInfo>& option_table() {
          Scope::other,
          {},
          "--random"},
+        {"--all-steps", "", "all_steps",
+         "in an application, try every kind of fault at every step, and not a sample around its "
+         "effects",
+         "true", field(&Options::has_all_steps, Type::flag), Scope::campaign},
         {"--exhaustive", "", "exhaustive",
          "share no work between trials: run every kill, start new workers and a new --publish "
-         "process for each trial, and never hurry through the horizon",
+         "process for each trial, and never hurry through the horizon; implies --all-steps",
          "true", field(&Options::is_exhaustive, Type::flag), Scope::campaign},
         {"--jobs", "N", "jobs",
          "trials to run side by side (default: one for each core, up to 8 if trials must wait, or "
          "1 with --postgres or --effects)",
-         "4", field(&Options::jobs, Type::number, 1, 64), Scope::campaign},
+         "4", field(&Options::jobs, Type::number, 1, 64), Scope::other},
         {"--seconds", "N", "seconds", "stop after this long, and report what was found", "600",
          field(&Options::seconds, Type::number, 1, 1'000'000), Scope::campaign},
         {"--first", "[N]", "first", "stop at the first finding, or at N different ones", "1",
@@ -290,7 +294,7 @@ const std::vector<OptionInfo>& option_table() {
         {"--out", "DIR", "out",
          "folder for cases, pages, logs, junit.xml and the files for GitHub Actions "
          "(default out)",
-         R"("out")", field(&Options::folder, Type::text), Scope::campaign},
+         R"("out")", field(&Options::folder, Type::text), Scope::other},
         {"--json", "", "", "print one JSON document", "", field(&Options::is_json, Type::flag),
          Scope::campaign},
         {"--verbose", "", "",

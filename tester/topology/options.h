@@ -34,6 +34,7 @@ struct Options {
     std::vector<Fault> without = {};
     std::optional<std::uint32_t> jobs = {};
     bool has_starts = false;
+    bool has_all_steps = false;
     bool is_exhaustive = false;
     std::uint32_t faults_at_a_time = 1;
     std::uint32_t random = 0;

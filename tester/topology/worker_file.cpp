@@ -24,8 +24,9 @@ using scenarios::json::Value;
 /// `inputs`, `key` and `within_s`, and the third generation of faults. Version 7 adds applications,
 /// `smtp` and `relays`, version 8 `env_file` and `allow_paths`, and version 9 `prepare`, `checks`,
 /// `compare_files`, `exhaustive` and accepted endings. Version 10 adds a list for `request`, and
-/// the fourth generation of faults.
-constexpr std::uint32_t worker_file_version = 10;
+/// the fourth generation of faults. Version 11 adds `all_steps`, which older files imply.
+constexpr std::uint32_t worker_file_version = 11;
+constexpr std::uint32_t first_version_with_sample = 11;
 /// The first version with each generation of faults.
 constexpr std::array<std::uint32_t, model::newest_fault_generation> generation_versions = {1, 3, 6,
                                                                                            10};
@@ -115,6 +116,7 @@ Options read_worker_file(std::string_view text, const std::string& file) {
     Options options;
     std::uint32_t version = 1;
     in.number("worker_file", version, {1, worker_file_version});
+    options.has_all_steps = version < first_version_with_sample;
     if (version < generation_versions.back()) {
         options.fault_generation = static_cast<int>(
             std::ranges::upper_bound(generation_versions, version) - generation_versions.begin());

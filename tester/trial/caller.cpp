@@ -43,7 +43,11 @@ void Caller::send_next() {
     if (!calls.empty() && wants_retry()) {
         for (const auto& [worker, position] : std::exchange(running_, {}))
             trial_.pool.stop(trial_.pool.workers().at(worker));
-        ++retries_;
+        const auto leaves_trace = [](const auto& each) { return each.second.leaves_trace; };
+        if (retries_++ == 0)
+            trial_.record.application.value().has_failed_without_effect =
+                trial_.writes != nullptr && trial_.writes->so_far(trial_.record).writes.empty() &&
+                std::ranges::none_of(trial_.record.traits, leaves_trace);
         start(calls.size() - 1, "is retried");
     } else if (waiting_.empty()) {
         const Call call = {trial_.ahead.at(0).at.request};

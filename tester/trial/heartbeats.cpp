@@ -19,7 +19,8 @@ void Heartbeats::note_missed() {
     for (const ClientId client : std::exchange(silent_, {}))
         for (Worker& worker : trial_.pool.workers()) {
             if (!worker.child || worker.client != client || trial_.is_over) continue;
-            trial_.has_marked_workers = true;
+            // After a fault in an application, a probe shows whether the service has recovered.
+            trial_.has_marked_workers |= !trial_.record.application || !trial_.record.was_struck;
             timeline_.log(Event::Kind::cut, worker.name, 0,
                           "is disconnected, because it has missed its heartbeats");
             trial_.disturb(worker);

@@ -307,7 +307,7 @@ void Injector::end_outage() {
     for (Worker& worker : trial_.pool.workers())
         if (worker.child && worker.broker == outage.server) trial_.disturb(worker);
     for (const std::size_t index : outage.absent)
-        supervisor_.restart(trial_.pool.workers().at(index));
+        supervisor_.restart(trial_.pool.workers().at(index), start_reason::exited);
     trial_.progress.moved = trial_.now();
     trial_.progress.rounds = 0;
     if (!trial_.faults.has_lost_data && publisher_.has_postponed())
@@ -323,9 +323,10 @@ void Injector::end_all() {
         trial_.gate.answer(held_reply_->connection);
     trial_.pool.prefer_last_replica(false);
     for (Worker& worker : trial_.pool.workers()) {
-        // Its group would wait for it in the next trial.
-        trial_.has_marked_workers |=
-            worker.is_spare && worker.child && worker.style.has_groups && !worker.is_request;
+        // Its group would wait for it in the next trial. An application gets time for that.
+        trial_.has_marked_workers |= worker.is_spare && worker.child && worker.style.has_groups &&
+                                     !worker.is_request &&
+                                     !(trial_.record.application && trial_.pool.has_clock());
         if (worker.is_spare) trial_.pool.stop(worker);
         if (!worker.child) continue;
         if (std::exchange(worker.resumed_at, std::nullopt)) worker.child->signal(SIGCONT);

@@ -7,22 +7,23 @@
 
 namespace redeliver::tester {
 
-void Supervisor::start(Worker& worker) {
-    trial_.pool.start(worker);
+void Supervisor::start(Worker& worker, std::string_view reason) {
+    trial_.pool.start_service(worker, reason);
     trial_.record.logs.push_back(worker.log);
     timeline_.log(Event::Kind::started, worker.name, 0, "starts");
 }
 
 void Supervisor::add_replica(const std::string& service) {
     for (Worker& spare : trial_.pool.workers())
-        if (spare.is_spare && spare.service == service && !spare.child) start(spare);
+        if (spare.is_spare && spare.service == service && !spare.child)
+            start(spare, start_reason::replica);
     if (auto& application = trial_.record.application) application->replicated = service;
 }
 
-void Supervisor::restart(Worker& worker) {
+void Supervisor::restart(Worker& worker, std::string_view reason) {
     trial_.pool.stop(worker);
     if (trial_.faults.outage) return trial_.faults.outage->absent.push_back(worker.index);
-    start(worker);
+    start(worker, reason);
     trial_.progress.moved = trial_.now();
 }
 
@@ -78,23 +79,26 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
         for (const auto& [server, connections] : worker.cut_off)
             trial_.seen.fatal_outages.emplace(trial_.servers.at(server).name());
         trial_.seen.was_restarted = true;
-        return restart(worker);
+        return restart(worker, start_reason::exited);
     }
     constexpr std::uint32_t max_restarts = 15;
-    // Many workers exit if their start-up fails, and leave the rest to a supervisor. A service may
-    // also need another one that has not started yet.
+    // Many workers exit if their start-up fails, and leave the rest to a supervisor.
     constexpr std::uint32_t max_failed_starts = 3;
     const bool is_supervised = (trial_.setup.is_supervised || trial_.plan.is_probe) &&
                                !trial_.is_start_up() && restarts_++ < max_restarts;
+    // The runner decides about an application whose start has failed without any fault.
+    const bool has_had_its_start = !trial_.record.application || trial_.plan.idle_for.count() > 0;
     const bool may_start_again =
-        trial_.is_start_up() && (trial_.record.was_struck || trial_.topology.services.size() > 2) &&
+        trial_.is_start_up() &&
+        (trial_.record.was_struck || (has_had_its_start && trial_.topology.services.size() > 2)) &&
         restarts_++ < max_failed_starts;
     trial_.seen.was_restarted |= is_supervised && !was_leaving;
-    if (was_leaving || is_supervised || may_start_again) return restart(worker);
+    if (was_leaving) return restart(worker);
+    if (is_supervised || may_start_again) return restart(worker, start_reason::exited);
     const bool goes_on =
         trial_.record.application && trial_.plan.fault && restarts_++ < max_failed_starts;
     trial_.record.ended.push_back({worker.name, text(end), worker.log, goes_on, worker.service});
-    if (goes_on) restart(worker);
+    if (goes_on) restart(worker, start_reason::exited);
 }
 
 std::optional<std::string> Supervisor::attend() {

@@ -15,11 +15,10 @@ public:
     Supervisor(TrialState& trial, Timeline& timeline, Caller& caller)
         : trial_(trial), timeline_(timeline), caller_(caller) {}
 
-    void start(Worker& worker);
     /// Starts the spare worker of a service, if it has one.
     void add_replica(const std::string& service);
     /// During an outage, the new process starts when that is over.
-    void restart(Worker& worker);
+    void restart(Worker& worker, std::string_view reason = start_reason::killed);
     void terminate(Worker& worker);
     void check_for_exits();
     /// Moves start-ups and shutdowns on. Returns what the trial must wait for, if any is not over.
@@ -29,6 +28,7 @@ public:
     std::optional<std::string> why_cannot_publish() const;
 
 private:
+    void start(Worker& worker, std::string_view reason);
     void handle_exit(Worker& worker, const Child::End& end);
     bool has_started(Worker& worker);
     std::string why_not_started(const Worker& worker, std::chrono::seconds timeout) const;

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "tester/checks/checks.h"
 #include "tester/decide/calibration.h"
 #include "tester/effects/effect_counter.h"
 #include "tester/history/record.h"
@@ -45,6 +46,8 @@ struct Observations {
     bool was_restarted = false;
     /// Processes that had been through an outage showed a violation that new ones did not.
     bool has_failed_when_worn = false;
+    /// The violations that have shown in processes without such a past.
+    std::set<Breach> violations;
     /// Workers ask a database the same again and again. They may wait for its clock, which is the
     /// machine's.
     bool polls_database = false;

@@ -93,6 +93,13 @@ Child::Command WorkerPool::command_for(std::vector<std::string> words, ClientId 
     return command;
 }
 
+void WorkerPool::start_service(Worker& worker, std::string_view reason) {
+    start(worker);
+    ++starts_;
+    worker.start_reason = reason;
+    options_.start_log->add(worker.service, reason, worker.log);
+}
+
 void WorkerPool::start(Worker& worker, Texts placeholders,
                        const std::optional<std::string>& script) {
     static_cast<ProcessState&>(worker) = {};
@@ -116,7 +123,6 @@ void WorkerPool::start(Worker& worker, Texts placeholders,
     add_unset_variables(topology_.variables, command.environment);
     if (logs_stacks_ && !worker.is_request)
         (worker.stack_log = std::make_unique<StackLog>())->install(command.environment);
-    if (!worker.is_request) ++starts_;
     worker.child = std::make_unique<Child>(command);
     worker.state = Worker::State::starting;
     worker.started = worker.heard = time_.now() + lead;

@@ -19,6 +19,7 @@
 #include "tester/trial/gate.h"
 #include "tester/trial/private_network.h"
 #include "tester/trial/server_set.h"
+#include "tester/trial/start_log.h"
 
 namespace redeliver::tester {
 
@@ -44,6 +45,7 @@ struct Program {
 /// What belongs to one worker process besides its `ProcessState`. It starts empty with each one.
 struct WorkerProcess : Program {
     std::shared_ptr<WorkerLog> log = {};
+    std::string_view start_reason = {};
     /// Null unless the pool `logs_stacks`.
     std::unique_ptr<StackLog> stack_log = {};
     /// The end of its output, until the line is complete.
@@ -101,6 +103,7 @@ public:
         /// If set, each process gets a network of its own, with only these ports of the machine.
         std::optional<std::vector<std::uint16_t>> allowed_ports = {};
         bool is_application = false;
+        std::shared_ptr<StartLog> start_log = std::make_shared<StartLog>();
     };
 
     WorkerPool(SharedTime& time, Gate& gate, const Topology& topology, const ServerSet& servers,
@@ -113,6 +116,8 @@ public:
     /// How many workers it has started, without the request commands.
     std::uint64_t starts() const { return starts_; }
 
+    /// `reason` is a `start_reason`.
+    void start_service(Worker& worker, std::string_view reason);
     using Texts = std::map<std::string, std::string>;
     /// `script` replaces the shell command of the worker's service.
     void start(Worker& worker, Texts placeholders = {},
@@ -126,6 +131,7 @@ public:
     void restore_names();
     /// For the workers that start from now on.
     void log_stacks(bool logs) { logs_stacks_ = logs; }
+    bool logs_stacks() const { return logs_stacks_; }
 
     /// Whether the workers' clocks can be set ahead, and if not, why.
     bool has_clock() const { return options_.why_real_time.empty(); }

@@ -33,6 +33,7 @@ TrialRequest repeat_of(const Observation& trial, std::uint32_t index) {
 Verdicts::Blame Verdicts::blame(const Observation& trial, const Record& record) const {
     const Ending ending = ending_in(record);
     if (ending.rows.empty()) return Blame::fault;
+    if (may_be_unwatched_job(trial, ending)) return Blame::time_of_day;
     const auto blames_its_fault = [&](const Observation* peer) {
         try {
             return blame_by_own_controls(*peer, assessed(*peer)) == Blame::fault;
@@ -43,13 +44,79 @@ Verdicts::Blame Verdicts::blame(const Observation& trial, const Record& record) 
     try {
         return blame_by_own_controls(trial, record);
     } catch (const Missing&) {
-        if (std::ranges::none_of(peers(ending, Purpose::control), blames_its_fault)) throw;
-        return Blame::fault;
+        for (const Purpose purpose : {Purpose::control, Purpose::kept_control, Purpose::probe})
+            if (std::ranges::any_of(peers(ending, purpose), blames_its_fault)) return Blame::fault;
+        throw;
     }
+}
+
+/// After a short idle watch, an hourly job is unknown. It then writes its own tables in any trial
+/// whose processes are old enough, and in none with fresh processes.
+bool Verdicts::may_be_unwatched_job(const Observation& trial, const Ending& ending) const {
+    if (!evidence_.facts.short_idle_watch || trial.plan.processes == Processes::fresh) return false;
+    if (std::ranges::count(ending.rows, RowDifference::How::extra, &RowDifference::how) == 0)
+        return false;
+    const References::Pointer baseline = references_.baseline();
+    const auto is_elsewhere = [&](const RowDifference& row) {
+        return !detail_of(row.table) &&
+               std::ranges::count(baseline->required(), row.table, &RowPattern::place) == 0;
+    };
+    const auto has_recurred = [&](const Observation* peer) {
+        return ending_of(require({Purpose::fresh, peer->id})) == ending;
+    };
+    return std::ranges::any_of(ending.rows, is_elsewhere) &&
+           std::ranges::none_of(peers(ending, Purpose::fresh), has_recurred);
 }
 
 Verdicts::Blame Verdicts::blame_by_own_controls(const Observation& trial,
                                                 const Record& record) const {
+    const ApplicationResult& result = record.application.value();
+    if (!passes_kept_control(trial, record))
+        if (const Blame blame = blame_by_fresh_controls(trial, record); blame != Blame::fault)
+            return blame;
+    if (result.has_new_values) require(repeat_of(trial, 0));
+    rule_out_chance(trial, result);
+    return Blame::fault;
+}
+
+/// One more request to the same processes costs no start. If its data is right, the fault is to
+/// blame, unless the time of day matters. Two things hint at that:
+///
+/// 1. The fault has delayed a write whose value differs, such as a `day` column.
+/// 2. The ending has not come back in a confirmation, which runs at the baseline's time.
+bool Verdicts::passes_kept_control(const Observation& trial, const Record& record) const {
+    const ApplicationResult& result = record.application.value();
+    if (evidence_.facts.needs_fresh_processes ||
+        evidence_.find(Purpose::control, trial.id) != nullptr)
+        return false;
+    if (times_of_controls(trial.writes(), result).size() > 1) return false;
+    if (has_failed_to_recur(result.ending())) return false;
+    const auto is_right = [&](const Observation& control) {
+        if (control.is_undecided() || !control.result().request_failure.empty()) return false;
+        return ending_of(control).rows.empty() || ending_of(control) == baseline_ending();
+    };
+    const Observation* const probe = evidence_.find(Purpose::probe, trial.id);
+    if (probe != nullptr && result.compared_order.empty() && is_right(*probe)) return true;
+    return is_right(require({Purpose::kept_control,
+                             trial.id,
+                             0,
+                             {.is_probe = true, .serial_order = result.compared_order}}));
+}
+
+bool Verdicts::has_failed_to_recur(const Ending& ending) const {
+    std::set<std::vector<PlannedFault>> ended_differently;
+    for (const Observation& each : evidence_.trials()) {
+        if (!each.plan.confirms || !each.plan.fault) continue;
+        if (ending_of(each) == ending) return false;
+        ended_differently.insert(faults_of(each.plan));
+    }
+    return std::ranges::any_of(evidence_.trials(), [&](const Observation& each) {
+        return ended_differently.contains(faults_of(each.plan)) && ending_of(each) == ending;
+    });
+}
+
+Verdicts::Blame Verdicts::blame_by_fresh_controls(const Observation& trial,
+                                                  const Record& record) const {
     const ApplicationResult& result = record.application.value();
     const TrialPlan plan = {.processes = Processes::fresh, .serial_order = result.compared_order};
     const std::vector<TimeOfDay> times = times_of_controls(trial.writes(), result);
@@ -62,8 +129,6 @@ Verdicts::Blame Verdicts::blame_by_own_controls(const Observation& trial,
         if (trial.plan.processes == Processes::kept) return Blame::time_of_day;
         if (i == 0 && ending_in(seen) == result.ending()) return Blame::unknown;
     }
-    if (result.has_new_values) require(repeat_of(trial, 0));
-    rule_out_chance(trial, result);
     return Blame::fault;
 }
 

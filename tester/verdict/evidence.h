@@ -35,7 +35,12 @@ enum class Purpose : std::uint8_t {
     /// The same fault in fresh processes, with a second replica, or with the later timers.
     fresh,
     two_replicas,
-    longer
+    longer,
+    /// Without faults, in the processes of a trial that differs. It can excuse nothing.
+    kept_control,
+    /// Without a request, with the processes and the data of a trial, until its later timers have
+    /// fired.
+    continuation
 };
 
 /// A trial that a verdict needs.
@@ -77,6 +82,8 @@ struct ApplicationFacts {
     std::set<std::string> replicable = {};
     /// Its data cannot be restored while it runs, or it then answers differently.
     bool needs_fresh_processes = false;
+    /// The length of the idle watch, if --horizon has shortened it.
+    std::optional<std::chrono::milliseconds> short_idle_watch = {};
     /// The files that the baselines change.
     std::set<std::string> changed_files = {};
     /// What has gone wrong in redeliver itself, such as an undo.
@@ -106,7 +113,7 @@ private:
     std::map<Purpose, std::vector<const Observation*>> by_purpose_;
 };
 
-/// For each reference. The first runs hours later than the others, and the second is slow.
+/// For each reference. They run hours apart, and one of them is slow.
 inline constexpr std::uint32_t baseline_count = 3;
 
 }  // namespace redeliver::tester

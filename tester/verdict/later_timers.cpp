@@ -22,8 +22,44 @@ bool shows_its_fault(const Record& record) {
 
 }  // namespace
 
+bool Verdicts::wants_continuation(TrialId trial) const {
+    const Observation& seen = evidence_.at(trial);
+    if (setup_.horizon || !setup_.compares_data() || !shows_its_fault(seen.record)) return false;
+    const Record record = assessed(seen);
+    return may_be_finished_later(record) && record.left.empty() && record.given_up.empty() &&
+           idle_continuation(seen, record) == nullptr;
+}
+
+/// A continuation that has written nothing that could repair the trial. Most long timers only print
+/// a line or clean a cache. It serves all trials with the same ending, but a confirmation needs its
+/// own.
+const Observation* Verdicts::idle_continuation(const Observation& trial,
+                                               const Record& record) const {
+    const ApplicationResult& result = record.application.value();
+    const auto may_repair = [&](const Write& write) {
+        const auto is_here = [&](const TableDifference& each) {
+            return each.table == write.place || detail_of(each.table);
+        };
+        return std::ranges::any_of(result.differences, is_here) ||
+               std::ranges::count(result.changes, write.place, &ChangedRow::table) > 0;
+    };
+    const bool needs_own =
+        trial.plan.confirms || evidence_.find(Purpose::continuation, trial.id) != nullptr;
+    for (const Observation* const peer : peers(result.ending(), Purpose::continuation)) {
+        if (needs_own && peer != &trial) continue;
+        const Observation& later = require({Purpose::continuation, peer->id});
+        if (later.is_undecided() || !later.record.ended.empty()) continue;
+        if (std::ranges::none_of(later.writes().writes, may_repair)) return &later;
+    }
+    return nullptr;
+}
+
 void Verdicts::await_later_timers(const Observation& trial, Record& record) const {
     if (setup_.horizon || !may_be_finished_later(record)) return;
+    if (const Observation* const continuation = idle_continuation(trial, record)) {
+        record.later_timers = continuation->record.later_timers;
+        return;
+    }
     const Ending ending = ending_in(record);
     // One long wait in vain serves all trials with its ending.
     if (!trial.plan.confirms && evidence_.find(Purpose::longer, trial.id) == nullptr)

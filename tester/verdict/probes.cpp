@@ -32,17 +32,29 @@ void blame_deaf_service(const Record& probe, const std::vector<DeafWorker>& aliv
         if (worker.service != missing.service) continue;
         worker.lacked = what_it_lacks(probe.application.value());
         worker.takes_work = std::ranges::count(probe.steps, missing.service, &Step::service) > 0;
-        record.events.push_back(
-            {.kind = Event::Kind::deaf,
-             .at = last_event().at + timing::event_gap,
-             .who = worker.name,
-             .what = "is alive, and does not do its part of three more requests",
-             .broker_time = last_event().broker_time});
+        record.events.push_back({.kind = Event::Kind::deaf,
+                                 .at = last_event().at + timing::event_gap,
+                                 .who = worker.name,
+                                 .what = "is alive, and does not do its part of further requests",
+                                 .broker_time = last_event().broker_time});
         record.deaf.push_back(std::move(worker));
     }
 }
 
 }  // namespace
+
+/// The last attempt is slow, because time moves timer by timer. It is left out if it has failed
+/// after another fault with the very steps that this attempt has.
+bool Verdicts::shows_known_deafness(const Observation& probe) const {
+    if (probe.alive.empty() ||
+        evidence_.find(Purpose::probe, probe.parent, probe.index + 1) != nullptr)
+        return false;
+    return std::ranges::any_of(evidence_.with(Purpose::probe), [&](const Observation* other) {
+        return other->plan.confirms && !other->is_undecided() &&
+               std::ranges::is_permutation(other->record.steps, probe.record.steps) &&
+               !is_served(assessed(*other), evidence_.facts.steps);
+    });
+}
 
 /// The data of one request shows nothing about the next. So a service that has seen an error must
 /// serve another one. A pool may hold broken connections, each of which fails once.
@@ -61,8 +73,9 @@ void Verdicts::check_deafness(const Observation& trial, Record& record) const {
         const Record seen = assessed(probe);
         if (seen.ending == Record::Ending::undecided || is_served(seen, facts.steps)) return;
         is_hidden |= probe.has_stopped_replica;
-        if (is_last && !facts.steps.empty())
-            blame_deaf_service(seen, probe.alive, facts.steps, record);
+        if (!is_last && (trial.plan.confirms || !shows_known_deafness(probe))) continue;
+        if (!facts.steps.empty()) blame_deaf_service(seen, probe.alive, facts.steps, record);
+        break;
     }
     record.is_deafness_hidden = is_hidden;
 }

@@ -109,13 +109,17 @@ void Verdicts::update_caches() const {
     }
 }
 
+const Ending& Verdicts::ending_of(const Observation& trial) const {
+    if (!endings_.contains(trial.id)) endings_.emplace(trial.id, ending_in(assessed(trial)));
+    return endings_.at(trial.id);
+}
+
 std::vector<const Observation*> Verdicts::peers(const Ending& ending, Purpose purpose) const {
     std::vector<const Observation*> all;
     for (const Observation* const follow_up : evidence_.with(purpose)) {
         if (follow_up->index > 0) continue;
         const Observation& trial = evidence_.at(follow_up->parent);
-        if (!endings_.contains(trial.id)) endings_.emplace(trial.id, ending_in(assessed(trial)));
-        if (endings_.at(trial.id) == ending) all.push_back(&trial);
+        if (ending_of(trial) == ending) all.push_back(&trial);
     }
     return all;
 }

@@ -21,6 +21,10 @@ public:
     /// See `assess`.
     Record assessed(const TrialPlan& plan, const Record& record) const;
 
+    /// Whether a `continuation` may spare this trial the long waits in fresh processes. The verdict
+    /// does not ask for one, because it can only run right after the trial.
+    bool wants_continuation(TrialId trial) const;
+
     const References& references() const { return references_; }
     /// It has rows if the baseline itself repeats a write.
     Ending baseline_ending() const;
@@ -38,6 +42,7 @@ private:
     const Observation& require(const TrialRequest& request) const;
     Record assessed(const Observation& trial) const { return assessed(trial.plan, trial.record); }
     void update_caches() const;
+    const Ending& ending_of(const Observation& trial) const;
     /// The trials with this ending that have asked for a trial with this purpose.
     std::vector<const Observation*> peers(const Ending& ending, Purpose purpose) const;
     Record conclude(const Observation& trial) const;
@@ -46,14 +51,20 @@ private:
 
     // probes.cpp
     void check_deafness(const Observation& trial, Record& record) const;
+    bool shows_known_deafness(const Observation& probe) const;
 
     // controls.cpp
     Blame blame(const Observation& trial, const Record& record) const;
     Blame blame_by_own_controls(const Observation& trial, const Record& record) const;
+    Blame blame_by_fresh_controls(const Observation& trial, const Record& record) const;
+    bool passes_kept_control(const Observation& trial, const Record& record) const;
+    bool has_failed_to_recur(const Ending& ending) const;
+    bool may_be_unwatched_job(const Observation& trial, const Ending& ending) const;
     void rule_out_chance(const Observation& trial, const ApplicationResult& result) const;
 
     // later_timers.cpp
     void await_later_timers(const Observation& trial, Record& record) const;
+    const Observation* idle_continuation(const Observation& trial, const Record& record) const;
     bool stays_visible(const Ending& ending) const;
     bool is_repaired_by(const Record& longer, const Record& record) const;
 

@@ -63,7 +63,7 @@ def install(name: str) -> Path:
         (folder / "mail.txt").write_text(SECOND_MAIL)
         # Both builds read version 7, and then try the same kinds of fault.
         options = (folder / "repaired/worker.json").read_text()
-        (folder / "repaired/old.json").write_text(options.replace('"worker_file": 10', '"worker_file": 7'))
+        (folder / "repaired/old.json").write_text(options.replace('"worker_file": 11', '"worker_file": 7'))
     return folder
 
 

@@ -12,6 +12,7 @@ add_layer_tests(tester
         endings_test.cpp
         endings_property_test.cpp
         env_file_test.cpp
+        effect_plan_test.cpp
         evidence_test.cpp
         fault_choice_test.cpp
         shared_work_test.cpp

@@ -5,6 +5,8 @@
 
 #include <fstream>
 
+#include "tester/campaign/causes.h"
+#include "tester/campaign/effect_plan.h"
 #include "tester/campaign/evidence_gaps.h"
 #include "tester/campaign/review.h"
 #include "tester/endings/hashes.h"
@@ -27,6 +29,7 @@ TrialPlan killed() { return {.fault = PlannedFault{{"COMMIT", 1}}}; }
 
 TEST(Verdicts, OneControlServesEveryTrialWithItsEnding) {
     Evidence evidence = stored(evidence_of(order));
+    evidence.facts.needs_fresh_processes = true;
     const auto setup = setup_of();
     const Verdicts verdicts(evidence, setup);
     const TrialId first = evidence.add({{.plan = killed()}, record_of(trial(5, {}))}).id;
@@ -36,6 +39,33 @@ TEST(Verdicts, OneControlServesEveryTrialWithItsEnding) {
     EXPECT_EQ(request.time, start_of(6));
     evidence.add({request, record_of(trial(6, order(6)))});
     EXPECT_EQ(verdict_of(std::get<Record>(verdicts.of(first))), "LOST");
+}
+
+TEST(Verdicts, AControlOnKeptProcessesBlamesUntilTheEndingFailsToRecur) {
+    Evidence evidence = stored(evidence_of(order));
+    const auto setup = setup_of();
+    const Verdicts verdicts(evidence, setup);
+    const TrialId id = evidence.add({{.plan = killed()}, record_of(trial(5, {}))}).id;
+    const auto request = std::get<TrialRequest>(verdicts.of(id));
+    EXPECT_EQ(request.plan.processes, Processes::kept);
+    evidence.add({request, record_of(trial(6, order(6)))});
+    EXPECT_EQ(verdict_of(std::get<Record>(verdicts.of(id))), "LOST");
+    evidence.add(
+        {{.plan = {.fault = killed().fault, .confirms = true}}, record_of(trial(7, order(7)))});
+    EXPECT_EQ(std::get<TrialRequest>(verdicts.of(id)).plan.processes, Processes::fresh);
+}
+
+TEST(Verdicts, AControlOnKeptProcessesExcusesNothing) {
+    const auto paid = [](const char* cents) {
+        return Writes{insert("orders", {{"cents", cents}})};
+    };
+    Evidence evidence = stored(evidence_of([&](int) { return paid("999"); }));
+    const auto setup = setup_of();
+    const Verdicts verdicts(evidence, setup);
+    const Observation& wrong = evidence.add({{.plan = killed()}, record_of(trial(5, paid("0")))});
+    evidence.add({{Purpose::kept_control, wrong.id}, record_of(trial(6, paid("0")))});
+    EXPECT_EQ(verdict_of(verdicts.assessed(killed(), wrong.record)), "DIFFERENT");
+    EXPECT_EQ(std::get<TrialRequest>(verdicts.of(wrong.id)).purpose, Purpose::control);
 }
 
 TEST(Verdicts, AServiceIsDeafAfterThreeProbes) {
@@ -144,6 +174,35 @@ TEST(Corpus, EachRunKeepsItsVerdict) {
             << entry.path();
 }
 
+/// tests/workers/compare_plans.sh names a folder with new runs.
+TEST(Corpus, TheSampleHasATrialOfEachCause) {
+    const char* const folder = std::getenv("REDELIVER_ALL_STEPS_LOG");
+    std::size_t count = 0;
+    for (const auto& entry :
+         fs::recursive_directory_iterator(folder != nullptr ? folder : corpus())) {
+        if (entry.path().extension() != ".gz") continue;
+        const StoredRun run = read_evidence_file(entry.path());
+        const CampaignResult all = review(run, {}).campaign.value();
+        if (!all.is_planned) continue;
+        const EffectPlan plan(all.baseline.points, all.calm,
+                              run.evidence->at(run.campaign.at(1)).record);
+        // Nobody gets the other kinds without naming them.
+        std::vector<Fault> named = run.plan.faults;
+        std::erase_if(named, [](Fault kind) { return first_row(kind).is_default; });
+        const std::vector<PlannedFault> sample = plan.sample(all.whole_plan, named);
+        for (const Cause& cause : causes_of(all.tried, {})) {
+            ++count;
+            const PlannedFault& first = cause.trials.front().fault;
+            EXPECT_TRUE(std::ranges::any_of(
+                sample, [&](const PlannedFault& each) { return cause.has({.fault = each}); }))
+                << entry.path() << ": " << info_of(cause.promise).breach << ", " << first.fault.name
+                << " at " << first.at.name();
+        }
+    }
+    EXPECT_GT(count, 0U);
+    fmt::print("{} causes\n", count);
+}
+
 class ReviewCommand : public testing::Test {
 protected:
     static std::string lines_of(const std::string& name) {
@@ -189,7 +248,9 @@ TEST_F(ReviewCommand, WhatWasNotRunOrNotComparedIsNoPass) {
 }
 
 TEST_F(ReviewCommand, ADifferenceWithoutItsControlIsShownAndUndecided) {
-    use(replaced(lines_of("saga"), R"("purpose":"control")", R"("purpose":"fresh")"));
+    const std::string lines =
+        replaced(lines_of("saga"), R"("facts":{)", R"("facts":{"needs_fresh_processes":true,)");
+    use(replaced(lines, R"("purpose":"control")", R"("purpose":"fresh")"));
     EXPECT_THAT(gives(2), HasSubstr("1 trial: POST /parcels gets no call"));
 }
 

@@ -140,11 +140,4 @@ def api():
     HTTPServer(("127.0.0.1", 5000), Handler).serve_forever()
 
 
-def ticker():
-    began = time.time()
-    while True:
-        time.sleep(10)
-        print(int(time.time() - began))
-
-
-{"worker": worker, "publisher": publisher, "api": api, "ticker": ticker}[role]()
+{"worker": worker, "publisher": publisher, "api": api}[role]()

@@ -40,14 +40,24 @@ class WithApplication(InAFolder):
         self.copies = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.copies.chmod(0o755)
 
-    def begin(self, *arguments):
+    def begin(self, *arguments, **environment):
         path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-        return self.start(*arguments, PATH=path, TMPDIR=str(self.copies))
+        return self.start(*arguments, PATH=path, TMPDIR=str(self.copies), **environment)
 
     def gives(self, code, texts, *arguments):
         output = self.expect_of(self.begin(*arguments), code, *texts)
         self.assertEqual(list(self.copies.iterdir()), [])
+        if code == 1 and "REDELIVER_ALL_STEPS_LOG" in os.environ:
+            self.record_all_steps(arguments)
         return output
+
+    def record_all_steps(self, arguments):
+        """Runs a wrong application again with every kind of fault at every step, for compare_plans.sh."""
+        if {"--case", "--accept", "--shard", "--exhaustive"} & set(arguments):
+            return
+        words = ["--with" if word == "--only" else word for word in arguments if word != "--first"]
+        log = os.environ["REDELIVER_ALL_STEPS_LOG"]
+        self.begin("--all-steps", "--out", "all-steps", *words, REDELIVER_RUN_LOG=log).communicate()
 
     def finds(self, kinds, *arguments):
         """Expects exactly these findings, and returns them by their kind."""

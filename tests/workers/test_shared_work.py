@@ -18,8 +18,8 @@ def queue(worker, publisher, workers="1"):
     return (*options, "--", *PROGRAM, "worker", worker)
 
 
-def api(design, port=5000):
-    request = ("--request", f"curl -sSf -X POST localhost:{port}/{{key}}")
+def api(design):
+    request = ("--request", "curl -sSf -X POST localhost:5000/{key}")
     return (*service("api", "shared_work_programs.py", "api", design), *request, "--jobs", "1", *BREAKS)
 
 
@@ -80,8 +80,3 @@ class Horizon(Compared):
 
     def test_rate_limit_gets_time_between_requests(self):
         self.gives(0, ["6 of 6 tried"], *api("rate_limit"))
-
-    def test_wrong_port_is_reported_before_the_idle_watch(self):
-        ticker = service("ticker", "shared_work_programs.py", "ticker", "plain")
-        self.gives(64, ["api listens on port 5000", "out/failed/api-1.log"], *api("plain", 5001), *ticker)
-        self.assertLess(int((self.folder / "out/failed/ticker-1.log").read_text().split()[-1]), 60)

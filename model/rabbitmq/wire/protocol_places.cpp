@@ -61,8 +61,8 @@ std::string RabbitmqProtocol::why_cannot_publish() const {
            (options_.queues.empty() ? "--queue" : "the first --queue");
 }
 
-std::vector<std::string> RabbitmqProtocol::notes() const {
-    std::vector<std::string> notes = server_.notes();
+std::vector<std::string> RabbitmqProtocol::worker_notes() const {
+    std::vector<std::string> notes;
     if (const auto& route = server_.work_queues().route(); route && !route->exchange.empty())
         notes.push_back("the workers read only temporary queues, so messages go to the exchange " +
                         quote(route->exchange) + ": if each worker gets a copy, pass --workers 1");

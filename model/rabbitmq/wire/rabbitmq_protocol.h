@@ -16,7 +16,8 @@ public:
     std::string_view address_variable() const override { return "AMQP_URL"; }
     std::map<std::string, std::string> environment(std::uint16_t port) const override;
     std::map<std::string, std::string> placeholders(std::uint16_t port) const override;
-    std::vector<std::string> notes() const override;
+    std::vector<std::string> notes() const override { return server_.notes(); }
+    std::vector<std::string> worker_notes() const override;
     std::vector<std::string> refusals() const override { return server_.refusals(); }
 
     void open(ConnectionId connection, std::uint16_t port) override;
