@@ -31,6 +31,7 @@ add_folder_library(tester
         campaign/shard_merge.cpp
         campaign/shards.cpp
         campaign/time_estimate.cpp
+        campaign/trial_order.cpp
         campaign/user_checks.cpp
         checks/accepted_endings.cpp
         checks/checks.cpp

@@ -13,6 +13,7 @@
 #include "tester/campaign/effect_plan.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/plans.h"
+#include "tester/campaign/trial_order.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -173,35 +174,13 @@ bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record
 void Campaign::try_singles(const std::vector<PlannedFault>& faults, const Record& kept) {
     // Trials with several faults build on the record of each single one.
     const bool merges = !plan_.is_exhaustive && !plan_.has_pairs && plan_.random == 0;
-    std::vector<PlannedFault> first =
-        effects_ ? effects_->most_telling(faults) : std::vector<PlannedFault>();
-    std::vector<PlannedFault> retries;
-    const auto retries_in_same_trial = [&](const PlannedFault& fault) {
-        const PlannedFault retry = {fault.at, Fault::request_retried, fault.former_names,
-                                    fault.injected()};
-        return merges && plan_.is_sample && effects_ && effects_->precedes_all_effects(fault) &&
-               std::ranges::count(faults, retry) > 0;
-    };
-    for (const PlannedFault& fault : likeliest_first(faults, result_.baseline.points)) {
-        const auto covers_it = [&](const auto& other) { return is_same_kill(fault, other, kept); };
-        if (std::ranges::count(first, fault) > 0) continue;
-        if (retries_in_same_trial(fault))
-            (fault.cause ? first : deferred_).push_back(fault);
-        else if (fault.cause)
-            retries.push_back(fault);
-        else
-            (merges && std::ranges::any_of(faults, covers_it) ? deferred_ : first).push_back(fault);
-    }
-    // These seldom show anything of their own, and an outage leaves broken connections in pools.
-    const auto rest = std::ranges::stable_partition(first, [&](const PlannedFault& each) {
-        return !effects_ || each.fault == Fault::requests_overlap ||
-               std::ranges::count(causes_of_retries(), each.injected()) > 0;
-    });
-    std::vector<PlannedFault> last(rest.begin(), rest.end());
-    first.erase(rest.begin(), rest.end());
-    std::ranges::stable_partition(last, [](const PlannedFault& each) {
-        return each.fault != Fault::short_outage && each.fault != Fault::long_outage;
-    });
+    auto [first, deferred, retries, last] =
+        order_singles(faults, {.points = result_.baseline.points,
+                               .kept = kept,
+                               .effects = effects_,
+                               .merges_kills = merges,
+                               .merges_retries = merges && plan_.is_sample});
+    deferred_ = std::move(deferred);
     try_each(first, result_.tried, faults.size());
     const std::vector<PlannedFault> uncovered = std::exchange(deferred_, {});
     if (!has_enough()) try_each(uncovered, result_.tried, faults.size());

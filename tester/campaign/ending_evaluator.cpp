@@ -225,14 +225,8 @@ void EndingEvaluator::describe_baseline(Record& record) {
 
 std::optional<std::string> EndingEvaluator::replica_for(const TrialPlan& plan) const {
     if (!plan.fault || !seen().replicable.contains(plan.fault->at.service)) return {};
-    const std::string& service = plan.fault->at.service;
     // Somebody must be there to take the job over.
-    if (plan.has(Fault::slow_work)) return service;
-    const std::scoped_lock lock(shared_->mutex);
-    const bool is_known = plan.has(Fault::requests_overlap) && !plan.confirms &&
-                          !context_.is_exhaustive &&
-                          shared_->one_at_a_time.contains({service, plan.fault->rival});
-    return is_known ? std::optional(service) : std::nullopt;
+    return plan.has(Fault::slow_work) ? std::optional(plan.fault->at.service) : std::nullopt;
 }
 
 }  // namespace redeliver::tester

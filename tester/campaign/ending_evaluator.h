@@ -50,6 +50,8 @@ private:
         std::set<std::string> goal_shapes;
         /// A new process leaves files of its own, such as a token, which a restore would take away.
         bool has_files_per_process = false;
+        /// A request has failed after such a restore.
+        bool needs_own_files = false;
         /// The services that sleep on a long timer.
         std::set<std::string> scheduled;
         /// See `ApplicationResult::scalable`.
@@ -69,8 +71,6 @@ private:
         bool has_late_steps = false;
         /// What serial orders add to `Facts::goal_shapes`.
         std::set<std::string> order_shapes;
-        /// Services in which a rival takes no step unless it gets a replica of its own.
-        std::set<std::pair<std::string, Rival>> one_at_a_time;
         /// See `Store::untested`. Each job has its own stores.
         std::set<std::string> untested;
     };
@@ -83,6 +83,8 @@ private:
         bool needs_check = false;
         /// A consumer group still waits for a replica that has gone.
         bool needs_rebalance = false;
+        /// The last restore has taken away the files of a new process.
+        bool has_lost_files = false;
         /// Some trial has ended with wrong data.
         bool has_seen_damage = false;
     };
@@ -146,9 +148,11 @@ private:
 
     // ending_recovery.cpp
     void note_health(const Observation& trial);
-    /// Both return false if all processes must start again.
+    /// These return false if all processes must start again.
+    bool recover();
     bool restart_damaged();
     bool check_health();
+    bool restore_before_check();
     bool is_usual(const Record& record) const;
 
     TrialHost& host_;

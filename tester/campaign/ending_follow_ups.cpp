@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "tester/campaign/ending_evaluator.h"
-#include "tester/history/overlap.h"
 
 namespace redeliver::tester {
 namespace {
@@ -100,13 +99,6 @@ void EndingEvaluator::run_requested(const TrialRequest& request) {
                                                            : run(request, lead_for(request.time));
     if (host_.must_repeat()) return;
     const Observation& trial = add(std::move(result));
-    if (request.purpose == Purpose::two_replicas) {
-        const PlannedFault& fault = request.plan.fault.value();
-        const std::scoped_lock lock(shared_->mutex);
-        if (reach_of_rival(shared_->evidence.at(request.parent).record, fault.at) == Reach::none &&
-            reach_of_rival(trial.record, fault.at) != Reach::none)
-            shared_->one_at_a_time.emplace(fault.at.service, fault.rival);
-    }
     note_health(trial);
 }
 

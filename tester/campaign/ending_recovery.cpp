@@ -44,6 +44,23 @@ void EndingEvaluator::note_health(const Observation& trial) {
 
 bool EndingEvaluator::clean_up(std::map<std::size_t, std::vector<model::Place>> /*used*/) {
     if (seen().needs_fresh_processes) return false;
+    const bool was_suspect = health_.has_seen_damage;
+    const bool is_ready = recover();
+    // After wrong data, the files need not be what is missing.
+    facts_.needs_own_files |=
+        std::exchange(health_.has_lost_files, false) && !is_ready && !was_suspect;
+    return is_ready;
+}
+
+/// Most files that a process makes at its start are never read again, as the check then shows.
+bool EndingEvaluator::restore_before_check() {
+    if (facts_.has_files_per_process && !facts_.needs_own_files &&
+        std::exchange(starts_at_begin_, pool_.starts()) != pool_.starts())
+        health_.needs_check = health_.has_lost_files = true;
+    return restore_data();
+}
+
+bool EndingEvaluator::recover() {
     // In real time, a probe takes longer than a start.
     if (!pool_.has_clock() && health_.needs_check) return false;
     // Each round finds at most one more service that does not work.
@@ -61,7 +78,7 @@ bool EndingEvaluator::restart_damaged() {
     for (Worker& worker : workers)
         if (health_.damaged.contains(worker.service)) pool_.stop(worker);
     health_.damaged.clear();
-    if (pool_.processes().empty() || !restore_data()) return false;
+    if (pool_.processes().empty() || !restore_before_check()) return false;
     const bool restarts = std::ranges::any_of(
         workers, [](const Worker& each) { return !each.child && !each.is_spare; });
     if (!std::exchange(health_.needs_rebalance, false) && !restarts) return true;
@@ -74,7 +91,7 @@ bool EndingEvaluator::restart_damaged() {
         if (start.ending == Record::Ending::undecided || !start.ended.empty()) return false;
     }
     health_.needs_check = true;
-    return restore_data();
+    return restore_before_check();
 }
 
 bool EndingEvaluator::check_health() {
@@ -91,7 +108,7 @@ bool EndingEvaluator::check_health() {
     }
     const auto missing = std::ranges::find_if(
         steps, [&](const Step& step) { return !record.traits.contains(step); });
-    if (missing == steps.end()) return false;
+    if (missing == steps.end() || health_.has_lost_files) return false;
     // If it fails again after its own restart, the damage is elsewhere.
     if (std::ranges::find(pool_.workers(), missing->service, &Worker::service)->start_reason ==
         start_reason::damaged)

@@ -86,6 +86,10 @@ Usage ProcessRunner::usage(const Baseline& baseline) const {
                    .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
                    .has_worker_clock = pool_.has_clock(),
                    .background_statements = seen_.background_statements};
+    // A service may have tried the port of another before that listened.
+    for (const auto& [service, port] : network_.ports())
+        for (const char* const host : {"127.0.0.1", "[::1]"})
+            usage.other_servers.erase(Peer{host, port}.text());
     usage.own_gaps = evaluator_->gaps(baseline, usage);
     return usage;
 }

@@ -131,6 +131,7 @@ std::optional<std::string> Supervisor::attend() {
             awaited = awaited.value_or("");
         } else if (worker.is_served() && !has_started(worker)) {
             awaited = worker.name + " to start";
+            if (trial_.record.application) awaited->append(" ").append(worker.start_reason);
         }
     }
     return awaited;

@@ -19,7 +19,21 @@ Verdict Verdicts::of(TrialId trial) const try {
 
 Record Verdicts::conclude(const Observation& trial) const {
     Record record = assessed(trial);
-    if (trial.is_undecided() || !record.was_struck || strikes_at_start(trial.plan)) return record;
+    if (trial.is_undecided() || !trial.plan.fault || strikes_at_start(trial.plan)) return record;
+    const auto in_fresh_processes = [&] {
+        // They have the baseline's time.
+        TrialPlan plan = trial.plan;
+        plan.processes = Processes::fresh;
+        return conclude(require({Purpose::fresh, trial.id, 0, plan}));
+    };
+    if (!record.was_struck) {
+        // A shop that postpones orders at night never comes to the step of the fault.
+        const bool may_be_time = trial.plan.processes == Processes::kept &&
+                                 trial.plan.then.empty() && !ending_in(record).rows.empty();
+        return may_be_time && blame_by_fresh_controls(trial, record) == Blame::time_of_day
+                   ? in_fresh_processes()
+                   : record;
+    }
     // This comes first, because any other trial replaces the processes.
     check_deafness(trial, record);
     require_orders(record);
@@ -32,10 +46,7 @@ Record Verdicts::conclude(const Observation& trial) const {
     }
     if (!record.deaf.empty() || !record.left.empty() || !record.given_up.empty()) return record;
     switch (blame(trial, record)) {
-    case Blame::time_of_day:
-        // Fresh processes have the baseline's time.
-        plan.processes = Processes::fresh;
-        return conclude(require({Purpose::fresh, trial.id, 0, plan}));
+    case Blame::time_of_day: return in_fresh_processes();
     case Blame::unknown:
         record.ending = Record::Ending::undecided;
         record.why = fmt::format("{}, but so it is in a control without the fault",

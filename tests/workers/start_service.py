@@ -7,6 +7,7 @@ import tempfile
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 
 from redis import Redis
 
@@ -23,6 +24,8 @@ class Handler(BaseHTTPRequestHandler):
         # Only kept processes reach the night, because their skipped hours add up.
         is_night = HABIT == "night" and 5 <= (time.time() - float(store.get("morning"))) / 3600 < 7
         store.get("rate")
+        if HABIT == "token":
+            own_file.read_text()
         store.hset("postponed" if is_night else "order", mapping={"state": "new", **fields})
         if HABIT == "two_writes":
             store.set("invoice", 1)
@@ -52,6 +55,9 @@ if HABIT == "needs_web":
 if HABIT == "two_writes":
     # Tomcat does this, and it must not cost a start.
     os.makedirs(tempfile.mkdtemp(dir="/tmp") + "/work/ROOT")
+if HABIT in ("litter", "token"):
+    own_file = Path(f"/tmp/own-{os.getpid()}")
+    own_file.write_text("1")
 if HABIT == "late":
     time.sleep(5)
 if HABIT == "housekeeping":

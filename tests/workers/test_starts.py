@@ -81,9 +81,15 @@ class Starts(WithReport):
         options = (*web("late"), *web("needs_web", "api"), *REQUEST, *only("killed-before"))
         report = self.report(0, *options, texts=["api-1 exited with exit code 1"])
         self.assertEqual(starts_by_reason(report)["after a failed start"], 1)
+        self.assertNotIn("127.0.0.1:5000", json.dumps([report["not_tested"], report["notes"]]))
 
     def test_service_that_crashes_under_the_hooks(self):
         self.gives(0, ["start again without the hooks"], *web("shy"), *REQUEST, *only("killed-before"))
+
+    def test_file_of_a_process_costs_a_start_only_if_it_is_read(self):
+        for habit, is_kept in (("litter", True), ("token", False)):
+            report = self.report(0, *web(habit), *REQUEST, *only("killed-before", "terminated"))
+            self.assertEqual(starts_by_reason(report)["because its process cannot be kept"] == 0, is_kept)
 
     def test_value_of_a_process_varies(self):
         self.finds(set(), *web("own_name"), *REQUEST, *only("terminated", "paused"))
@@ -96,8 +102,10 @@ class Starts(WithReport):
 
     def test_ending_that_does_not_recur_gets_a_fresh_control(self):
         set_up = ("--set-up", "redis-cli set morning $(date +%s)")
-        self.finds(set(), *web("night"), *set_up, *REQUEST, *only("paused", "short-outage", "answer-lost"))
-        self.assertGreater(self.purposes()["fresh"], 0)
+        # The first trial comes at night. A pause then fires at a read, and a lost reply finds no write.
+        for kind in ("paused", "answer-lost"):
+            self.finds(set(), *web("night"), *set_up, *REQUEST, *only(kind))
+            self.assertGreater(self.purposes()["fresh"], 0)
 
 
 class Time(WithReport):
