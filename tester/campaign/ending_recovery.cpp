@@ -33,8 +33,9 @@ void EndingEvaluator::note_health(const Observation& trial) {
         if (!worker.child) continue;
         health_.needs_rebalance |= worker.style.has_groups && worker.service == replicated;
         // 1. It may hold a message that it will never settle, even if it serves a probe.
-        const bool holds_work = is_stuck && worker.has_read && worker.last_turn > 0 &&
-                                trial.plan.fault && trial.plan.fault->at.service == worker.service;
+        const bool holds_work = is_stuck && worker.is_disturbed && worker.has_read &&
+                                worker.last_turn > 0 && trial.plan.fault &&
+                                trial.plan.fault->at.service == worker.service;
         // 2. It has set a timer for the failed work, which would fire in a later trial.
         const bool will_retry = !is_right && record.later_timers.contains(worker.service) &&
                                 !facts_.scheduled.contains(worker.service);
@@ -66,8 +67,7 @@ bool EndingEvaluator::recover() {
     // Each round finds at most one more service that does not work.
     for (std::size_t i = 0; i < context_.topology.services.size() + 1; ++i) {
         if (!restart_damaged()) return false;
-        // A log cannot be restored, and a lost record in it would look stuck in the next trial.
-        if (!health_.needs_check) return !health_.has_seen_damage || data_.leftovers().empty();
+        if (!health_.needs_check) return true;
         if (!check_health()) return false;
     }
     return false;

@@ -14,6 +14,14 @@ channel.queue_bind(queue, "uploads")
 for method, _, _ in channel.consume(queue):
     redis.Redis().set("listed", 1)
     channel.basic_ack(method.delivery_tag)"""
+NEW_GROUP_AT_EACH_START = """import confluent_kafka, contextlib, redis, uuid
+consumer = confluent_kafka.Consumer({"bootstrap.servers": "localhost", "group.id": str(uuid.uuid4())})
+consumer.subscribe(["uploads"])
+while True:
+    if (message := consumer.poll(1)) and not message.error():
+        with contextlib.suppress(redis.RedisError):
+            redis.Redis(retry=None).set("listed", 1)
+        consumer.commit(message, asynchronous=False)"""
 COMPUTES_UNDER_A_WATCHDOG = """import os, redis, threading, time, wsgiref.simple_server
 def app(_, start_response):
     watchdog = threading.Timer(20, os.abort)
@@ -52,6 +60,12 @@ class Services(WithApplication):
         web = ("--service", "web: " + shlex.join([sys.executable, "-c", COMPUTES_UNDER_A_WATCHDOG]))
         options = ("--request", "curl -sf localhost:5000", "--jobs", "1", *only("killed-before"))
         self.gives(0, ["passed"], *web, *options)
+
+    def test_group_that_was_replaced_holds_no_later_message(self):
+        lister = ("--service", "lister: " + shlex.join([sys.executable, "-c", NEW_GROUP_AT_EACH_START]))
+        # The kill comes first. The outage then loses the message, which only the dead group has not read.
+        options = ("--broker", "kafka", "--jobs", "1", *only("killed-before", "long-outage"))
+        self.gives(1, ["LOST"], *lister, *options, "--restart")
 
     def test_message_in_a_queue_that_was_replaced(self):
         """The message stays there in any case, which matters only if its work is not done."""

@@ -48,6 +48,8 @@ public:
     std::vector<OutgoingMessage> outgoing() override;
     std::vector<Table> tables() override;
     void next_trial() override;
+    void keep_start_state() override { memberships_.keep_groups(); }
+    bool restore_start_state() override;
     std::vector<std::string> notes() const override;
     std::vector<std::string> refusals() const override;
 

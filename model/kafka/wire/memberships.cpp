@@ -129,6 +129,20 @@ void Memberships::commit_everything(Node& node) const {
                                node.now());
 }
 
+void Memberships::forget_replaced_groups() {
+    const auto is_new = [&](const Subscription& each) {
+        return std::ranges::count(first_subscriptions_, each) == 0;
+    };
+    const std::vector<Subscription> all = subscriptions_;
+    std::erase_if(subscriptions_, [&](const Subscription& own) {
+        const auto replaces_it = [&](const Subscription& other) {
+            return other.second == own.second && has_members(other.first) &&
+                   (is_new(own) || is_new(other));
+        };
+        return !has_members(own.first) && std::ranges::any_of(all, replaces_it);
+    });
+}
+
 bool Memberships::is_balanced(Node& node) const {
     std::set<std::pair<std::string, TopicPartition>> fetched;
     for (const auto& [key, member] : members_) {

@@ -45,6 +45,11 @@ public:
     /// Commits the end of every log, in the name of its owner.
     void commit_everything(Node& node) const;
 
+    /// A consumer may invent a group at each start. One that a restart or a second replica has left
+    /// behind since `keep_groups` would have unread records in every later trial.
+    void forget_replaced_groups();
+    void keep_groups() { first_subscriptions_ = subscriptions_; }
+
     bool is_balanced(Node& node) const;
     std::optional<ConsumerGroups::Unfetched> unfetched_partition(Node& node) const;
     bool has_members(const std::string& group) const;
@@ -69,6 +74,7 @@ private:
 
     std::map<std::pair<std::string, std::string>, Member> members_;  ///< By group and id.
     std::vector<Subscription> subscriptions_;
+    std::vector<Subscription> first_subscriptions_;
     /// What each worker that assigns by hand has fetched, by its port.
     std::map<std::uint16_t, std::set<TopicPartition>> assigned_;
     bool has_seen_member_ = false;

@@ -326,6 +326,12 @@ void KafkaProtocol::end_sessions(std::uint16_t port) {
     set_time(now_);
 }
 
+bool KafkaProtocol::restore_start_state() {
+    memberships_.forget_replaced_groups();
+    ++version_;
+    return true;
+}
+
 void KafkaProtocol::next_trial() {
     // A group in production has offsets, whatever its auto.offset.reset. And a last commit that
     // failed must not bring old messages into the next trial.
