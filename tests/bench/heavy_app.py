@@ -1,7 +1,7 @@
 """A small application with the costs of a real one: heavy_app.py schema|web|worker [MISTAKE]
 
-Each service computes for START_SECONDS before it works. A comment takes 80 queries in `web`, and `worker` then
-calls each follower. Each mistake is at a place that a sample of the faults could miss.
+Each service computes for START_SECONDS before it works. A comment takes 80 queries in `web`, and `worker`
+then calls each follower. Each mistake is at a place that a sample of the faults could miss.
 """
 
 import os
@@ -14,7 +14,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import psycopg
 
 ROLE, MISTAKE = [*sys.argv[1:], ""][:2]
-SETTINGS = "users groups blocks themes shelves reviews authors books".split()
+SETTINGS = ["users", "groups", "blocks", "themes", "shelves", "reviews", "authors", "books"]
 COLUMNS = "abcdefghij"
 FOLLOWERS = 12 if MISTAKE == "last_of_loop" else 3
 
@@ -26,7 +26,9 @@ def connect():
 def schema():
     with connect() as database:
         for table in SETTINGS:
-            database.execute(f"create table {table} as select " + ", ".join(f"1 as {each}" for each in COLUMNS))
+            database.execute(
+                f"create table {table} as select " + ", ".join(f"1 as {each}" for each in COLUMNS)
+            )
         database.execute("""create table comments (key text primary key, score int);
             create table totals (id int primary key, comments int); insert into totals values (1, 0);
             create table jobs (key text primary key, done bool default false)""")
@@ -50,7 +52,9 @@ def read_score():
 def comment(key):
     score = read_score()
     with connect() as database, database.transaction():
-        if not database.execute("insert into comments values (%s, %s) on conflict do nothing", [key, score]).rowcount:
+        if not database.execute(
+            "insert into comments values (%s, %s) on conflict do nothing", [key, score]
+        ).rowcount:
             return
         if MISTAKE == "lost_update":
             [(total,)] = database.execute("select comments from totals")
@@ -74,7 +78,9 @@ def web():
 def notify(key):
     for follower in range(1, FOLLOWERS + 1):
         name = f"{key}/{follower}"
-        call = urllib.request.Request(os.environ["REDELIVER_SERVICE_URL"] + "/inbox", name.encode(), {"Idempotency-Key": name})
+        call = urllib.request.Request(
+            os.environ["REDELIVER_SERVICE_URL"] + "/inbox", name.encode(), {"Idempotency-Key": name}
+        )
         try:
             urllib.request.urlopen(call, timeout=10).close()
         except OSError:

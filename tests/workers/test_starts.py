@@ -118,12 +118,16 @@ class Time(WithReport):
         self.assertGreater(self.purposes()["fresh"], 0)
 
     def test_wrong_port_does_not_wait_for_a_slow_idle_watch(self):
-        self.gives(64, ["web listens on port 5000"], *web("housekeeping"), "--request", "curl -sf localhost:5001")
+        self.gives(
+            64, ["web listens on port 5000"], *web("housekeeping"), "--request", "curl -sf localhost:5001"
+        )
         self.assertLess(int((self.folder / "out/failed/web-1.log").read_text().split()[-1]), 120)
 
     def test_interrupted_run_shows_its_progress_and_keeps_the_logs(self):
         process = self.begin(*web("housekeeping"), *REQUEST)
-        self.assertRegex(next(line for line in process.stdout if "idle watch" in line), r"\(\d+ of 122 minutes\)")
+        self.assertRegex(
+            next(line for line in process.stdout if "idle watch" in line), r"\(\d+ of 122 minutes\)"
+        )
         process.send_signal(signal.SIGTERM)
         self.expect_of(process, 143, "the last output of the services is in out/stopped")
         self.assertIn("minute", (self.folder / "out/stopped/web-1.log").read_text())
