@@ -54,7 +54,7 @@ if HABIT == "needs_web":
     socket.create_connection(("localhost", 5000)).close()
 if HABIT == "two_writes":
     # Tomcat does this, and it must not cost a start.
-    os.makedirs(tempfile.mkdtemp(dir="/tmp") + "/work/ROOT")
+    Path(tempfile.mkdtemp(dir="/tmp"), "work/ROOT").mkdir(parents=True)
 if HABIT in ("litter", "token"):
     own_file = Path(f"/tmp/own-{os.getpid()}")
     own_file.write_text("1")
