@@ -258,7 +258,7 @@ inline constexpr Milliseconds application_idle_watch = 2h + 1min + 1s;
 /// With --horizon, the watch lasts for at most two horizons and this much more.
 inline constexpr Milliseconds least_idle_watch = 1min + 1s;
 /// If the watch takes more real time than this and three starts, the request is tried before it.
-inline constexpr Milliseconds slow_idle_watch = 5s;
+inline constexpr Milliseconds slow_idle_watch = 15s;
 /// What a step takes more in the slow baseline. It stays below any usual timeout.
 inline constexpr Milliseconds slow_step = 11ms;
 /// A write within this time after a step probably follows from it.
