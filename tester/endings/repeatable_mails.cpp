@@ -9,7 +9,7 @@ namespace {
 using MailRules = std::set<std::pair<std::size_t, Rule>>;
 
 /// Only a write of its sender can keep a mail from being sent again, and only if that sender runs.
-void add_mails_at(std::size_t position, const PlannedFault& fault,
+void add_mails_at(std::size_t position, const PlannedFault& fault, const Record& record,
                   const std::vector<WritingStep>& steps, MailRules& mails) {
     const bool hits_all = fault.fault == Fault::short_outage || fault.fault == Fault::long_outage;
     std::map<std::string, std::optional<std::size_t>> last_writes;
@@ -18,6 +18,11 @@ void add_mails_at(std::size_t position, const PlannedFault& fault,
     for (const auto& [service, mail] : last_writes)
         if (mail && (hits_all || service == fault.at.service))
             mails.emplace(*mail, Rule::unrecorded_mail);
+    // The database goes down after the job was fetched, so the mail cannot be recorded either.
+    for (const WritingStep& each : steps)
+        if (hits_all && each.mail && each.position == position + 1 &&
+            each.service == fault.at.service && !record.steps.at(position).repeats(fault.at))
+            mails.emplace(*each.mail, Rule::unrecorded_mail);
     if (fault.fault != Fault::second_replica && fault.fault != Fault::slow_work) return;
     const auto next = std::ranges::find_if(steps, [&](const WritingStep& each) {
         return each.position > position && each.mail && each.service == fault.at.service;
@@ -34,7 +39,7 @@ std::multimap<std::size_t, Rule> repeatable_mails(const TrialPlan& plan, const R
         for (const std::size_t position : record.fault_positions)
             if (fault.fault != Fault::requests_overlap &&
                 record.steps.at(position - 1).repeats(fault.at))
-                add_mails_at(position, fault, writes.writing_steps, mails);
+                add_mails_at(position, fault, record, writes.writing_steps, mails);
     return {mails.begin(), mails.end()};
 }
 

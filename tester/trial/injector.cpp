@@ -256,6 +256,11 @@ void Injector::release_request() {
         timeline_.log(
             Event::Kind::resumed, worker.name, held.message,
             has_lock_wait ? "goes on, because another query waits for its lock" : "goes on");
+        // The sender has timed out and must send it again. A mail has no idempotency key, so the
+        // copy would be the doing of the hold, and no race.
+        if (const Gate::Connection* const connection = trial_.gate.find(held.connection);
+            connection && connection->has_left && connection->server->name() == "SMTP")
+            trial_.gate.cut(held.connection);
         return;
     }
     timeline_.log(Event::Kind::crashed, worker.name, held.message, "is killed");
