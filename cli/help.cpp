@@ -218,9 +218,11 @@ const std::string_view after_review =
 with the accept file as it is now, and rewrites the reports. It has the exit codes of 'test', and
 exits with 2 if the verdict needs a trial that was not run.
 
+In a terminal, it first asks the open questions, offers the new endings, and saves your replies.
+
 Examples:
+  redeliver review
   redeliver review --verbose
-  redeliver review --ignore outbox.attempts
   redeliver review out --accept accept.txt)";
 
 const std::string_view after_merge =

@@ -1,14 +1,19 @@
 #include "cli/review.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <filesystem>
+#include <iostream>
 
 #include <fmt/format.h>
 
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
+#include "cli/review_dialog.h"
 #include "cli/test.h"
+#include "reports/tester/summary.h"
 #include "reports/text/json_text.h"
 #include "reports/text/paragraph.h"
 #include "tester/campaign/review.h"
@@ -107,8 +112,12 @@ TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
         return {};
     };
     std::vector<std::string>& ignored = run.setup.ignored;
-    if (const auto file = present(run.ignore_file))
-        ignored = tester::read_worker_file(read_file(*file), *file).setup.ignored;
+    tester::KnownBreaches listed;
+    if (const auto file = present(run.ignore_file)) {
+        const TestOptions stored = tester::read_worker_file(read_file(*file), *file);
+        ignored = stored.setup.ignored;
+        listed = stored.known;
+    }
     ignored.insert(ignored.end(), typed.ignored.begin(), typed.ignored.end());
     restore_commands(run.setup, folder);
     TestOptions options = {.command = run.command,
@@ -119,9 +128,36 @@ TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
                            .is_json = typed.is_json,
                            .is_verbose = typed.is_verbose,
                            .fault_generation = run.fault_generation};
-    if (options.accepted && fs::exists(*options.accepted))
-        options.known = tester::KnownBreaches(read_file(*options.accepted), *options.accepted);
+    if (!options.accepted) options.known = std::move(listed);
     return options;
+}
+
+std::string accept_file_of(const TestOptions& test) {
+    return test.accepted.value_or(tester::default_accept_file);
+}
+
+tester::Result judge_again(const TestOptions& test, tester::StoredRun& run) {
+    tester::KnownBreaches known = test.known;
+    const std::string file = accept_file_of(test);
+    if (fs::exists(file)) known.read_all(read_file(file), file);
+    run.setup.claims = known.answers();
+    return tester::review(run, known, test.accepted && !fs::exists(file));
+}
+
+tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Streams& streams) {
+    const std::string file = accept_file_of(test);
+    ReviewDialog dialog(file, std::cin, streams);
+    bool has_changed = dialog.ask_questions(judge_again(test, run).summary);
+    has_changed |= dialog.offer_endings(judge_again(test, run));
+    // A trial whose ending is now accepted may have a question of its own.
+    has_changed |= dialog.ask_questions(judge_again(test, run).summary);
+    if (has_changed)
+        streams.out.print(
+            "\n" + reports::labelled("saved", file + ": commit it with your tests", streams.look));
+    tester::Result result = judge_again(test, run);
+    // What the user has not accepted must not be written to a missing file.
+    if (!fs::exists(file)) test.accepted.reset();
+    return result;
 }
 
 }  // namespace
@@ -131,7 +167,8 @@ void add_review_syntax(Syntax command, ReviewOptions& options) {
     command.option("--ignore", "NAME", options.ignored,
                    "one more table or column that is not compared (repeatable)");
     command.option("--accept", "FILE", options.accepted,
-                   "accepted endings; a missing file is written (default: the test's file)");
+                   "answers and accepted endings; a missing file is written (default: the test's "
+                   "file, or redeliver-accept.txt)");
     command.option("--out", "DIR", options.out, "folder for the new reports (default: the same)");
     command.flag("--json", options.is_json, "print one JSON document");
     command.flag("--verbose", options.is_verbose, "also print which rule excused which difference");
@@ -149,11 +186,13 @@ ExitCode review(const ReviewOptions& options, Streams& streams) {
     if (run.shard && !options.out)
         throw UsageError(
             "review: this is a shard, whose files merge needs as they are, so add --out DIR");
-    const TestOptions test =
+    TestOptions test =
         present_options(options, file.has_parent_path() ? file.parent_path() : ".", run);
     try {
+        const bool can_ask =
+            !options.is_json && ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
         tester::Result result =
-            tester::review(run, test.known, test.accepted && !fs::exists(*test.accepted));
+            can_ask ? judge_in_dialog(test, run, streams) : judge_again(test, run);
         if (!result.campaign.value().findings.empty() &&
             std::ranges::any_of(commands_of(run.setup), has_hidden_secret))
             result.summary.notes.emplace_back(

@@ -161,6 +161,17 @@ private:
         for (const tester::DeafWorker& deaf : record.deaf)
             display_.print(reports::output_lines(*deaf.log));
         if (!breaches.empty()) return ExitCode::not_as_expected;
+        tester::CampaignResult alone;
+        if (record.application && plan.fault)
+            alone.tried = {{.fault = *plan.fault,
+                            .then = plan.then,
+                            .assumptions = record.application->assumptions}};
+        else
+            alone.calm = record;
+        const auto questions = raise_questions(alone, options_.setup.claims);
+        for (const tester::Question& question : questions)
+            display_.print(reports::question_lines(question, streams_.look));
+        if (!questions.empty()) return ExitCode::inconclusive;
         display_.print("held", record.order.empty()
                                    ? "no message is lost, repeated or left unfinished"
                                    : "no message is lost, repeated, overtaken or left unfinished");
@@ -274,6 +285,9 @@ private:
             fmt::format("wrote {} to {}: the next run accepts these violations",
                         reports::counted(all.size(), words_.endings.empty() ? "line" : "item"),
                         *options_.accepted));
+        if (!all.answers().empty())
+            words_.notes.push_back(fmt::format("{} also answers yes to every question, so read it",
+                                               *options_.accepted));
     }
 
     void write_failure(const tester::NotTestable& error) {

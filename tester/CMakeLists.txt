@@ -13,6 +13,7 @@ add_folder_library(tester
         campaign/ending_follow_ups.cpp
         campaign/ending_gaps.cpp
         campaign/ending_horizon.cpp
+        campaign/ending_prepare.cpp
         campaign/ending_recovery.cpp
         campaign/evaluator.cpp
         campaign/evidence_gaps.cpp
@@ -20,6 +21,7 @@ add_folder_library(tester
         campaign/job_plans.cpp
         campaign/job_pool.cpp
         campaign/message_evaluator.cpp
+        campaign/open_questions.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
         campaign/process_runner.cpp
@@ -34,6 +36,7 @@ add_folder_library(tester
         campaign/trial_order.cpp
         campaign/user_checks.cpp
         checks/accepted_endings.cpp
+        checks/answers.cpp
         checks/checks.cpp
         checks/known.cpp
         decide/application.cpp
@@ -57,6 +60,7 @@ add_folder_library(tester
         effects/increments.cpp
         endings/background.cpp
         endings/blind_spots.cpp
+        endings/bookkeeping.cpp
         endings/cell_pattern.cpp
         endings/changes.cpp
         endings/column_roles.cpp
@@ -64,8 +68,10 @@ add_folder_library(tester
         endings/details.cpp
         endings/failed_jobs.cpp
         endings/hashes.cpp
+        endings/job_libraries.cpp
         endings/matching.cpp
         endings/parents.cpp
+        endings/questions.cpp
         endings/random_cells.cpp
         endings/reference.cpp
         endings/repeatable_mails.cpp

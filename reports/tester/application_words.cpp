@@ -252,10 +252,17 @@ std::vector<model::Table> row_tables(const tester::ApplicationResult& result) {
     return tables;
 }
 
-std::vector<std::string> suggested_ignores(const tester::Finding& finding) {
-    if (differences_of(finding).empty()) return {};
-    const std::set<std::string>& names = finding.record.application.value().ignorable;
-    return {names.begin(), names.end()};
+std::string horizon_warning(const tester::Finding& finding) {
+    const auto& result = finding.record.application;
+    if (!result || !result->short_horizon || finding.record.is_cut_short) return {};
+    const Promise promise = finding.breach.promise;
+    const bool is_unfinished = promise == Promise::none_lost || promise == Promise::none_stuck ||
+                               promise == Promise::none_half_done ||
+                               promise == Promise::none_deaf ||
+                               (promise == Promise::none_different && result->lacks_writes);
+    if (!is_unfinished) return {};
+    return fmt::format("perhaps only because --horizon is {}: ",
+                       tester::time_text(*result->short_horizon));
 }
 
 std::vector<std::string> doubts_about(const tester::Finding& finding) {
@@ -280,15 +287,6 @@ std::vector<std::string> doubts_about(const tester::Finding& finding) {
                 fmt::format("A timer in {} was due {} after the end of the trial. Does it finish "
                             "the work? Then raise --horizon.",
                             service.empty() ? "the worker" : service, tester::time_text(left)));
-    const std::vector<std::string> names = suggested_ignores(finding);
-    std::string options;
-    for (const std::string& name : names) options += " --ignore " + shell_word(name);
-    if (!names.empty())
-        doubts.push_back(
-            fmt::format("{} {} just a log, a cache or a count of attempts? Only then, add{}",
-                        names.size() == 1 ? "Is" : "Are", with_and(names), options));
-    if (!names.empty() && finding.breach.promise == Promise::none_half_done)
-        doubts.emplace_back("If a login in --request writes that, move the login to --prepare.");
     return doubts;
 }
 

@@ -30,8 +30,8 @@ std::vector<std::string> row_lines(const tester::Finding& finding);
 /// The same for a page.
 std::vector<model::Table> row_tables(const tester::ApplicationResult& result);
 
-/// The arguments of --ignore with which the finding would go away, if they could be harmless.
-std::vector<std::string> suggested_ignores(const tester::Finding& finding);
+/// The start of a finding that more time might have taken away, or nothing.
+std::string horizon_warning(const tester::Finding& finding);
 /// Questions that only the user can answer, and whose answer could clear the application.
 std::vector<std::string> doubts_about(const tester::Finding& finding);
 

@@ -25,6 +25,7 @@ struct OutcomeLabel {
 /// The worst comes last, next to the findings.
 constexpr std::array outcome_labels = {
     OutcomeLabel{TrialOutcome::known, "accepted", Tone::plain},
+    OutcomeLabel{TrialOutcome::question, "question", Tone::uncertain},
     OutcomeLabel{TrialOutcome::not_reached, "never fired", Tone::uncertain},
     OutcomeLabel{TrialOutcome::undecided, "undecided", Tone::uncertain},
     OutcomeLabel{TrialOutcome::broken, "broke", Tone::bad}};

@@ -245,7 +245,7 @@ std::string cause_of(const tester::Finding& finding) {
 ToldFinding in_words(const tester::Finding& finding) {
     ToldFinding told = {.finding = &finding,
                         .sentence = sentence(finding),
-                        .damage = damage_of(finding),
+                        .damage = horizon_warning(finding) + damage_of(finding),
                         .when = when_of(finding),
                         .is_in_library = finding.is_in_library(),
                         .holds_all = finding.window.holds_all,
@@ -254,7 +254,6 @@ ToldFinding in_words(const tester::Finding& finding) {
                         .race_steps = race_step_lines(finding.record),
                         .race_endings = race_ending_lines(finding.record),
                         .questions = doubts_about(finding),
-                        .ignores = suggested_ignores(finding),
                         .names_place = !place_of(finding.breach, finding.record).empty()};
     for (const tester::Step& step : finding.window.steps())
         if (finding.sources.contains(step))
@@ -332,7 +331,7 @@ std::string finding_text(const ToldFinding& told) {
 
 std::string sentence(const tester::Finding& finding) {
     const std::string service = finding.breach.message == 0 ? "" : finding.breach.service;
-    return fmt::format("{}; {}{}", cause_of(finding),
+    return fmt::format("{}{}; {}{}", horizon_warning(finding), cause_of(finding),
                        service.empty() ? "" : fmt::format("in {}, ", service),
                        consequence_of(finding));
 }

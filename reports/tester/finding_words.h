@@ -41,7 +41,6 @@ struct ToldFinding {
     std::vector<std::string> race_steps = {};
     std::vector<std::string> race_endings = {};
     std::vector<std::string> questions = {};
-    std::vector<std::string> ignores = {};
     /// If a worker has ended or gone deaf, the lines of its output that name the cause.
     std::optional<std::vector<std::string>> output = {};
     /// Whether the sentence names one of several places that may show effects.

@@ -20,7 +20,7 @@
 namespace redeliver::reports {
 namespace {
 
-constexpr std::uint32_t shard_file_version = 3;
+constexpr std::uint32_t shard_file_version = 4;
 
 /// One list of members for each type serves for writing and for reading.
 namespace shard_format {
@@ -132,6 +132,13 @@ void members(auto& io, tester::EndingGroup& group) {
     io("accepted", group.is_accepted);
 }
 
+void members(auto& io, tester::Question& question) {
+    io("table", question.table);
+    io("claims", question.claims);
+    io("trials", question.trials);
+    io("example", question.example);
+}
+
 void members(auto& io, RecordFacts::Delay& delay) {
     io("seconds", delay.seconds);
     io("text", delay.text);
@@ -164,7 +171,6 @@ void members(auto& io, ToldFinding& told) {
     io("overlap_steps", told.race_steps);
     io("overlap_endings", told.race_endings);
     io("questions", told.questions);
-    io("suggested_ignores", told.ignores);
     io("output", told.output);
     io("names_place", told.names_place);
 }
@@ -189,6 +195,9 @@ void members(auto& io, TextFile& file) {
     io("notes", summary.notes);
     io("not_tested", summary.gaps);
     io("endings", summary.endings);
+    io("questions", summary.questions);
+    io("answered", summary.answered);
+    io("ignored", summary.ignored);
     io("findings", shard.findings);
     io("examples", shard.examples);
 

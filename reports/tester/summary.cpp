@@ -8,6 +8,7 @@
 
 #include "reports/tester/application_words.h"
 #include "reports/tester/fault_table.h"
+#include "reports/tester/question_words.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
@@ -155,7 +156,14 @@ std::string finding_lines(const ToldFinding& told, const Look& look) {
     return lines;
 }
 
-/// One line in place of the tables, for a run that has passed.
+bool has_only_questions(const CampaignResult& result, const CampaignWords& words) {
+    const std::vector<Tried> all = every_trial(result);
+    return !words.questions.empty() && words.stopped.empty() && result.findings.empty() &&
+           count_of(all, Tried::Outcome::undecided) + count_of(all, Tried::Outcome::not_reached) ==
+               0;
+}
+
+/// One line in place of the tables, for a run that has found nothing.
 std::string passed_trials(const CampaignResult& result, const CampaignWords& words,
                           const Look& look) {
     const std::vector<Tried> all = every_trial(result);
@@ -245,6 +253,8 @@ std::string run_verdict(const CampaignResult& result, const CampaignWords& words
     if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))
         return reasons.empty() ? ""
                                : "failed, and incomplete: " + reasons.front() + limits_of(words);
+    if (!words.questions.empty())
+        reasons.push_back(counted(words.questions.size(), "question") + " to answer");
     if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
     if (const auto missed = count_of(all, Tried::Outcome::not_reached); missed > 0)
         reasons.push_back(counted(missed, "planned fault") + " never fired");
@@ -332,7 +342,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 
 std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look) {
-    const bool is_short = words.passes && !words.is_verbose;
+    const bool is_short = (words.passes || has_only_questions(result, words)) && !words.is_verbose;
     std::string text =
         is_short ? passed_trials(result, words, look) : trial_tables(result, words, look);
     if (words.facts.delay) text += labelled("delay", words.facts.delay->text, look);
@@ -359,14 +369,23 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     for (const std::string& note :
          words.is_verbose ? words.notes : short_notes(result, words.notes))
         text += labelled("note", note, look);
+    for (const std::string& note : premise_notes(words)) text += labelled("note", note, look);
     if (!words.index_page.empty()) text += whole_line("index", words.index_page);
     for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
+    for (const tester::Question& question : words.questions) text += question_lines(question, look);
+    if (!words.questions.empty()) text += "\n" + labelled("to answer", how_to_answer(), look);
     if (!findings.empty() && !(result_text(result, words) + limits_of(words)).empty()) text += '\n';
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);
     else if (!limits_of(words).empty())
         text += labelled("result", shard_prefix(words) + "failed" + limits_of(words), look);
     return text;
+}
+
+std::string question_lines(const tester::Question& question, const Look& look) {
+    return "\n" + labelled("QUESTION", question_text(question), look) +
+           labelled("risk", risk_text(question), look) +
+           whole_lines("answer", answer_lines(question));
 }
 
 std::string shard_prefix(const CampaignWords& words) {
@@ -381,7 +400,7 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
 
 std::string rows_and_questions(const ToldFinding& told) {
     return whole_lines("rows", told.rows) + whole_lines("steps", told.race_steps) +
-           whole_lines("endings", told.race_endings) + whole_lines("question", told.questions);
+           whole_lines("endings", told.race_endings) + whole_lines("check", told.questions);
 }
 
 std::string output_lines(const tester::WorkerLog& log) {

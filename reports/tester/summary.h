@@ -53,6 +53,8 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look);
 std::string summary(const tester::CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look);
 
+std::string question_lines(const tester::Question& question, const Look& look);
+
 /// Why the run passed, or why it is incomplete. Empty if the findings say it all.
 std::string result_text(const tester::CampaignResult& result, const CampaignWords& words);
 

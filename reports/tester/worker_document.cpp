@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "reports/tester/application_words.h"
+#include "reports/tester/question_words.h"
 #include "reports/text/json_text.h"
 
 namespace redeliver::reports {
@@ -50,6 +51,14 @@ Json json_of(const tester::Gap& gap) {
             {"prevents_pass", gap.prevents_pass}};
 }
 
+Json json_of(const tester::Question& question) {
+    return {{"place", question.table},
+            {"text", question_text(question)},
+            {"risk", risk_text(question)},
+            {"trials", question.trials},
+            {"answers", answer_lines(question)}};
+}
+
 Json json_of(const ToldFinding& told) {
     const tester::Finding& finding = *told.finding;
     Json json = {{"what", info_of(finding.breach.promise).breach},
@@ -76,8 +85,9 @@ Json json_of(const ToldFinding& told) {
     if (!told.rows.empty()) json.add("rows", told.rows);
     if (!told.race_steps.empty()) json.add("overlap_steps", told.race_steps);
     if (!told.race_endings.empty()) json.add("overlap_endings", told.race_endings);
-    if (!told.ignores.empty() || finding.breach.promise == tester::Promise::none_different)
-        json.add("suggested_ignores", told.ignores);
+    // Programs that read older reports expect this member.
+    if (finding.breach.promise == tester::Promise::none_different)
+        json.add("suggested_ignores", std::vector<std::string>());
     if (!told.questions.empty()) json.add("questions", told.questions);
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
@@ -112,6 +122,10 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                  {"not_tested", json_list(words.gaps, json_of_any)},
                  {"notes", words.notes},
                  {"seconds", words.seconds}};
+    if (!words.questions.empty()) json.add("questions", json_list(words.questions, json_of_any));
+    if (!words.answered.empty())
+        json.add("answered", std::vector(words.answered.begin(), words.answered.end()));
+    if (!words.ignored.empty()) json.add("ignored", words.ignored);
     if (words.shard) json.add("shard", words.shard->text());
     if (result.not_sampled > 0) json.add("not_sampled", result.not_sampled);
     if (!words.service_starts.empty())

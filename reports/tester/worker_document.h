@@ -11,8 +11,8 @@
 namespace redeliver::reports {
 
 /// The words in JSON for `Tried::Outcome` and `Gap::Kind`, in the order of their values.
-inline constexpr auto trial_outcome_names =
-    std::to_array<std::string_view>({"as_promised", "broken", "known", "not_reached", "undecided"});
+inline constexpr auto trial_outcome_names = std::to_array<std::string_view>(
+    {"as_promised", "broken", "known", "not_reached", "undecided", "question"});
 inline constexpr auto gap_kind_names =
     std::to_array<std::string_view>({"requests", "faults", "effects", "option", "settlement",
                                      "database", "baseline", "inputs", "servers"});

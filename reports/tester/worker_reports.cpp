@@ -11,6 +11,7 @@
 #include "reports/exports/github_text.h"
 #include "reports/exports/junit_xml.h"
 #include "reports/tester/application_words.h"
+#include "reports/tester/question_words.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
 #include "tester/campaign/findings.h"
@@ -73,6 +74,7 @@ CellVerdict verdict_of_cell(const std::multiset<TrialOutcome>& outcomes) {
     for (const auto& [outcome, word] :
          {std::pair(TrialOutcome::broken, "break"), std::pair(TrialOutcome::undecided, "undecided"),
           std::pair(TrialOutcome::not_reached, "missed"),
+          std::pair(TrialOutcome::question, "in question"),
           std::pair(TrialOutcome::known, "accepted")})
         if (outcomes.contains(outcome))
             return {outcome,
@@ -148,6 +150,17 @@ std::string finding_card(const WorkerRun& run, const ToldFinding& told) {
             "<p class=\"way\"><a class=\"button\" href=\"{}\">Open the trial</a></p>\n<p>{}</p>\n",
             page_link(run, told), command_html(told.replay));
     return html + "</div>\n";
+}
+
+std::string questions_html(const CampaignWords& words) {
+    std::string html = fmt::format("<h2>Questions</h2>\n<p>{}</p>\n", markup_text(how_to_answer()));
+    for (const tester::Question& question : words.questions)
+        html += fmt::format(
+            "<div class=\"found inconclusive\"><span class=\"badge inconclusive\">QUESTION</span>"
+            "<span class=\"sentence\">{}</span>\n<p>{}</p>\n{}</div>\n",
+            markup_text(question_text(question)), markup_text(risk_text(question)),
+            lines_html(answer_lines(question)));
+    return html;
 }
 
 std::string endings_html(const CampaignWords& words) {
@@ -239,6 +252,16 @@ JunitCase case_of_finding(const ToldFinding& told) {
     return test;
 }
 
+JunitCase case_of_question(const tester::Question& question) {
+    JunitCase test = {.name = "question about " + question.table,
+                      .outcome = JunitCase::Outcome::error,
+                      .type = "question",
+                      .message = question_text(question),
+                      .body = {{"risk", risk_text(question)}}};
+    for (const std::string& line : answer_lines(question)) test.body.emplace_back("answer", line);
+    return test;
+}
+
 JunitCase case_of_cell(const WorkerRun& run, const TableCell& cell, const CellVerdict& verdict) {
     using Outcome = JunitCase::Outcome;
     JunitCase test = {
@@ -270,6 +293,7 @@ std::string worker_index(const WorkerRun& run) {
     std::string cards;
     for (const ToldFinding& told : run.findings) cards += finding_card(run, told);
     if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
+    if (!run.words.questions.empty()) add("questions", "questions", questions_html(run.words));
     if (!run.words.facts.changes.empty())
         add("endings", "baseline and endings", endings_html(run.words));
     std::string grids;
@@ -287,6 +311,7 @@ std::string worker_index(const WorkerRun& run) {
             "<h2>Differences that a rule has excused</h2>\n" + items_html(lines));
     std::vector<std::string> gaps;
     std::vector<std::string> notes = run.words.notes;
+    for (std::string& note : premise_notes(run.words)) notes.push_back(std::move(note));
     for (const tester::Gap& gap : run.words.gaps)
         (gap.kind == tester::Gap::Kind::option ? notes : gaps).push_back(gap.text);
     if (!gaps.empty()) add("not_tested", "not tested", "<h2>Not tested</h2>\n" + items_html(gaps));
@@ -310,6 +335,8 @@ std::string worker_junit(const WorkerRun& run) {
     JunitSuite whole = {"redeliver test", properties, {}};
     if (run.words.shard) whole.name += ", shard " + run.words.shard->text();
     for (const ToldFinding& told : run.findings) whole.cases.push_back(case_of_finding(told));
+    for (const tester::Question& question : run.words.questions)
+        whole.cases.push_back(case_of_question(question));
     if (run.words.passes)
         whole.cases.push_back({.name = "result"});
     else if (const std::string why = result_text(run.result, run.words); !why.empty())
@@ -335,6 +362,12 @@ std::string worker_summary(const WorkerRun& run) {
         if (!told.replay.empty()) text += markdown_code({told.replay});
         text += fmt::format("\n{}\n", markdown_text(advice_line(told)));
     }
+    for (const tester::Question& question : run.words.questions)
+        text +=
+            fmt::format("\n### Question\n\n{}\n\n{}\n\n{}", markdown_text(question_text(question)),
+                        markdown_text(risk_text(question)), markdown_code(answer_lines(question)));
+    for (const std::string& note : premise_notes(run.words))
+        text += fmt::format("\n{}\n", markdown_text(note));
     if (!run.words.gaps.empty()) text += "\n### Not tested\n\n";
     for (const tester::Gap& gap : run.words.gaps)
         text += fmt::format("- {}\n", markdown_text(gap.text));

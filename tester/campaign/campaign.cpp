@@ -23,6 +23,14 @@ using Outcome = Tried::Outcome;
 
 constexpr std::size_t most_faults = 3;
 
+/// The violations as older accept files have them. Empty if they are the same.
+std::vector<Breach> literal_breaches(const Record& record, const Effects& expected) {
+    if (!record.literal) return {};
+    Record literal = record;
+    literal.application = record.literal->application;
+    return judge(literal, expected);
+}
+
 class Campaign {
 public:
     Campaign(const RunTrial& run, CampaignPlan plan, CampaignResult& result)
@@ -482,6 +490,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         if (record.application) {
             tried.tolerated = record.application->tolerated;
             tried.excused = record.application->excused;
+            tried.assumptions = record.application->assumptions;
             tried.has_failed_request = !record.application->request_failure.empty();
         }
         for (const auto& [message, place] : record.given_up)
@@ -491,6 +500,11 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
                     : fmt::format("a job that keeps failing is given up, with a record in '{}'",
                                   masked(place)));
         const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
+        if (const std::vector<Breach> literal = literal_breaches(record, plan_.expected);
+            !literal.empty() && std::ranges::all_of(literal, is_known)) {
+            tried.breaches = literal;
+            tried.assumptions.clear();
+        }
         if (!tried.breaches.empty())
             tried.outcome =
                 std::ranges::all_of(tried.breaches, is_known) ? Outcome::known : Outcome::broken;

@@ -24,7 +24,8 @@ struct Tried {
         broken,
         known,        ///< broken in a way that --accept allows
         not_reached,  ///< a planned fault never fired
-        undecided
+        undecided,
+        question  ///< right only if the user confirms an assumption
     };
     PlannedFault fault;
     Outcome outcome = Outcome::as_promised;
@@ -40,6 +41,7 @@ struct Tried {
     /// How many steps of its service lie before the fault. Nothing if it is at no step of theirs.
     std::optional<std::uint32_t> moment = {};
     std::set<Excuse> excused = {};
+    std::set<Assumption> assumptions = {};
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.

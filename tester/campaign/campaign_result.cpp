@@ -9,6 +9,7 @@
 #include "tester/campaign/campaign.h"
 #include "tester/campaign/causes.h"
 #include "tester/campaign/findings.h"
+#include "tester/campaign/open_questions.h"
 
 namespace redeliver::tester {
 
@@ -104,6 +105,7 @@ KnownBreaches accepting_everything(const CampaignResult& result) {
             all.add(finding.breach, finding.plan);
     for (const auto& [breach, trial] : every_breach(result))
         if (trial.fault && !all.has(breach, trial)) all.add(breach, trial);
+    for (const std::string& claim : claims_of(result)) all.answer(claim, true);
     return all;
 }
 

@@ -114,9 +114,19 @@ Record EndingEvaluator::run_fresh_baseline(const TrialPlan& plan, Milliseconds a
     return run_baseline(plan);
 }
 
-/// It also finds the source lines. It is slow, so that the durations that services measure vary.
-Record EndingEvaluator::run_first_baseline() try {
+/// It is slow, so that the durations that services measure vary.
+Record EndingEvaluator::run_slow_baseline() try {
     return run_baseline({.is_slow = true});
+} catch (const NotTestable&) {
+    if (!facts_.prepared_targets) throw;
+    // The token of a login may have expired during the wait for its jobs.
+    facts_.prepared_targets->clear();
+    return run_fresh_baseline({.is_slow = true}, idle_watch_length());
+}
+
+/// It also finds the source lines.
+Record EndingEvaluator::run_first_baseline() try {
+    return run_slow_baseline();
 } catch (const NotTestable& error) {
     const auto has_had_trouble = [](const Worker& worker) {
         return worker.stack_log && StackLog::may_have_harmed(worker.log->text());

@@ -90,42 +90,6 @@ bool EndingEvaluator::restore_for_probe() {
     return false;
 }
 
-std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number) {
-    Worker& command = *std::ranges::find(pool_.workers(), prepare_name, &Worker::service);
-    context_.message.begin_anew(number);
-    const std::string key = context_.message.key(number);
-    pool_.start(command, {{"{key}", key}, {"{keys}", key}});
-    command.state = Worker::State::working;
-    command.is_ready = true;
-    const std::shared_ptr<const WorkerLog> log = command.log;
-    // Each round lets the time pass that services get to settle after their start.
-    constexpr int most_rounds = 10;
-    Record record;
-    for (int i = 0; i < most_rounds && command.child && record.ended.empty() && record.why.empty();
-         ++i)
-        record = host_.run_trial({}, 0);
-    std::string& failure = record.application.value().request_failure;
-    if (command.child) failure = "it never ends";
-    if (!record.ended.empty()) failure = record.ended.front().name + " exits";
-    pool_.stop(command);
-    if (failure.empty()) {
-        data_.skip_writes();
-        return {};
-    }
-    if (are_processes_new_ && !context_.calibration.has_baseline && !host_.must_repeat())
-        throw NotTestable(
-            fmt::format("the --prepare command failed: {}{}", failure, pool_.port_hint()), log);
-    host_.discard_processes();
-    return record;
-}
-
-/// The trial's own key comes last, so that its files, such as a cookie jar, are the ones that stay.
-std::optional<Record> EndingEvaluator::run_prepare_commands(const TrialPlan& plan) {
-    if (needs_other_key(plan))
-        if (std::optional<Record> failed = run_prepare_command(plan.number + 1)) return failed;
-    return run_prepare_command(plan.number);
-}
-
 Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages, const Loop& loop) {
     if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr, {});
     TrialPlan plan = wanted;

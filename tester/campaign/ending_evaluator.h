@@ -56,6 +56,8 @@ private:
         std::set<std::string> scheduled;
         /// See `ApplicationResult::scalable`.
         std::set<std::string> scalable;
+        /// What --prepare and its jobs write each time.
+        std::optional<std::set<std::string>> prepared_targets;
     };
     /// What all jobs add to.
     struct Shared {
@@ -94,9 +96,6 @@ private:
     bool restore_data();
     /// The same where fresh processes would not show as much, so that a failure matters.
     bool restore_for_probe();
-    /// Returns its trial if it has failed.
-    std::optional<Record> run_prepare_command(std::uint64_t number);
-    std::optional<Record> run_prepare_commands(const TrialPlan& plan);
     void observe_end(const TrialPlan& plan, Record& record);
     /// Marks the steps that write what is compared, and finds the services that may run twice.
     void describe_baseline(Record& record);
@@ -105,6 +104,13 @@ private:
     References::Pointer reference() const;
     /// Only the baselines write these, before any other job runs. `own_failures` needs the lock.
     ApplicationFacts& seen() const { return shared_->evidence.facts; }
+
+    // ending_prepare.cpp
+    /// Returns its trial if it has failed.
+    std::optional<Record> run_prepare_command(std::uint64_t number);
+    std::optional<Record> run_prepare_commands(const TrialPlan& plan);
+    Record run_prepare_round(TrialWrites& prepared);
+    void await_prepared_jobs(TrialWrites& prepared);
 
     // ending_horizon.cpp
     void learn_goal(const Record& baseline);
@@ -116,6 +122,8 @@ private:
     bool is_at_goal(const TrialPlan& plan, const Record& record) const;
     /// Whether a fault has come, and has kept none of the baseline's steps and writes away.
     bool has_done_all_work(const Record& record) const;
+    /// Whether a job waits in a library that only many polls bring to recover it.
+    bool needs_many_polls(const Record& record) const;
     Record run_with_haste(const TrialPlan& plan, const Loop& loop);
 
     // ending_baselines.cpp
@@ -124,6 +132,7 @@ private:
     Milliseconds idle_watch_length() const;
     bool watch_idle();
     Record run_first_baseline();
+    Record run_slow_baseline();
     void start_second_time();
     Record run_fresh_baseline(const TrialPlan& plan = {}, Milliseconds ahead = {});
     std::optional<Record> run_kept_baseline(const Record& first, const Record& second);

@@ -4,6 +4,7 @@
 
 #include "tester/campaign/ending_evaluator.h"
 #include "tester/endings/comparison.h"
+#include "tester/endings/job_libraries.h"
 
 namespace redeliver::tester {
 namespace {
@@ -99,11 +100,19 @@ bool EndingEvaluator::has_done_all_work(const Record& record) const {
            !compare(*known, recorder_.so_far(record), {}).lacks_writes;
 }
 
+bool EndingEvaluator::needs_many_polls(const Record& record) const {
+    const References::Pointer known = reference();
+    if (!known || !record.was_struck) return false;
+    return std::ranges::any_of(known->roles().libraries, &JobLibrary::recovers_by_polls) &&
+           !compare(*known, recorder_.so_far(record), {}).unfinished_jobs.empty();
+}
+
 Record EndingEvaluator::run_with_haste(const TrialPlan& plan, const Loop& loop) {
     const Haste allowed = haste_for(plan);
     std::optional<std::size_t> steps_at_goal;
     std::size_t events = 0;
     bool is_there = false;
+    bool needs_polls = false;
     const auto haste = [&](const Record& so_far) {
         is_watch_cut_short_ = watch_deadline_ && real_now() > *watch_deadline_;
         // A request that fails without any fault ends the run.
@@ -112,8 +121,11 @@ Record EndingEvaluator::run_with_haste(const TrialPlan& plan, const Loop& loop) 
             !context_.calibration.has_baseline && !failure.empty() && failure != never_ends;
         if (is_watch_cut_short_ || is_refused) return Haste::end;
         // Jumps in a row are one event.
-        if (std::exchange(events, so_far.events.size()) != so_far.events.size())
+        if (std::exchange(events, so_far.events.size()) != so_far.events.size()) {
             is_there = plan.confirms ? has_done_all_work(so_far) : is_at_goal(plan, so_far);
+            needs_polls = plan.fault && needs_many_polls(so_far);
+        }
+        if (needs_polls) return Haste::thorough;
         if (plan.confirms) return is_there ? Haste::usual_jumps : Haste::none;
         if (is_there && !steps_at_goal) steps_at_goal = so_far.steps.size();
         return is_there && steps_at_goal == so_far.steps.size() ? allowed : Haste::none;

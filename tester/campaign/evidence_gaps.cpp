@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "tester/endings/blind_spots.h"
+#include "tester/endings/job_libraries.h"
+#include "tester/endings/questions.h"
 #include "tester/history/overlap.h"
 #include "tester/writes/file_writes.h"
 
@@ -62,17 +64,26 @@ void list_overlaps(const Evidence& evidence, const Setup& setup, GapList& gaps) 
 void list_uncompared(const Reference& reference, const ApplicationFacts& facts, const Setup& setup,
                      GapList& gaps) {
     const auto list = [&](GapWeight weight, std::set<std::string> names, std::string_view which) {
-        std::erase_if(names,
-                      [&](const std::string& name) { return is_ignored(setup.ignored, name); });
+        std::erase_if(names, [&](const std::string& name) {
+            const bool is_in_queue =
+                weight != GapWeight::prevents_pass && library_of(reference.roles(), name);
+            return is_ignored(setup.ignored, name) || is_in_queue;
+        });
         gaps.list(Gap::Kind::effects, weight, std::move(names), which);
     };
     if (!why_nothing_is_compared(reference, facts, setup).empty())
         gaps.add(Gap::Kind::effects, GapWeight::prevents_pass,
                  "--ignore leaves no data to compare");
-    const BlindSpots blind = blind_spots_of(reference);
-    list(GapWeight::prevents_pass, blind.serious,
-         "a lost or repeated insert or increment would not be noticed in these (name them with "
-         "--ignore to accept that)");
+    BlindSpots blind = blind_spots_of(reference);
+    for (const std::string& name : std::exchange(blind.serious, {})) {
+        const auto answer = setup.claims.find(claim_text(Claim::unchecked, name));
+        (answer != setup.claims.end() && answer->second ? blind.others : blind.serious)
+            .insert(name);
+    }
+    list(
+        GapWeight::prevents_pass, blind.serious,
+        "a lost or repeated insert or increment would not be noticed in these (to accept that, add "
+        "'yes  NAME may stay unchecked' to the accept file)");
     list(GapWeight::limits_result, blind.others, "the loss or repeat of some writes to");
     list(GapWeight::limits_result, reference.background().places(),
          "scheduled writes, which get no faults and are not compared");
@@ -138,7 +149,8 @@ std::string why_nothing_is_compared(const Reference& reference, const Applicatio
     left_out.merge(reference.unstable());
     left_out.merge(temporary_data_of(reference, facts));
     for (const Write& write : reference.evidence().baselines.back().writes)
-        if (is_ignored(setup.ignored, write.place)) left_out.insert(write.place);
+        if (is_ignored(setup.ignored, write.place) || library_of(reference.roles(), write.place))
+            left_out.insert(write.place);
     const std::set<std::string> files = uncompared_files(facts, setup);
     return fmt::format(
         "without any fault, the {} changes no data that redeliver compares{}: name "

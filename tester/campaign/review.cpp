@@ -6,6 +6,8 @@
 
 #include "sim/ensure.h"
 #include "tester/campaign/evidence_gaps.h"
+#include "tester/endings/job_libraries.h"
+#include "tester/endings/questions.h"
 
 namespace redeliver::tester {
 namespace {
@@ -28,6 +30,35 @@ std::string missing_text(const std::vector<TrialPlan>& missing,
     if (unconfirmed == findings.end()) return {};
     return "the verdict needs a trial that was not run, to confirm " +
            fault_text(unconfirmed->plan);
+}
+
+void list_answers(const CampaignResult& campaign, const UserAnswers& answers, Summary& summary) {
+    const std::set<std::string> needed = claims_of(campaign);
+    std::set<std::string> needless;
+    for (const auto& [claim, is_true] : answers) {
+        if (!is_true) continue;
+        if (needed.contains(claim) || claim_in(claim)->claim == Claim::unchecked)
+            summary.answered.insert(claim);
+        else
+            needless.insert(fmt::format("'{}'", claim));
+    }
+    // A trial that has a violation or no verdict may need them once it is repaired.
+    const bool is_settled =
+        campaign.is_finished && campaign.findings.empty() &&
+        std::ranges::count(every_trial(campaign), Tried::Outcome::undecided, &Tried::outcome) == 0;
+    if (needless.empty() || !is_settled) return;
+    summary.gaps.push_back({.kind = Gap::Kind::option,
+                            .text = "these answers were not needed: " + listed(needless),
+                            .names = needless});
+}
+
+void list_libraries(const StoredRun& run, Summary& summary) {
+    const References::Pointer reference = References(*run.evidence, run.setup).baseline();
+    if (!reference) return;
+    for (const JobLibrary* const library : reference->roles().libraries)
+        summary.notes.push_back(fmt::format(
+            "the storage of {} counts as a queue: its counters and events are not compared",
+            library->name));
 }
 
 }  // namespace
@@ -96,7 +127,11 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
                 strikes_at_start({.fault = fault}) ? campaign.starts.tried : campaign.tried, fault,
                 &Tried::fault) == 0)
             campaign.untried.push_back(fault);
-    summary.passes = passes(campaign, summary.gaps);
+    summary.questions = raise_questions(campaign, run.setup.claims);
+    list_answers(campaign, run.setup.claims, summary);
+    if (run.evidence) list_libraries(run, summary);
+    summary.ignored = run.setup.ignored;
+    summary.passes = passes(campaign, summary.gaps) && summary.questions.empty();
     summary.endings = endings_of(campaign, plan.known);
     const std::vector<std::string> notes = tolerance_notes(campaign);
     summary.notes.insert(summary.notes.begin(), notes.begin(), notes.end());
@@ -133,6 +168,11 @@ Result review(const StoredRun& run, const KnownBreaches& known, bool lists_every
     campaign.is_finished &= stopped.empty();
     result.summary = summarize(run, plan, campaign);
     result.summary.stopped = stopped.empty() ? "" : stopped + " (run redeliver test again)";
+    for (const auto& [claim, is_true] : run.setup.claims)
+        if (!is_true && !stopped.empty())
+            result.summary.notes.push_back(fmt::format(
+                "you have answered no to '{}': only a new run can confirm that as a finding",
+                claim));
     for (const Sources& sources : run.sources) add_sources(sources, campaign);
     return result;
 }

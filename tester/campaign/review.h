@@ -37,7 +37,8 @@ CampaignPlan plan_again(const StoredRun& run, const KnownBreaches& known, bool l
 /// The one place that decides whether a run has passed, for a test and for its review.
 Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult& campaign);
 
-/// Judges the evidence again, with what `run.setup` ignores now. The result points into `run`.
+/// Judges the evidence again, with what `run.setup` ignores and answers now. The result points into
+/// `run`.
 Result review(const StoredRun& run, const KnownBreaches& known, bool lists_everything = false);
 
 }  // namespace redeliver::tester

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tester/campaign/coverage.h"
+#include "tester/campaign/open_questions.h"
 #include "tester/process/not_testable.h"
 #include "tester/topology/options.h"
 #include "tester/topology/topology.h"
@@ -33,6 +34,10 @@ struct Summary {
     std::string stopped;
     /// Only for an application.
     std::vector<StartCount> service_starts;
+    std::vector<Question> questions;
+    /// What the verdict rests on: the answers that were needed, and the patterns of --ignore.
+    std::set<std::string> answered;
+    std::vector<std::string> ignored;
 };
 
 struct StoredRun;

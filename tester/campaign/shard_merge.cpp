@@ -223,7 +223,7 @@ MergedShards merge_shards(const std::vector<ShardResult>& shards) {
     // A shard has seen only some moments of each stretch.
     std::vector<Tried> trials = merged.campaign.tried;
     for (Tried& each : trials)
-        if (each.outcome == Tried::Outcome::known) each.breaches.clear();
+        if (each.outcome != Tried::Outcome::broken) each.breaches.clear();
     const std::vector<Cause> causes = causes_of(trials, {});
     for (std::size_t i = 0; i < shards.size(); ++i) {
         merge_findings(shards[i].campaign.findings, i, causes, merged);
@@ -240,6 +240,12 @@ MergedShards merge_shards(const std::vector<ShardResult>& shards) {
     summary.effects_from = joined(&Summary::effects_from);
     summary.stopped = joined(&Summary::stopped);
     summary.endings = merged_endings(shards);
+    for (const ShardResult& part : shards) {
+        for (const Question& question : part.summary.questions)
+            add_question(summary.questions, question);
+        summary.answered.insert(part.summary.answered.begin(), part.summary.answered.end());
+        if (summary.ignored.empty()) summary.ignored = part.summary.ignored;
+    }
     summary.notes = merged_notes(shards, merged.campaign);
     summary.gaps = merged_gaps(shards, merged.campaign.is_planned);
     account_for_plans(shards, merged);

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
+#include "tester/endings/job_libraries.h"
 #include "tester/endings/matching.h"
 #include "tester/endings/values.h"
 
@@ -196,10 +197,19 @@ void AcceptedEndings::add(const Ending& ending, const TrialPlan& example) {
 
 bool AcceptedEndings::matches(const Entry& entry, const Ending& found) const {
     if (covers(entry.ending, found)) return true;
-    if (compares_details_ || !entry.is_from_file) return false;
+    if (version_ >= 9 || !entry.is_from_file) return false;
+    // Before version 9, the storage of a job library was compared.
+    Ending accepted = entry.ending;
+    for (const JobLibrary& library : every_job_library())
+        std::erase_if(accepted.rows, [&](const RowDifference& row) {
+            return is_ignored(library.storage, row.table) &&
+                   std::ranges::count(found.rows, row.table, &RowDifference::table) == 0;
+        });
+    if (version_ == 8) return covers(accepted, found);
+    // Before version 8, no `Detail` was.
     Ending rows = found;
     std::erase_if(rows.rows, [](const auto& row) { return detail_of(row.table).has_value(); });
-    return covers_with(entry.ending, rows, covers_older_value);
+    return covers_with(accepted, rows, covers_older_value);
 }
 
 bool AcceptedEndings::has(const Ending& ending) const {

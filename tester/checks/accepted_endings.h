@@ -26,8 +26,7 @@ public:
     bool read(std::string_view text, const scenarios::Place& place);
     void add(const Ending& ending, const TrialPlan& example);
 
-    /// Files before version 8 know no `Detail`, so their endings ignore those.
-    void compare_details() { compares_details_ = true; }
+    void set_version(int version) { version_ = version; }
 
     bool has(const Ending& ending) const;
     std::size_t size() const { return all_.size(); }
@@ -45,7 +44,7 @@ private:
     bool matches(const Entry& entry, const Ending& found) const;
 
     std::vector<Entry> all_;
-    bool compares_details_ = false;
+    int version_ = 1;
 };
 
 /// Whether an ending is the accepted one, which may have `*` and rough numbers.

@@ -75,6 +75,10 @@ bool is_about_workers(Promise promise) {
 }  // namespace
 
 KnownBreaches::KnownBreaches(std::string_view text, const std::string& file) {
+    read_all(text, file);
+}
+
+void KnownBreaches::read_all(std::string_view text, const std::string& file) {
     if (scenarios::json::is_utf16(text))
         throw scenarios::BadInput({file, 1, 0}, *scenarios::json::unreadable_as_a_whole(text));
     // Editors on Windows start a file with a byte order mark.
@@ -95,14 +99,14 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
-        if (number.size() != 1 || number < "1" || number > "8")
-            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 8",
+        if (number.size() != 1 || number < "1" || number > "9")
+            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 9",
                                                          scenarios::printable(number, 60)));
         fault_generation_ = number == "1" ? 1 : number >= "7" ? 4 : number >= "4" ? 3 : 2;
-        if (number >= "8") endings_.compare_details();
+        endings_.set_version(number.front() - '0');
         return;
     }
-    if (endings_.read(line, place)) return;
+    if (endings_.read(line, place) || read_answer(line, place, answers_)) return;
     all_.emplace(parse(content, place), line);
     // A # can also belong to a step, as in `basic.ack #orders`. So the line counts in both ways.
     for (std::size_t end = content.size(), marks = 0; end < line.size() && marks < 8; ++marks) {
@@ -165,6 +169,14 @@ std::string KnownBreaches::Rule::text() const {
     return fmt::format("{}  {}", info_of(promise).breach, cause);
 }
 
+int KnownBreaches::fault_generation() const {
+    // No older file has only answers, so they need no line with the version.
+    constexpr int generation_with_answers = 4;
+    return !answers_.empty() && answers_.size() == size() && fault_generation_ == 1
+               ? generation_with_answers
+               : fault_generation_;
+}
+
 bool KnownBreaches::has(const Breach& breach, const TrialPlan& plan) const {
     return endings_.has(breach.ending) || std::ranges::any_of(all_, [&](const auto& each) {
                return each.first.matches(breach, plan);
@@ -210,7 +222,7 @@ std::vector<Promise> KnownBreaches::given_up() const {
 std::string KnownBreaches::text(int fault_generation) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
     const bool needs_version_6 =
-        endings_.size() > 0 ||
+        endings_.size() + answers_.size() > 0 ||
         (!all_.empty() && all_.rbegin()->first.promise == Promise::checks_hold);
     if (needs_version_6)
         text =
@@ -219,7 +231,7 @@ std::string KnownBreaches::text(int fault_generation) const {
             "for any text.\n";
     // The oldest version that can hold the lines.
     if (fault_generation > 3)
-        text += endings_.size() > 0 ? "version 8\n" : "version 7\n";
+        text += endings_.size() + answers_.size() > 0 ? "version 9\n" : "version 7\n";
     else if (needs_version_6)
         text += "version 6\n";
     else if (std::ranges::any_of(all_, [](const auto& each) {
@@ -233,6 +245,7 @@ std::string KnownBreaches::text(int fault_generation) const {
     else if (fault_generation == 2)
         text += "version 2\n";
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
+    for (const auto& [claim, is_true] : answers_) text += answer_line(claim, is_true) + "\n";
     return text + endings_.text();
 }
 

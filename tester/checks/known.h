@@ -9,10 +9,14 @@
 
 #include "scenarios/json/bad_input.h"
 #include "tester/checks/accepted_endings.h"
+#include "tester/checks/answers.h"
 #include "tester/checks/checks.h"
 #include "tester/history/plan.h"
 
 namespace redeliver::tester {
+
+/// An application's test reads it without --accept, and `redeliver review` writes it.
+inline constexpr const char* default_accept_file = "redeliver-accept.txt";
 
 /// The violations that --accept allows, such as the duplicates of at-least-once delivery. A file
 /// has one on each line:
@@ -23,12 +27,14 @@ namespace redeliver::tester {
 ///     TAKEN  no fault
 ///
 /// A line also covers trials with further faults, so the last two cover every trial. For the data
-/// of an application, it has endings in place of faults.
+/// of an application, it has endings in place of faults, and the answers to questions.
 class KnownBreaches {
 public:
     KnownBreaches() = default;
     /// Throws scenarios::BadInput.
     KnownBreaches(std::string_view text, const std::string& file);
+    /// Adds the lines of another file.
+    void read_all(std::string_view text, const std::string& file);
     /// Adds one line, or throws the same.
     void read(std::string_view line, const scenarios::Place& place);
 
@@ -39,9 +45,11 @@ public:
     void add(const Breach& breach, const TrialPlan& plan);
     /// The newest kinds of fault that a file of this version knows. Newer ones are not injected
     /// unless an option names them.
-    int fault_generation() const { return fault_generation_; }
+    int fault_generation() const;
+    const UserAnswers& answers() const { return answers_; }
+    void answer(const std::string& claim, bool is_true) { answers_[claim] = is_true; }
     bool empty() const { return size() == 0; }
-    std::size_t size() const { return all_.size() + endings_.size(); }
+    std::size_t size() const { return all_.size() + endings_.size() + answers_.size(); }
 
     /// The lines that match none of these violations.
     std::vector<std::string> unmatched(const std::vector<std::pair<Breach, TrialPlan>>& seen) const;
@@ -66,6 +74,7 @@ private:
     /// Each with the line that it comes from.
     std::map<Rule, std::string> all_;
     AcceptedEndings endings_;
+    UserAnswers answers_;
     int fault_generation_ = 1;
 };
 

@@ -120,7 +120,8 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, boo
     // Some job libraries recover their work at every thousandth poll, and not after a certain time.
     constexpr int thorough_jumps = 3600;
     const int growth = haste == Haste::long_jumps ? 1 : 5;
-    const bool awaits_work = trial_.plan.confirms && haste == Haste::none;
+    const bool awaits_work =
+        (trial_.plan.confirms && haste == Haste::none) || haste == Haste::thorough;
     const bool is_thorough = awaits_work && !memory_.later &&
                              length >= model::TimeLimits().horizon && elapsed > length / 2;
     Milliseconds least = is_thorough ? length / 2 / thorough_jumps : elapsed / growth;

@@ -127,7 +127,8 @@ enum class Recovery : std::uint8_t { unknown, pending, futile, fruitful };
 
 /// What becomes of the rest of the horizon, once an application has reached the baseline's state.
 /// With `usual_jumps`, a confirmation that lacks no work goes on like any other trial.
-enum class Haste : std::uint8_t { none, usual_jumps, long_jumps, end };
+/// With `thorough`, any trial gets the short jumps of a confirmation.
+enum class Haste : std::uint8_t { thorough, none, usual_jumps, long_jumps, end };
 
 /// A timer that a service has set for longer than `timing::long_timer`.
 struct LongTimer {

@@ -21,6 +21,9 @@ public:
     std::vector<bool> subtract(TrialWrites& trial) const;
 
     std::set<std::string> places() const;
+    bool adds_rows_to(const std::string& place) const {
+        return places_.contains(place) && !places_.at(place).added_shapes.empty();
+    }
     /// Whether a write of a baseline that `subtract` has dropped or cut is probably the request's.
     bool may_hide(const Write& write, double now) const;
 

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/endings/job_libraries.h"
 #include "tester/endings/parents.h"
 #include "tester/endings/values.h"
 #include "tester/messages/request_history.h"
@@ -85,6 +86,20 @@ void describe(Cell& cell, const Write& write, const std::string& column, const C
 std::optional<double> time_of(const Cell& cell) {
     if (cell.is_plain_number && number_in(cell.value)) return {};
     return time_in(cell.value, cell.span.from);
+}
+
+bool is_time_stamp(const Cell& cell) {
+    constexpr double rounding = 60;
+    const auto time = cell.old ? time_of(cell) : std::nullopt;
+    const auto old = cell.old ? time_in(*cell.old, cell.span.from) : std::nullopt;
+    // To set `expires_at` to the current time revokes something.
+    if (!time || !old || *old > *time) return false;
+    // A date such as `billed_on` marks a day's work as done.
+    if (!number_in(cell.value) && cell.value.find(':') == std::string::npos) return false;
+    const auto lies_in = [at = *time](TimeSpan span) {
+        return at >= span.from - rounding && at <= span.to + 1;
+    };
+    return lies_in(cell.span) || lies_in(cell.machine_span);
 }
 
 std::string column_id(const Write& write, const std::string& column) {
@@ -198,6 +213,10 @@ std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool
             changes.push_back(std::move(*change));
     }
     find_parents(trial, changes);
+    std::erase_if(changes, [&](const Change& change) {
+        const JobLibrary* const library = library_of(roles, change.place);
+        return library != nullptr && !library->is_unfinished_job(change);
+    });
     return changes;
 }
 

@@ -55,6 +55,9 @@ struct Cell {
 /// Seconds since 1970, if the cell holds a time.
 std::optional<double> time_of(const Cell& cell);
 
+/// Whether an update has moved the cell from a past time to the time of the write, as `updated_at`.
+bool is_time_stamp(const Cell& cell);
+
 struct Change {
     Write::Kind kind = Write::Kind::row;
     Operation operation = Operation::insert;
@@ -69,11 +72,15 @@ struct Change {
 using IgnoreList = std::vector<std::string>;
 bool is_ignored(const IgnoreList& list, const std::string& name);
 
+struct JobLibrary;
+
 /// What is known about columns besides what their stores say. The keys are from `column_id`.
 struct ColumnRoles {
     IgnoreList ignored = {};
     std::set<std::string> plain_numbers = {};
     std::map<std::string, Origin> origins = {};
+    /// They point into one table, so their order is fixed.
+    std::set<const JobLibrary*> libraries = {};
 };
 std::string column_id(const Write& write, const std::string& column);
 /// What the store says about the column, or the defaults.
@@ -88,7 +95,8 @@ std::vector<std::string> changed_columns(const Write& write);
 std::optional<Change> change_of(const TrialWrites& trial, const std::vector<std::size_t>& positions,
                                 const ColumnRoles& roles);
 
-/// In the order of their first writes. `counts` says for each write whether it is included.
+/// In the order of their first writes. `counts` says for each write whether it is included. Of a
+/// job library's storage, only unfinished jobs are.
 std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool>& counts,
                                 const ColumnRoles& roles);
 

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
+#include "tester/endings/bookkeeping.h"
+#include "tester/endings/job_libraries.h"
 #include "tester/endings/matching.h"
 #include "tester/messages/request_history.h"
 
@@ -26,19 +28,6 @@ ChangedRow shown(const Change& change) {
     return row;
 }
 
-/// Whether a cell that differs could be a note about the work, and not its result: a count that
-/// has risen from 0 or 1, or a value that the baseline does not update.
-bool may_be_bookkeeping(const Cell* wanted, const Cell* found, bool is_sum) {
-    if (found == nullptr) return false;
-    const auto amount_of = [](const Cell& cell) {
-        return cell.old ? increment_of(cell) : number_in(cell.value);
-    };
-    const auto amount = amount_of(*found);
-    const auto usual = wanted == nullptr ? std::optional<Number>(0) : amount_of(*wanted);
-    if (amount && usual) return *usual >= 0 && *usual <= 1 && *amount > *usual;
-    return wanted == nullptr || (!is_sum && wanted->writes == 1 && !wanted->old);
-}
-
 /// A date that all baselines agree on is another one tomorrow, and the set-up may draw new ids.
 std::string lasting_text(const CellPattern& cell) {
     return general_text({.value = cell.text(), .span = cell.example().span});
@@ -53,23 +42,6 @@ RowDifference row_of(How how, const RowPattern& pattern, bool needs_cells) {
     return row;
 }
 
-/// A stock that falls, or a usage that grows by an amount, is no count of attempts.
-bool counts_one(const Change& change) {
-    const auto cell = change.cells.find("value");
-    return cell != change.cells.end() &&
-           (cell->second.old ? increment_of(cell->second) == 1 : cell->second.value == "1");
-}
-
-bool has_expiring_counters(const TrialWrites& trial, const std::string& place) {
-    bool has_any = false;
-    for (const KeyExpiry& key : trial.expiries) {
-        if (key.place != place) continue;
-        if (!key.is_counter || !key.lifetime) return false;
-        has_any = true;
-    }
-    return has_any;
-}
-
 class Comparer {
 public:
     Comparer(const Reference& reference, const TrialWrites& trial,
@@ -82,7 +54,11 @@ public:
 
     Comparison finish() && {
         for (const Reference::Link& link : reference_.links()) check(link);
-        for (auto& [name, table] : tables_) match(table);
+        for (auto& [name, table] : tables_) {
+            match(table);
+            explain(table);
+        }
+        if (circumstances_.has_failed || circumstances_.was_retried) excuse_failed_attempt();
         for (auto& [name, table] : tables_) {
             for (const Change* const change : table.found)
                 result_.changes.push_back(shown(*change));
@@ -90,7 +66,8 @@ public:
                 result_.differences.push_back(difference_of(name, table));
         }
         if (circumstances_.has_failed) excuse_failed_request();
-        offer_ignores(circumstances_.has_failed);
+        for (const auto& [rule, what] : explained_.rules) excuse(result_, rule, what);
+        result_.assumptions = std::move(explained_.assumptions);
         for (const DetailDifference& hash : wrong_hashes_)
             add_detail(result_, reference_.roles().ignored, hash);
         return std::move(result_);
@@ -146,7 +123,6 @@ private:
              .table = sent.place,
              .cells = {{link.sent_column, fmt::format("<lacks the stored {}>", source)}},
              .baseline = {{link.sent_column, "<has it>"}}});
-        is_damage_plain_ = true;
     }
 
     void match(Table& table) {
@@ -168,14 +144,13 @@ private:
             if (const std::optional<Rule> rule = rule_for_extra(table, change)) {
                 excuse(result_, *rule, change.place);
                 table.found[i] = nullptr;
+            } else if (table.wanted.empty() && library_of(reference_.roles(), change.place)) {
+                result_.unfinished_jobs.push_back(shown(change));
+                table.found[i] = nullptr;
             } else {
                 table.extra.push_back(&change);
             }
         }
-        if (const auto matched = std::ranges::find(table.missing, nullptr);
-            matched != table.missing.end())
-            result_.same.push_back(
-                row_of(How::same, *table.wanted.begin()[matched - table.missing.begin()], false));
         std::erase(table.missing, nullptr);
         std::erase(table.found, nullptr);
         sim::ensure(
@@ -190,23 +165,77 @@ private:
         }
         const auto allows = [&](const RowPattern& each) { return each.matches(change); };
         if (std::ranges::any_of(reference_.optional(), allows)) return Rule::optional_row;
+        // Nothing tells a recurring job from that of the request.
+        if (table.wanted.empty() && library_of(reference_.roles(), change.place) &&
+            reference_.background().adds_rows_to(change.place))
+            return Rule::job_library;
         return {};
     }
 
-    void excuse_failed_request() {
-        if (result_.differences.empty()) return;
-        std::multiset<std::string> counters;
+    /// Drops the differences that are only bookkeeping.
+    void explain(Table& table) {
+        // Of several rows for attempts, the last is the one that has succeeded as the baseline's
+        // has.
+        std::ranges::reverse(table.extra);
+        const auto owners = largest_matching(
+            table.missing.size(), table.extra.size(), [&](std::size_t pattern, std::size_t change) {
+                return bookkeeping_.of_row(*table.missing[pattern], *table.extra[change])
+                    .has_value();
+            });
+        for (std::size_t i = 0; i < owners.size(); ++i)
+            if (const auto owner = owners[i])
+                explained_.add(bookkeeping_.of_row(*std::exchange(table.missing[*owner], nullptr),
+                                                   *std::exchange(table.extra[i], nullptr)));
+        std::erase(table.missing, nullptr);
+        std::erase(table.extra, nullptr);
+        std::ranges::reverse(table.extra);
+        std::erase_if(table.missing, [&](const RowPattern* row) {
+            return explained_.add(bookkeeping_.of_missing(*row));
+        });
+        const auto matched = std::ranges::find_if(table.wanted, [&](const RowPattern* row) {
+            return std::ranges::find(table.missing, row) == table.missing.end();
+        });
+        if (matched != table.wanted.end())
+            result_.same.push_back(row_of(How::same, **matched, false));
+        // Beside a missing row, an extra one is that row with wrong values.
+        if (!table.missing.empty()) return;
+        std::erase_if(table.extra, [&, count = table.extra.size()](const Change* change) {
+            return explained_.add(bookkeeping_.of_extra(*change, count));
+        });
+    }
+
+    std::vector<const Change*> all_of(std::vector<const Change*> Table::*list) const {
+        std::vector<const Change*> all;
         for (const auto& [name, table] : tables_)
-            if (table.extra.empty() && has_expiring_counters(trial_, name))
-                for (const Change* const change : table.found)
-                    if (counts_one(*change)) counters.insert(change->place);
-        if (marked_rows_.size() + counters.size() != result_.changes.size()) return;
-        for (const std::string& place : counters) excuse(result_, Rule::expiring_counter, place);
-        for (const std::string& row : marked_rows_) excuse(result_, Rule::recorded_failure, row);
-        if (marked_rows_.empty())
-            result_.changes.clear();
-        else
+            all.insert(all.end(), (table.*list).begin(), (table.*list).end());
+        return all;
+    }
+
+    /// One attempt has done all the work, and another has left something, such as an expired hold.
+    void excuse_failed_attempt() {
+        for (const auto& [name, table] : tables_) {
+            if (!table.missing.empty()) return;
+            // A copy of a finished row is work that was done twice.
+            for (const Change* const change : table.extra)
+                if (table.pattern_of(*change) != nullptr) return;
+        }
+        if (!explained_.add(bookkeeping_.of_leftovers(all_of(&Table::extra)))) return;
+        for (auto& [name, table] : tables_) table.extra.clear();
+    }
+
+    void excuse_failed_request() {
+        if (result_.differences.empty() || circumstances_.has_success) return;
+        std::optional<Explanation> leftovers = bookkeeping_.of_leftovers(all_of(&Table::found));
+        if (!leftovers) return;
+        explained_ = std::move(*leftovers);
+        const auto is_record = [](const auto& each) {
+            return each.first == Rule::recorded_failure;
+        };
+        // With a record of its failure, the request is not lost even if every retry is refused.
+        if (std::ranges::any_of(explained_.rules, is_record))
             result_.differences.clear();
+        else
+            result_.changes.clear();
     }
 
     void note_varying(const RowPattern& pattern, const Change& change) {
@@ -262,14 +291,11 @@ private:
                 difference.details.emplace_back(RowDifference{How::extra, change->operation, name});
             for (const auto& [column, cell] : change->cells)
                 row.cells[column] = text_of(table, column, cell);
-            offer(name, change->kind == Write::Kind::row && is_insert(change));
             result_.has_new_values |= !is_copy(change);
         }
         for (const RowPattern* const wanted : table.missing) {
             difference.details.push_back(
                 row_of(How::missing, *wanted, table.missing.size() < table.wanted.size()));
-            // A cache entry may be missing. A row of a database seldom may.
-            offer(name, name.starts_with("Redis ") && wanted->operation == Operation::insert);
             result_.lacks_writes = true;
         }
         std::ranges::sort(difference.details);
@@ -295,8 +321,8 @@ private:
                                const Change& change) {
         RowDifference row = {How::different, change.operation, change.place};
         const std::string absent = change.operation == Operation::update ? "old" : "<none>";
-        bool is_marked = change.operation == Operation::insert;
         for (const std::string& column : pattern.differing_columns(change)) {
+            if (explained_.add(bookkeeping_.of_cell(&pattern, change, column))) continue;
             const CellPattern* const wanted =
                 pattern.cells.contains(column) ? &pattern.cells.at(column) : nullptr;
             const Cell* const found =
@@ -312,55 +338,12 @@ private:
             result_.has_new_values |=
                 found && (!wanted || wanted->text().empty() || wanted->text() == "NULL");
             result_.lacks_writes |= writes < usual_writes;
-            // The last update has chosen another word, as `failed` in place of `paid`.
-            is_marked &= wanted && found && wanted->is_exact() && writes == usual_writes &&
-                         writes > 1 && !found->value.empty() && found->value != "NULL" &&
-                         !number_in(found->value);
-            offer(name, (wanted || column.find('.') == std::string::npos) &&
-                            may_be_bookkeeping(wanted ? &wanted->example() : nullptr, found,
-                                               trial_.writes[change.writes.front()].cause ==
-                                                   Write::Cause::unknown));
         }
-        if (is_marked)
-            marked_rows_.push_back(fmt::format("{}: {}", change.place, cells_text(row.cells)));
         // An accepted ending must say which of several rows may differ.
         for (const auto& [column, cell] : pattern.cells)
             if (table.wanted.size() > 1 && cell.is_exact())
                 row.cells.emplace(column, general_text(cell.example()));
         return row;
-    }
-
-    void offer(const std::string& name, bool may_be_harmless) {
-        result_.ignorable.insert(name);
-        is_damage_plain_ |= !may_be_harmless;
-    }
-
-    /// After a failed request, the question is about what it has left behind.
-    void offer_ignores(bool has_failed) {
-        if (has_failed) {
-            result_.ignorable.clear();
-            is_damage_plain_ = false;
-            for (const auto& [name, table] : tables_)
-                for (const Change* const change : table.found) {
-                    // A row of the baseline that names the request is its work.
-                    const bool is_work =
-                        table.pattern_of(*change) != nullptr && has_key_mark(content_of(*change));
-                    offer(name, change->kind == Write::Kind::row &&
-                                    change->operation == Operation::insert && !is_work);
-                }
-        }
-        // Nothing refers to the rows of a log.
-        for (const RowPattern& row : reference_.required())
-            for (const auto& [column, cell] : row.cells)
-                is_damage_plain_ |= result_.ignorable.contains(cell.example().parent) &&
-                                    !result_.ignorable.contains(row.place);
-        const auto is_offered = [&](const RowPattern& row) {
-            return result_.ignorable.contains(row.place);
-        };
-        constexpr std::size_t most_names = 4;
-        if (is_damage_plain_ || result_.ignorable.size() > most_names ||
-            std::ranges::all_of(reference_.required(), is_offered))
-            result_.ignorable.clear();
     }
 
     const Reference& reference_;
@@ -370,8 +353,8 @@ private:
     std::map<std::string, Table> tables_;
     /// The pattern of each column and value that differs from trial to trial.
     std::map<std::pair<std::string, std::string>, std::string> varying_;
-    std::vector<std::string> marked_rows_;
-    bool is_damage_plain_ = false;
+    Bookkeeping bookkeeping_{reference_, trial_, circumstances_};
+    Explanation explained_;
     Comparison result_;
 };
 
@@ -386,6 +369,10 @@ void account_for_writes(const Reference& reference, const TrialWrites& trial,
         const Write& write = trial.writes[i];
         if (!counts[i] || is_ignored(ignored, write.place)) {
             excuse(result, counts[i] ? Rule::ignored : Rule::background, write.place);
+            continue;
+        }
+        if (library_of(reference.roles(), write.place)) {
+            excuse(result, Rule::job_library, write.place);
             continue;
         }
         rows[firsts[i]].push_back(i);

@@ -14,6 +14,15 @@ struct Circumstances {
     bool has_failed = false;
     /// The positions of the mails that may come once more, and why.
     std::multimap<std::size_t, Rule> repeatable_mails = {};
+    /// An attempt has failed and was retried, and some call has succeeded.
+    bool was_retried = false;
+    bool has_success = false;
+    /// How much more often than in the baseline any part of the work was attempted.
+    std::size_t extra_attempts = 0;
+    /// Null if no difference may become a question.
+    const UserAnswers* answers = nullptr;
+    /// See `Record::literal`.
+    bool is_literal = false;
 };
 
 /// How a trial differs from the reference.

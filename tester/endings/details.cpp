@@ -124,7 +124,6 @@ bool add_detail(Comparison& result, const IgnoreList& ignored, const DetailDiffe
                                .baseline = {{column, wanted}}};
     if (std::ranges::count(table->details, row) > 0) return false;
     table->details.push_back(row);
-    result.ignorable.clear();
     return true;
 }
 

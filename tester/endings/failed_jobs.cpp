@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "tester/endings/job_libraries.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -71,6 +73,9 @@ std::vector<ChangedRow> stranded_rows(const Reference& reference, const TrialWri
     std::set<std::pair<std::string, std::string>> lasting;
     for (const auto& [first, positions] : writes_by_row(baseline)) {
         const Write& last = baseline.writes[positions.back()];
+        // The comparison finds these.
+        if (library_of(reference.roles(), last.place) && !is_ignored(evidence.ignored, last.place))
+            continue;
         if (baseline.writes[first].before ||
             (last.after && !is_ignored(evidence.ignored, last.place)))
             continue;

@@ -9,6 +9,7 @@
 #include "sim/ensure.h"
 #include "tester/endings/column_roles.h"
 #include "tester/endings/hashes.h"
+#include "tester/endings/job_libraries.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -109,13 +110,21 @@ Reference::Reference(Evidence evidence)
       background_(evidence_.idle, evidence_.baselines, roles_),
       details_(evidence_.ignored, background_.places()) {
     sim::ensure(evidence_.baselines.size() > 1, "only several baselines show what varies");
+    recognise_libraries(evidence_.baselines, roles_);
+    recognise_libraries(evidence_.idle, roles_);
+    recognise_libraries(evidence_.commands, roles_);
     using Target = std::pair<std::string, Operation>;
     std::deque<std::vector<Change>> trials;
     std::map<Target, std::vector<Samples>> rows;
     for (const auto* const list : {&evidence_.baselines, &evidence_.controls})
         for (const TrialWrites& trial : *list) {
             TrialWrites own = trial;
-            details_.learn(trial, background_.subtract(own));
+            TrialWrites without_library = trial;
+            // The record of a failed job is kept for longer than that of a finished one.
+            std::erase_if(without_library.expiries, [&](const KeyExpiry& key) {
+                return library_of(roles_, key.place) != nullptr;
+            });
+            details_.learn(without_library, background_.subtract(own));
             std::map<Target, Samples> changes;
             for (const Change& change : trials.emplace_back(without_repeats(trial)))
                 changes[{change.place, change.operation}].push_back(&change);

@@ -22,6 +22,8 @@ public:
         IgnoreList ignored = {};
         /// False if the baselines send a request twice, so that equal rows are to be expected.
         bool doubts_repeats = true;
+        /// Those of the baseline's steps.
+        std::vector<std::string> commands = {};
     };
 
     /// A random value that is stored in a row, and sent in a mail, call or message.

@@ -13,11 +13,21 @@ constexpr std::array rule_table = {
     RuleInfo{.rule = Rule::ignored,
              .name = "ignored",
              .sentence = "You have named the place with --ignore.",
-             .example = "`--ignore audit_log`"},
+             .example = "`--ignore 'metrics.*'`"},
+    RuleInfo{.rule = Rule::answered,
+             .name = "answered",
+             .sentence = "You have answered a question about this difference with yes.",
+             .example = "`emails.attempts counts attempts`"},
     RuleInfo{.rule = Rule::background,
              .name = "background",
              .sentence = "The services also make this write while they are idle or restart.",
              .example = "A heartbeat updates `workers.seen_at`."},
+    RuleInfo{
+        .rule = Rule::job_library,
+        .name = "job-library",
+        .sentence =
+            "Only unfinished jobs count in the storage of a job library that redeliver recognises.",
+        .example = "BullMQ logs a retry in `bull:mail:events`."},
     RuleInfo{.rule = Rule::temporary_data,
              .name = "temporary-data",
              .sentence = "A Redis key that expires is not compared unless it is incremented or "
@@ -29,6 +39,12 @@ constexpr std::array rule_table = {
         .sentence =
             "A cell that differs between the baselines must only fit what they have in common.",
         .example = "A serial id, a time stamp or a random token."},
+    RuleInfo{
+        .rule = Rule::time_stamp,
+        .name = "time-stamp",
+        .sentence =
+            "An update from a past time to the current time is no change. One from or to NULL is.",
+        .example = "A failed request has set a token's `last_used_at`."},
     RuleInfo{.rule = Rule::optional_row,
              .name = "optional-row",
              .sentence = "Only some trials without faults have such a row.",
@@ -46,12 +62,12 @@ constexpr std::array rule_table = {
              .name = "failed-request",
              .sentence = "A request that fails may change nothing.",
              .example = "The transaction is rolled back, and the caller gets 500."},
-    RuleInfo{
-        .rule = Rule::recorded_failure,
-        .name = "recorded-failure",
-        .sentence = "A request that fails may leave new rows whose last update set another word.",
-        .example = "A payment is `failed` in place of `paid`.",
-        .note = "the request fails, and leaves only a record of that in {}"},
+    RuleInfo{.rule = Rule::recorded_failure,
+             .name = "recorded-failure",
+             .sentence = "A request that fails may leave new rows that the application has ended, "
+                         "at once or later, with a state that the baseline never has.",
+             .example = "A payment is `failed`, or a hold is `expired`.",
+             .note = "the request fails, and leaves only a record of that in {}"},
     RuleInfo{.rule = Rule::expiring_counter,
              .name = "expiring-counter",
              .sentence = "A request that fails may add 1 to a counter in Redis, if the baseline "

@@ -12,9 +12,12 @@ namespace redeliver::tester {
 /// The ways in which a trial may differ from the baseline without a violation.
 enum class Rule : std::uint8_t {
     ignored,
+    answered,
     background,
+    job_library,
     temporary_data,
     varying_value,
+    time_stamp,
     optional_row,
     optional_column,
     control,

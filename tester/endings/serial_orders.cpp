@@ -1,6 +1,7 @@
 #include "tester/endings/serial_orders.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -26,10 +27,18 @@ std::string order_text(const Calls& calls) {
     return text;
 }
 
-std::size_t distance_of(const Comparison& comparison) {
+/// A due date differs from every order after midnight. Keys that have changed places show the wrong
+/// order.
+std::array<std::size_t, 3> distance_of(const Comparison& comparison) {
     std::size_t rows = 0;
-    for (const TableDifference& table : comparison.differences) rows += table.details.size();
-    return rows;
+    std::size_t cells = 0;
+    for (const TableDifference& table : comparison.differences)
+        for (const RowDifference& row : table.details) {
+            ++rows;
+            for (const auto& [column, wanted] : row.baseline)
+                if (without_times(wanted) == wanted) cells += has_key_mark(wanted) ? 2U : 1U;
+        }
+    return {rows, cells, comparison.assumptions.size()};
 }
 
 }  // namespace

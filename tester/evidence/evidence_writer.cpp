@@ -203,7 +203,10 @@ std::set<std::pair<TrialId, std::string>> violations_in(const StoredRun& run) {
     std::set<std::pair<TrialId, std::string>> all;
     for (const TrialId id : run.campaign) {
         const Observation& trial = run.evidence->at(id);
-        for (const RowDifference& row : ending_in(verdicts.assessed(trial.plan, trial.record)).rows)
+        const Record record = verdicts.assessed(trial.plan, trial.record);
+        for (const Assumption& each : record.application.value().assumptions)
+            all.emplace(id, each.claim);
+        for (const RowDifference& row : ending_in(record).rows)
             if (row.how != RowDifference::How::same) all.emplace(id, row.table);
     }
     return all;

@@ -76,6 +76,19 @@ struct Excuse {
     friend auto operator<=>(const Excuse&, const Excuse&) = default;
 };
 
+/// What the user must confirm for a difference to be harmless.
+struct Assumption {
+    std::string table = {};
+    /// `emails.attempts counts attempts`
+    std::string claim = {};
+    /// `emails.attempts is 2 where the baseline has 1`
+    std::string seen = {};
+    friend auto operator<=>(const Assumption&, const Assumption&) = default;
+};
+
+/// Whether each claim is true, according to the accept file.
+using UserAnswers = std::map<std::string, bool>;
+
 struct Comparison {
     /// Without the background, and without what is ignored.
     std::vector<ChangedRow> changes = {};
@@ -91,9 +104,12 @@ struct Comparison {
     bool lacks_writes = false;
     /// It has a row that is no copy, or has set a cell that the baseline leaves empty.
     bool has_new_values = false;
-    /// With these in --ignore, nothing would differ. Empty unless they could be a log or a cache.
-    std::set<std::string> ignorable = {};
     std::set<Excuse> excused = {};
+    /// The other members take these for true, answered or not. So a run has the same trials before
+    /// and after a yes.
+    std::set<Assumption> assumptions = {};
+    /// Jobs that still wait in the storage of a job library, unlike in the baseline.
+    std::vector<ChangedRow> unfinished_jobs = {};
 };
 
 /// What users accept, and what trials are grouped by.
@@ -165,6 +181,8 @@ struct ApplicationResult : Comparison {
     std::vector<Leftover> leftovers = {};
     /// The trial's number in the evidence, once it has a verdict.
     std::size_t trial = 0;
+    /// The --horizon, if it is shorter than the default.
+    std::optional<std::chrono::seconds> short_horizon = {};
 
     Ending ending() const { return ending_of(*this, !request_failure.empty()); }
 };

@@ -213,6 +213,9 @@ struct Record {
 
     /// Only in the test of an application, whose one request is message 1.
     std::optional<ApplicationResult> application = {};
+    /// The same trial with its time stamps and its bookkeeping compared, if that has another
+    /// ending. Accept files before version 9 describe this one.
+    std::shared_ptr<const Record> literal = {};
 
     std::vector<Event> events = {};
     std::vector<OutputLine> output = {};

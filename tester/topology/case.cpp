@@ -10,6 +10,7 @@
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
 #include "scenarios/json/value.h"
+#include "tester/checks/answers.h"
 #include "tester/topology/option_table.h"
 #include "tester/topology/topology.h"
 
@@ -93,13 +94,14 @@ bool came_with_kafka(Fault fault) {
 /// the third generation of faults, several inputs, a chosen key and LATE. Version 8 adds
 /// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
 /// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
-/// several requests, and the fourth generation of faults.
+/// several requests, and the fourth generation of faults. Version 12 adds `claims`.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (!setup.claims.empty()) return 12;
     if (generation > 3 || setup.requests.size() > 1) return 11;
     if (setup.prepare || !setup.checks.empty() || !setup.compared_files.empty()) return 10;
     if (setup.env_file || !setup.allowed_paths.empty()) return 9;
@@ -130,6 +132,10 @@ std::string write_case(const Case& recorded) {
     Value document = scenarios::json::object_value();
     put(document, std::string(version_key), number_value(version_of(recorded)));
     write_options({.setup = recorded.setup}, OptionInfo::Scope::setup, document);
+    Value answers = scenarios::json::list_value();
+    for (const auto& [claim, is_true] : recorded.setup.claims)
+        answers.children.push_back(text_value(answer_line(claim, is_true)));
+    if (!answers.children.empty()) put(document, "claims", std::move(answers));
     if (recorded.clock == Clock::runs) put(document, "clock", text_value("runs"));
     if (recorded.fault) put(document, "fault", fault_value(*recorded.fault));
     if (!recorded.then.empty()) {
@@ -161,6 +167,10 @@ Case read_case(std::string_view text, const std::string& file) {
     Options options;
     read_options(in, OptionInfo::Scope::setup, options);
     recorded.setup = options.setup;
+    for (const std::string& line : in.text_list("claims"))
+        if (!read_answer(line, in.place("claims"), recorded.setup.claims))
+            in.reject("claims",
+                      "found a line that is no answer, allowed is one that starts with yes or no");
     constexpr std::array<std::string_view, 1> clocks = {"runs"};
     if (in.choose("clock", clocks.size(), clocks) == 0) recorded.clock = Clock::runs;
     if (const Value* const planned = in.take("fault"))

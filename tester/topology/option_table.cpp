@@ -189,7 +189,7 @@ const std::vector<OptionInfo>& option_table() {
         {"--ignore", "TABLE[.COLUMN]", "ignore",
          "leave this out when the data is compared; * stands for any text; HOST:PORT dismisses a "
          "refused connection",
-         R"(["outbox.attempts"])", field(&Setup::ignored, Type::texts)},
+         R"(["metrics.*"])", field(&Setup::ignored, Type::texts)},
         {"--compare-file", "PATH", "compare_files",
          "also compare the lines of this file, or of the files in this folder; * stands for any "
          "text",
@@ -287,8 +287,9 @@ const std::vector<OptionInfo>& option_table() {
          "try only part I of N of the faults, and write the result into --out; see 'merge'", "",
          shard_field(), Scope::campaign},
         {"--accept", "FILE", "accept",
-         "violations and endings to accept; a missing file is written, and a worker file may list "
-         "the lines itself",
+         "violations, endings and answers to accept; a missing file is written, and a worker file "
+         "may list "
+         "the lines itself (default for an application: redeliver-accept.txt, if it exists)",
          R"(["TWICE  killed before  XACK"])", field(&Options::accepted, Type::accepted),
          Scope::campaign},
         {"--out", "DIR", "out",

@@ -187,6 +187,11 @@ void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed
                 fmt::format("{} has no line 'version {}'", *options.accepted, has_jobs ? 7 : 4);
         }
     }
+    if (!options.accepted && options.setup.is_application() &&
+        std::filesystem::exists(default_accept_file))
+        options.known.read_all(read_file(default_accept_file), default_accept_file);
+    for (const auto& [claim, is_true] : options.known.answers())
+        options.setup.claims[claim] = is_true;
     check_servers_and_faults(options, read_file);
     Setup& setup = options.setup;
     read_message_files(setup);

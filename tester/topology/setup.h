@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -117,6 +118,8 @@ struct Setup {
     std::optional<std::string> env_file = {};
     /// Files, folders and sockets that stay real in the sandbox.
     std::vector<std::string> allowed_paths = {};
+    /// The `UserAnswers` of the accept file. A case needs them to give the same verdict.
+    std::map<std::string, bool> claims = {};
 
     bool has_request() const { return !requests.empty(); }
     bool has_key(std::size_t request) const {

@@ -5,18 +5,32 @@
 
 #include <fmt/format.h>
 
+#include "model/server.h"
 #include "tester/durations.h"
 #include "tester/endings/failed_jobs.h"
+#include "tester/endings/questions.h"
 #include "tester/endings/repeatable_mails.h"
 
 namespace redeliver::tester {
 namespace {
 
+enum class Reading : std::uint8_t { usual, literal };
+
+/// An attempt that a fault ends may have no step of its own. Any other repeats some step.
+std::size_t extra_attempts_in(const TrialPlan& plan, const Record& record, const Record& baseline) {
+    std::map<std::string, std::ptrdiff_t> repeats;
+    for (const Step& step : record.steps) ++repeats[step.name()];
+    for (const Step& step : baseline.steps) --repeats[step.name()];
+    std::ptrdiff_t most = std::max(std::ssize(faults_of(plan)), std::ssize(record.fault_positions));
+    for (const auto& [name, count] : repeats) most = std::max(most, count);
+    return static_cast<std::size_t>(most);
+}
+
 class Assessment {
 public:
     Assessment(const TrialPlan& plan, const Setup& setup, const References& references,
-               Record& record)
-        : plan_(plan), setup_(setup), references_(references), record_(record) {}
+               Record& record, Reading reading)
+        : plan_(plan), setup_(setup), references_(references), record_(record), reading_(reading) {}
 
     void complete(const RandomCells& random_cells) {
         // Reports count the request as message 1, and its data as the one effect of that.
@@ -26,6 +40,9 @@ public:
         if (plan_.has(Fault::requests_overlap)) check_overlap();
         if (has_job_kept_failing()) check_failed_job();
         check_unfinished_work();
+        for (const Assumption& each : result_.assumptions)
+            if (setup_.claims.contains(each.claim)) excuse(result_, Rule::answered, each.claim);
+        if (setup_.horizon < model::TimeLimits().horizon) result_.short_horizon = setup_.horizon;
         add_events();
     }
 
@@ -46,8 +63,15 @@ private:
     }
 
     void compare_writes(const TrialWrites& writes) {
-        const Circumstances circumstances = {!result_.request_failure.empty(),
-                                             repeatable_mails(plan_, record_, writes)};
+        const Circumstances circumstances = {
+            .has_failed = !result_.request_failure.empty(),
+            .repeatable_mails = repeatable_mails(plan_, record_, writes),
+            .was_retried = plan_.has(Fault::request_retried),
+            .has_success = !succeeded_calls(result_.calls).empty(),
+            .extra_attempts =
+                extra_attempts_in(plan_, record_, references_.baselines_of({}).back()->record),
+            .answers = &setup_.claims,
+            .is_literal = reading_ == Reading::literal};
         if (references_.has_baseline_order(result_))
             comparison() = compare(*reference_, writes, circumstances);
         else if (const auto orders = references_.orders_for(result_); !orders.empty())
@@ -63,7 +87,8 @@ private:
                 result_.request_failure.clear();
         }
         if (result_.lacks_writes && result_.request_failure.empty())
-            result_.stranded = stranded_rows(*reference_, writes);
+            result_.stranded = result_.unfinished_jobs.empty() ? stranded_rows(*reference_, writes)
+                                                               : result_.unfinished_jobs;
         if (result_.has_replica_exited)
             result_.tolerated.insert(
                 "a second replica exits at its start, so its service has run only once");
@@ -143,8 +168,14 @@ private:
             excuse(result_, Rule::given_up_job, each.table);
         result_.stranded.clear();
         record_.given_up[1] = fmt::format("{}", fmt::join(job.marked_in, ", "));
+        // The job may leave any values, but its repeated rows still need an answer.
+        std::erase_if(result_.assumptions, [](const Assumption& each) {
+            const Claim claim = claim_in(each.claim)->claim;
+            return claim != Claim::is_log && claim != Claim::row_per_attempt;
+        });
         comparison() = {.changes = std::move(result_.changes),
-                        .excused = std::move(result_.excused)};
+                        .excused = std::move(result_.excused),
+                        .assumptions = std::move(result_.assumptions)};
     }
 
     void check_unfinished_work() {
@@ -152,6 +183,11 @@ private:
             result_.lacks_writes || (!record_.effects.contains(1) && record_.given_up.empty());
         for (const auto& [place, is_in_log] : result_.leftovers)
             if (is_missing || !is_in_log) mark_stuck(place);
+        const bool has_other_damage = !result_.differences.empty() && !result_.lacks_writes;
+        // A job that keeps failing may wait for its next attempt for days.
+        if (!has_other_damage && result_.stranded.empty() && !result_.unfinished_jobs.empty() &&
+            record_.has_worker_clock && !plan_.has(Fault::always_fails))
+            mark_stuck(result_.unfinished_jobs.front().table);
         const bool is_refused = !result_.request_failure.empty() && result_.changes.empty();
         if (!is_missing || is_refused || record_.has_worker_clock || !record_.ended.empty()) return;
         record_.ending = Record::Ending::undecided;
@@ -177,6 +213,7 @@ private:
     const Setup& setup_;
     const References& references_;
     Record& record_;
+    Reading reading_;
     ApplicationResult& result_ = record_.application.value();
     References::Pointer reference_ =
         plan_.awaits_later_timers ? references_.late() : references_.baseline();
@@ -187,7 +224,14 @@ private:
 Record assess(const TrialPlan& plan, Record record, const Setup& setup,
               const References& references, const RandomCells& random_cells) {
     if (record.ending == Record::Ending::undecided) return record;
-    Assessment(plan, setup, references, record).complete(random_cells);
+    Record literal = {};
+    if (plan.fault) literal = record;
+    Assessment(plan, setup, references, record, Reading::usual).complete(random_cells);
+    const ApplicationResult& result = record.application.value();
+    if (!plan.fault || (result.assumptions.empty() && result.ending().rows.empty())) return record;
+    Assessment(plan, setup, references, literal, Reading::literal).complete(random_cells);
+    if (ending_in(literal) != result.ending())
+        record.literal = std::make_shared<const Record>(std::move(literal));
     return record;
 }
 

@@ -19,6 +19,13 @@ std::vector<TrialWrites> writes_of(ObservedTrials trials) {
     return writes;
 }
 
+std::vector<std::string> commands_in(const Observation& trial) {
+    std::vector<std::string> commands;
+    commands.reserve(trial.record.steps.size());
+    for (const Step& step : trial.record.steps) commands.push_back(step.command);
+    return commands;
+}
+
 bool only_varies(const Comparison& result) {
     return !result.differences.empty() && !result.lacks_writes && result.other_counts.empty() &&
            std::ranges::count(result.differences, TableDifference::Kind::repeated,
@@ -56,7 +63,8 @@ std::optional<SerialOrder> References::learn_order(const Calls& calls) const {
             Reference::Evidence{.baselines = writes_of(trials),
                                 .idle = writes_of(evidence_.with(Purpose::idle)),
                                 .ignored = setup_.ignored,
-                                .doubts_repeats = is_baseline});
+                                .doubts_repeats = is_baseline,
+                                .commands = commands_in(*trials.back())});
     return order;
 }
 
@@ -95,13 +103,23 @@ std::vector<const Observation*> References::controls() const {
 std::optional<SerialOrder> References::order(const Calls& calls) const {
     std::optional<SerialOrder> order = first_order(calls);
     if (!order || !order->reference) return order;
-    ObservedTrials own = controls();
-    std::erase_if(own,
-                  [&](const auto* each) { return or_baseline(each->plan.serial_order) != calls; });
+    const auto controls_of = [&](const Calls& sent) {
+        ObservedTrials all = controls();
+        std::erase_if(
+            all, [&](const auto* each) { return or_baseline(each->plan.serial_order) != sent; });
+        return all;
+    };
+    const ObservedTrials own = controls_of(calls);
+    // What varies in one order, such as the pid of a worker, also varies with the keys exchanged.
+    const ObservedTrials others = setup_.prepare ? ObservedTrials() : controls_of(mirrored(calls));
     Pointer& widened = widened_.emplace(calls, order->reference).first->second;
-    if (widened->evidence().controls.size() != own.size()) {
+    if (widened->evidence().controls.size() != own.size() + others.size()) {
         Reference::Evidence more = order->reference->evidence();
         more.controls = writes_of(own);
+        for (TrialWrites& each : writes_of(others)) {
+            std::swap(each.key, each.other_key);
+            more.controls.push_back(std::move(each));
+        }
         widened = std::make_shared<const Reference>(std::move(more));
     }
     order->reference = widened;
@@ -122,8 +140,11 @@ References::Pointer References::late() const {
         return late_;
     ObservedTrials idle = evidence_.with(Purpose::idle);
     for (const Observation* const each : evidence_.with(Purpose::late_idle)) idle.push_back(each);
-    return late_ = std::make_shared<const Reference>(Reference::Evidence{
-               .baselines = writes_of(trials), .idle = writes_of(idle), .ignored = setup_.ignored});
+    return late_ = std::make_shared<const Reference>(
+               Reference::Evidence{.baselines = writes_of(trials),
+                                   .idle = writes_of(idle),
+                                   .ignored = setup_.ignored,
+                                   .commands = commands_in(*trials.back())});
 }
 
 std::vector<SerialOrder> References::orders_for(const ApplicationResult& result) const {

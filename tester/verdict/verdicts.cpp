@@ -42,7 +42,10 @@ Record Verdicts::conclude(const Observation& trial) const {
     if (needs_two_replicas(plan, record)) {
         plan.replicated = plan.fault.value().at.service;
         const Observation& doubled = require({Purpose::two_replicas, trial.id, 0, plan});
-        return assessed(doubled).was_struck ? conclude(doubled) : record;
+        if (!assessed(doubled).was_struck) return record;
+        Record both = conclude(doubled);
+        both.application.value().assumptions.merge(record.application.value().assumptions);
+        return both;
     }
     if (!record.deaf.empty() || !record.left.empty() || !record.given_up.empty()) return record;
     switch (blame(trial, record)) {
@@ -62,8 +65,8 @@ void Verdicts::require_orders(Record& record) const {
     const ApplicationResult& result = record.application.value();
     if (references_.has_baseline_order(result)) return;
     const bool is_undone = result.changes.empty() && succeeded_calls(result.calls).empty();
-    if (!references_.orders_for(result).empty() && (result.differences.empty() || is_undone))
-        return;
+    const bool is_equal = result.differences.empty() && result.assumptions.empty();
+    if (!references_.orders_for(result).empty() && (is_equal || is_undone)) return;
     for (const Calls& calls : serial_orders(result.calls)) {
         if (references_.order(calls)) continue;
         const std::vector<const Observation*> trials = references_.baselines_of(calls);

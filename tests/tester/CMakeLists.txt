@@ -26,6 +26,7 @@ add_layer_tests(tester
         page_recorder_test.cpp
         postgres_reader_test.cpp
         process_runner_test.cpp
+        questions_test.cpp
         queue_trial_test.cpp
         real_streams_test.cpp
         redis_protocol_test.cpp

@@ -550,7 +550,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
             EXPECT_THAT([&] { read_case(text, "case.json"); },
                         ThrowsMessage<scenarios::BadInput>(HasSubstr(word)));
     };
-    refusal(with("\"worker_case\": 1", "\"worker_case\": 12"), {"case.json:2", "version 12"});
+    refusal(with("\"worker_case\": 1", "\"worker_case\": 13"), {"case.json:2", "version 13"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
     refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "\"pausd\"", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});
@@ -645,8 +645,8 @@ TEST(KnownBreaches, CoverTheFaultsOfTheirVersion) {
     EXPECT_THAT(known.text(1), Not(HasSubstr("version")));
     EXPECT_EQ(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").fault_generation(), 1);
     EXPECT_EQ(KnownBreaches("version 2\n", "known.txt").fault_generation(), 2);
-    EXPECT_THAT([] { KnownBreaches("\nversion 9", "known.txt"); },
-                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '9'")));
+    EXPECT_THAT([] { KnownBreaches("\nversion 10", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '10'")));
 }
 
 }  // namespace processes_test

@@ -227,15 +227,6 @@ TEST(Endings, AFailedRequestMayLeaveARecordOfItsFailureAndNothingElse) {
             {{begun, charge, set("pending", "failed")}, "HALF DONE", true}});
 }
 
-TEST(Endings, IgnoringIsOfferedForALogAndNeverForABalance) {
-    const Reference reference(evidence_of(purchase));
-    Writes writes = purchase(later);
-    writes.push_back(insert("audit", {{"event", "retry"}}));
-    EXPECT_THAT(compare(reference, trial(later, writes), {}).ignorable, ElementsAre("audit"));
-    writes.push_back(debit(9001, 999));
-    EXPECT_THAT(compare(reference, trial(later, writes), {}).ignorable, IsEmpty());
-}
-
 TEST(Endings, OneOfThousandsOfRowsIsMissed) {
     const auto script = [](int n) {
         Writes writes;

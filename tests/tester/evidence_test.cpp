@@ -164,9 +164,9 @@ TEST(Corpus, EachRunKeepsItsVerdict) {
     for (std::string line; std::getline(list, line);) {
         if (line.empty() || line.starts_with('#')) continue;
         const std::string name = line.substr(0, line.find(": "));
-        const StoredRun run =
-            read_evidence_file(*files.insert(corpus() / (name + ".jsonl.gz")).first);
+        StoredRun run = read_evidence_file(*files.insert(corpus() / (name + ".jsonl.gz")).first);
         const KnownBreaches known(bytes_of(corpus() / (name + ".accept")), name);
+        run.setup.claims = known.answers();
         EXPECT_EQ(name + ": " + outcome_of(review(run, known)), line.substr(0, line.find("  #")));
     }
     for (const auto& entry : fs::directory_iterator(corpus()))

@@ -7,6 +7,7 @@ import os
 import random
 import smtplib
 import sys
+import threading
 import time
 import uuid
 from contextlib import suppress
@@ -26,6 +27,7 @@ create table vouchers (code text);
 create table accounts (id int primary key, balance int);
 insert into accounts values (1, 10000);
 create table deliveries (delivery_id serial primary key, key text);
+create table jobs (key text primary key, attempts int default 1);
 create table labels (parcel int);
 create table quotas (id int primary key, used bigint);
 insert into quotas values (1, extract(epoch from now()) - 50000000);
@@ -181,6 +183,21 @@ def rate_limit(key):
 def lost_expiry(key):
     if redis.Redis().incr("limit") == 1:
         redis.Redis().expire("limit", 3600)
+    order(key)
+
+
+def counted(key):
+    sql("insert into jobs values (%s) on conflict (key) do update set attempts = jobs.attempts + 1", key)
+    order(key)
+
+
+def slow_login(key):
+    threading.Timer(100, call, ["/welcome", key]).start()
+
+
+def impatient_mail(key):
+    with smtplib.SMTP(os.environ["SMTP_HOST"], int(os.environ["SMTP_PORT"]), "shop.test", timeout=1) as smtp:
+        smtp.sendmail("shop@shop.test", "ann@shop.test", f"Subject: {key}\n\nHello")
     order(key)
 
 

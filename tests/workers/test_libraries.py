@@ -21,7 +21,7 @@ task_received.connect(lambda **_: gc.collect(), weak=False)
 """
 
 
-class Libraries(unittest.TestCase):
+class WithExample(unittest.TestCase):
     def install(self, name, *commands):
         """Copies an example into a new folder, and runs the commands that install it there."""
         scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -38,6 +38,54 @@ class Libraries(unittest.TestCase):
     def install_python(self, name, requirements="requirements.txt"):
         self.install(name, "python3 -m venv venv", f"venv/bin/pip install --requirement {requirements}")
 
+
+class JobStorage(WithExample):
+    """As an application, an example differs only in its own data, and never in its library's."""
+
+    def check(self, library, worker, request="python3 shop.py {key}"):
+        options = ["--redis", "real", "--restart", "--only", "killed-before", "--jobs", "1", "--json"]
+        done = subprocess.run(
+            ["redeliver", "test", "--service", f"worker: {worker}", "--request", request, *options],
+            cwd=self.folder,
+            env={**os.environ, "PATH": self.path, "FORM": "right"},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
+        report = json.loads(done.stdout)
+        self.assertIn(f"the storage of {library} ", " ".join(report["notes"]))
+        rows = report["baseline_changes"] + [
+            row for each in report.get("endings", []) for row in each["rows"]
+        ]
+        self.assertEqual([row for row in rows if " in Redis paid:" not in row], [])
+
+    def test_python(self):
+        for library, worker in {
+            "arq": "arq shop.WorkerSettings",
+            "Celery": "celery --app shop worker --concurrency 1",
+            "Dramatiq": "dramatiq shop --processes 1 --threads 1",
+            "Huey": "huey_consumer shop.huey --workers 1",
+            "RQ": "rq worker",
+            "SAQ": "saq shop.settings",
+            "Taskiq": "taskiq worker shop:broker --workers 1",
+        }.items():
+            with self.subTest(library):
+                self.install_python(library.lower())
+                self.check(library, worker)
+
+    def test_node(self):
+        for library in ("Bee-Queue", "BullMQ"):
+            with self.subTest(library):
+                self.install(library.lower(), "npm ci")
+                self.check(library, "node worker.mjs", "node publish.mjs {key}")
+
+    def test_sidekiq(self):
+        self.install("sidekiq")
+        self.check("Sidekiq", "sidekiq --require ./worker.rb --concurrency 1", "ruby publish.rb {key}")
+
+
+class Libraries(WithExample):
     def check(self, form, findings, *options, **variables):
         """Runs test.sh to its end, and expects exactly these findings."""
         began = time.monotonic()

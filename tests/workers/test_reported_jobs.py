@@ -95,7 +95,7 @@ class Queues(WithReport):
             schema = f"{worker[1].parent}/node_modules/.bin/graphile-worker --schema-only && {PAYMENTS}"
             job = "select graphile_worker.add_job('pay', json_build_object('order', '{key}'))"
             options = with_database(schema, f'psql -c "{job}"', worker=line(worker))
-            return (*options, "--ignore", "graphile_worker.*", "--restart", "--horizon", "5h")
+            return (*options, "--restart", "--horizon", "5h")
 
         def long_outage_while_idle(*options):
             output = self.expect_of(self.begin("--json", *options), 1)

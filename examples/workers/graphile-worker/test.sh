@@ -9,4 +9,4 @@ tables="node_modules/.bin/graphile-worker --schema-only && psql -c 'create table
 add_job="select graphile_worker.add_job('pay', json_build_object('order', '{key}'))"
 # The library unlocks the job of a dead worker after four hours.
 exec redeliver test --postgres empty --set-up "$tables" --request "psql -c \"$add_job\"" \
-    --service 'worker: node worker.mjs' --restart --ignore 'graphile_worker.*' --horizon 5h "$@"
+    --service 'worker: node worker.mjs' --restart --horizon 5h "$@"

@@ -6,4 +6,4 @@ cd "$(dirname "$0")"
 export FORM="${1:?pass right or wrong}"
 shift
 exec redeliver test --postgres empty --set-up 'node shop.mjs set-up' --request 'node shop.mjs send {key}' \
-    --service 'worker: node shop.mjs work' --restart --ignore 'pgboss.*' "$@"
+    --service 'worker: node shop.mjs work' --restart "$@"

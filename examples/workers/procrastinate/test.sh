@@ -5,4 +5,4 @@ cd "$(dirname "$0")"
 export FORM="${1:?pass right or wrong}"
 shift
 exec redeliver test --postgres empty --set-up 'python3 shop.py set-up' --request 'python3 shop.py send {key}' \
-    --service 'worker: python3 shop.py work' --restart --ignore 'procrastinate_*' "$@"
+    --service 'worker: python3 shop.py work' --restart "$@"

@@ -1,0 +1,119 @@
+// Runs the --prepare command, and lets the jobs that it has started finish.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "tester/campaign/ending_evaluator.h"
+#include "tester/endings/questions.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// Each round lets the time pass that services get to settle after their start.
+constexpr int most_prepare_rounds = 10;
+
+/// The places and columns that get new values. A delete is only a clean-up.
+std::set<std::string> targets_of(const TrialWrites& trial) {
+    std::set<std::string> targets;
+    for (const Write& write : trial.writes) {
+        if (!write.before) targets.insert(write.place);
+        if (!write.before || !write.after) continue;
+        for (const std::string& column : changed_columns(write))
+            targets.insert(column_id(write, column));
+    }
+    return targets;
+}
+
+/// Whether something that the command has made, such as a cart, would expire during another round.
+bool expires_soon(const TrialWrites& prepared) {
+    const double now = seconds_since_1970(prepared.ended);
+    const double soon = seconds_since_1970(prepared.ended + 3 * timing::application_start);
+    for (const Write& write : prepared.writes)
+        for (const auto& [column, value] : write.after.value_or(Row()))
+            if (const auto time = time_in(value, now);
+                time && *time < soon && is_deadline_name(column))
+                return true;
+    return false;
+}
+
+}  // namespace
+
+Record EndingEvaluator::run_prepare_round(TrialWrites& prepared) {
+    is_watching_background_ = true;
+    Record record = host_.run_trial({}, 0);
+    is_watching_background_ = false;
+    if (const auto& writes = record.application.value().writes) {
+        prepared.writes.insert(prepared.writes.end(), writes->writes.begin(), writes->writes.end());
+        prepared.ended = writes->ended;
+    }
+    return record;
+}
+
+/// A login may queue a mail that a poller sends a minute later. The first baseline waits for all
+/// rounds to see such work, and later trials wait only until it is done.
+void EndingEvaluator::await_prepared_jobs(TrialWrites& prepared) {
+    const Observation* idle = nullptr;
+    {
+        const std::scoped_lock lock(shared_->mutex);
+        idle = shared_->evidence.find(Purpose::idle, 0);
+    }
+    if (idle == nullptr || !pool_.has_clock()) return;
+    std::optional<std::set<std::string>>& usual = facts_.prepared_targets;
+    const auto is_done = [&] {
+        return usual && std::ranges::includes(targets_of(prepared), *usual) &&
+               std::ranges::all_of(data_.leftovers(), &Leftover::is_in_log);
+    };
+    for (int i = 0; i < most_prepare_rounds && !is_done() && !expires_soon(prepared); ++i)
+        if (const Record round = run_prepare_round(prepared);
+            !round.ended.empty() || !round.why.empty())
+            break;
+    // Only what all baselines have is worth waiting for.
+    if (usual && reference()) return;
+    const std::set<std::string> targets = targets_of(prepared);
+    const std::set<std::string> background = targets_of(idle->writes());
+    if (!usual) usual = targets;
+    std::erase_if(*usual, [&](const std::string& each) {
+        return !targets.contains(each) || background.contains(each);
+    });
+}
+
+std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number) {
+    Worker& command = *std::ranges::find(pool_.workers(), prepare_name, &Worker::service);
+    context_.message.begin_anew(number);
+    const std::string key = context_.message.key(number);
+    pool_.start(command, {{"{key}", key}, {"{keys}", key}});
+    command.state = Worker::State::working;
+    command.is_ready = true;
+    const std::shared_ptr<const WorkerLog> log = command.log;
+    TrialWrites prepared;
+    Record record;
+    for (int i = 0;
+         i < most_prepare_rounds && command.child && record.ended.empty() && record.why.empty();
+         ++i)
+        record = run_prepare_round(prepared);
+    std::string& failure = record.application.value().request_failure;
+    if (command.child) failure = "it never ends";
+    if (!record.ended.empty()) failure = record.ended.front().name + " exits";
+    pool_.stop(command);
+    if (failure.empty()) {
+        await_prepared_jobs(prepared);
+        data_.skip_writes();
+        return {};
+    }
+    if (are_processes_new_ && !context_.calibration.has_baseline && !host_.must_repeat())
+        throw NotTestable(
+            fmt::format("the --prepare command failed: {}{}", failure, pool_.port_hint()), log);
+    host_.discard_processes();
+    return record;
+}
+
+/// The trial's own key comes last, so that its files, such as a cookie jar, are the ones that stay.
+std::optional<Record> EndingEvaluator::run_prepare_commands(const TrialPlan& plan) {
+    if (needs_other_key(plan))
+        if (std::optional<Record> failed = run_prepare_command(plan.number + 1)) return failed;
+    return run_prepare_command(plan.number);
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,72 @@
+#include "tester/checks/answers.h"
+
+#include <algorithm>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/printable.h"
+#include "tester/endings/questions.h"
+#include "tester/endings/values.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester {
+namespace {
+
+std::string_view without_blanks(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+    return text.substr(0, text.find_last_not_of(" \t") + 1);
+}
+
+/// As `claim_text` writes it, or empty. A # begins a comment only after a whole claim, because the
+/// name of a key may have one.
+std::string claim_at_start(std::string_view text) {
+    for (std::size_t end = 0; end != std::string_view::npos;) {
+        end = text.find('#', end + 1);
+        const std::string_view claim = without_blanks(text.substr(0, end));
+        for (const ClaimInfo& info : every_claim()) {
+            if (!claim.ends_with(info.words)) continue;
+            const std::string_view name =
+                without_blanks(claim.substr(0, claim.size() - info.words.size()));
+            if (!name.empty()) return fmt::format("{} {}", name, info.words);
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+bool read_answer(std::string_view line, const scenarios::Place& place, UserAnswers& answers) {
+    // People copy the line from a page, or from the terminal with its label.
+    const std::string plain = replaced(replaced(std::string(line), "\xC2\xA0", " "), "\t", " ");
+    constexpr std::string_view label = "answer ";
+    line =
+        without_blanks(std::string_view(plain).substr(plain.starts_with(label) ? label.size() : 0));
+    const std::string word = in_lower_case(line.substr(0, line.find(' ')));
+    if (word != "yes" && word != "no") {
+        if (claim_at_start(line.substr(0, line.find('#'))).empty()) return false;
+        throw scenarios::BadInput(
+            place, fmt::format("found '{}', expected yes or no at the start of an answer",
+                               scenarios::printable(line, 100)));
+    }
+    const std::string claim = claim_at_start(line.substr(word.size()));
+    if (claim.empty()) {
+        std::vector<std::string_view> all;
+        for (const ClaimInfo& info : every_claim()) all.push_back(info.words);
+        throw scenarios::BadInput(
+            place, fmt::format("found '{}', expected a table or column and then one of: {}",
+                               scenarios::printable(line, 100), fmt::join(all, ", ")));
+    }
+    const bool is_true = word == "yes";
+    if (answers.emplace(claim, is_true).first->second != is_true)
+        throw scenarios::BadInput(place,
+                                  fmt::format("found both yes and no for '{}', expected one answer",
+                                              scenarios::printable(claim, 100)));
+    return true;
+}
+
+std::string answer_line(std::string_view claim, bool is_true) {
+    return fmt::format("{:5}{}", is_true ? "yes" : "no", claim);
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,110 @@
+#include "tester/endings/questions.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "sim/ensure.h"
+#include "tester/endings/values.h"
+#include "tester/history/rows.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester {
+namespace {
+
+constexpr std::array claim_table = {
+    ClaimInfo{.claim = Claim::counts_attempts,
+              .words = "counts attempts",
+              .hides = "work that is counted twice",
+              .names = "attempt try tries retry retries fail failure error redelivery redeliveries "
+                       "delivery_count receive_count received_count run claim_count seen "
+                       "duplicate replay "
+                       "version epoch fence fencing lease rate ratelimit rl throttle"},
+    ClaimInfo{.claim = Claim::holds_error,
+              .words = "holds the last error",
+              .hides = "finished work that looks failed",
+              .names = "error err exception failure failed traceback"},
+    ClaimInfo{
+        .claim = Claim::holds_lease,
+        .words = "holds a lease or a retry time",
+        .hides = "a lock that is never released",
+        .names =
+            "lease leased locked_by locked_at locked_until lock_token lock_expires claimed_at "
+            "claimed_until claim_token worker heartbeat retry retried attempt attempted backoff "
+            "available_at visible_at run_at run_after enqueued requeued"},
+    ClaimInfo{.claim = Claim::describes_attempt,
+              .words = "describes the attempt",
+              .hides = "a wrong value in that column",
+              .names = "redelivered duplicate replayed retried recovered reconciled via trigger "
+                       "triggered_by host hostname pid "
+                       "duration latency elapsed http_status status_code response_code "
+                       "response_status delivery_tag kafka_offset"},
+    ClaimInfo{.claim = Claim::is_log,
+              .words = "is a log",
+              .hides = "work that is recorded twice, or recorded and not done",
+              .names = "log logentry audit auditlog history trail attempt error failure"},
+    ClaimInfo{.claim = Claim::row_per_attempt,
+              .words = "gets a row for each attempt",
+              .hides = "a row that must exist only once",
+              .names = "session login access_token refresh_token run"},
+    ClaimInfo{.claim = Claim::may_remain,
+              .words = "may remain after a failed request",
+              .hides = "half-done work that blocks a retry or is never cleaned up",
+              .names = "idempotency nonce cache draft intent last_used last_seen last_login "
+                       "last_active last_activity last_access last_accessed"},
+    ClaimInfo{.claim = Claim::unchecked,
+              .words = "may stay unchecked",
+              .hides = "a lost or repeated write",
+              .names = ""},
+};
+
+std::string in_snake_case(std::string_view name) {
+    std::string text;
+    bool was_lower = false;
+    for (const char c : name) {
+        const auto byte = static_cast<unsigned char>(c);
+        if (was_lower && std::isupper(byte) != 0) text += '_';
+        text += std::isalpha(byte) != 0 ? c : '_';
+        was_lower = std::islower(byte) != 0;
+    }
+    return in_lower_case(text);
+}
+
+}  // namespace
+
+std::span<const ClaimInfo> every_claim() { return claim_table; }
+
+const ClaimInfo& info_of(Claim claim) {
+    const ClaimInfo& info = claim_table.at(static_cast<std::size_t>(claim));
+    sim::ensure(info.claim == claim, "the table of claims has the order of the enumeration");
+    return info;
+}
+
+std::string claim_text(Claim claim, std::string_view place) {
+    return fmt::format("{} {}",
+                       quoted_if_needed(replaced(std::string(place), "\xC2\xA0", " "), "#"),
+                       info_of(claim).words);
+}
+
+const ClaimInfo* claim_in(std::string_view text) {
+    for (const ClaimInfo& info : claim_table)
+        if (text.ends_with(fmt::format(" {}", info.words))) return &info;
+    return nullptr;
+}
+
+bool is_deadline_name(std::string_view column) {
+    return is_named_like(
+        column, "expire expiry expiration valid_until held_until hold_until reserved_until");
+}
+
+bool is_named_like(std::string_view name, std::string_view words) {
+    const std::string own = fmt::format("_{}_", in_snake_case(name));
+    return std::ranges::any_of(words_in(words), [&](std::string_view word) {
+        return own.find(fmt::format("_{}_", word)) != std::string::npos ||
+               own.find(fmt::format("_{}s_", word)) != std::string::npos;
+    });
+}
+
+}  // namespace redeliver::tester

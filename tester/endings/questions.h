@@ -1,0 +1,45 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace redeliver::tester {
+
+/// What only the user can know about a column or a table.
+enum class Claim : std::uint8_t {
+    counts_attempts,
+    holds_error,
+    holds_lease,
+    describes_attempt,
+    is_log,
+    row_per_attempt,
+    may_remain,
+    unchecked
+};
+
+struct ClaimInfo {
+    Claim claim;
+    /// They follow the place in the accept file.
+    std::string_view words;
+    /// What a wrong yes would hide.
+    std::string_view hides;
+    /// A difference whose name has one of these words, in the singular or the plural, is a question
+    /// and no finding. A name never makes a pass.
+    std::string_view names;
+};
+
+std::span<const ClaimInfo> every_claim();
+const ClaimInfo& info_of(Claim claim);
+/// `emails.attempts counts attempts`
+std::string claim_text(Claim claim, std::string_view place);
+/// The row whose words end the text, or null.
+const ClaimInfo* claim_in(std::string_view text);
+
+/// Whether a name in snake case or camel case has one of the words, which blanks separate.
+bool is_named_like(std::string_view name, std::string_view words);
+/// `expires_at`, `held_until`
+bool is_deadline_name(std::string_view column);
+
+}  // namespace redeliver::tester
