@@ -260,7 +260,14 @@ std::string horizon_warning(const tester::Finding& finding) {
                                promise == Promise::none_half_done ||
                                promise == Promise::none_deaf ||
                                (promise == Promise::none_different && result->lacks_writes);
-    if (!is_unfinished) return {};
+    // Waiting takes back no copy, and gives no key its expiry.
+    const auto is_final = [](const TableDifference& each) {
+        return each.kind == TableDifference::Kind::repeated ||
+               tester::detail_of(each.table) == tester::Detail::expiry;
+    };
+    if (!is_unfinished ||
+        (promise == Promise::none_half_done && std::ranges::any_of(result->differences, is_final)))
+        return {};
     return fmt::format("perhaps only because --horizon is {}: ",
                        tester::time_text(*result->short_horizon));
 }

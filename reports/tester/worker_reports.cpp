@@ -153,14 +153,14 @@ std::string finding_card(const WorkerRun& run, const ToldFinding& told) {
 }
 
 std::string questions_html(const CampaignWords& words) {
-    std::string html = fmt::format("<h2>Questions</h2>\n<p>{}</p>\n", markup_text(how_to_answer()));
+    std::string html = "<h2>Questions</h2>\n";
     for (const tester::Question& question : words.questions)
         html += fmt::format(
             "<div class=\"found inconclusive\"><span class=\"badge inconclusive\">QUESTION</span>"
             "<span class=\"sentence\">{}</span>\n<p>{}</p>\n{}</div>\n",
             markup_text(question_text(question)), markup_text(risk_text(question)),
             lines_html(answer_lines(question)));
-    return html;
+    return html + fmt::format("<p class=\"cut\">{}</p>\n", markup_text(how_to_answer()));
 }
 
 std::string endings_html(const CampaignWords& words) {

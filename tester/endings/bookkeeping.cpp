@@ -92,6 +92,24 @@ bool is_new_state(const Reference& reference, const std::string& table, const st
            std::ranges::none_of(reference.evidence().baselines.back().writes, has_it);
 }
 
+/// The baseline moves the same column on to another word, and the row has reached none of the
+/// baseline's final words. A paid order with `paid_by=sweeper` has not been ended.
+bool has_other_outcome(const Reference& reference, const Change& change, const Row& state) {
+    bool is_other = false;
+    for (const RowPattern& row : reference.required()) {
+        if (!row.is_for(change)) continue;
+        for (const auto& [column, wanted] : row.cells) {
+            const Cell& usual = wanted.example();
+            if (!wanted.is_exact() || usual.writes < 2 || is_unset(&usual) || is_amount(&usual))
+                continue;
+            if (change.cells.contains(column) && wanted.matches(change.cells.at(column)))
+                return false;
+            is_other |= state.contains(column);
+        }
+    }
+    return is_other;
+}
+
 }  // namespace
 
 bool Explanation::add(std::optional<Explanation> other) {
@@ -238,7 +256,8 @@ std::optional<Explanation> Bookkeeping::of_leftovers(
     std::vector<const Change*> others;
     for (const Change* const change : changes) {
         if (is_sent(*change)) return {};
-        if (const Row state = final_state(*change); state.empty()) {
+        if (const Row state = final_state(*change);
+            !has_other_outcome(reference_, *change, state)) {
             others.push_back(change);
         } else {
             ended_tables.insert(change->place);
@@ -270,7 +289,9 @@ std::optional<Explanation> Bookkeeping::of_leftover(
         return time && is_deadline_name(cell.first) && *time < seconds_since_1970(trial_.ended);
     };
     const auto is_finished = [&](const RowPattern& row) { return row.matches(change); };
+    // 3. `cancelled_at` ends a row, and `reminded_at`, which looks the same, does not.
     const bool is_likely = std::ranges::any_of(change.cells, is_part) ||
+                           !final_state(change).empty() ||
                            (std::ranges::any_of(change.cells, has_run_out) &&
                             std::ranges::none_of(reference_.required(), is_finished));
     return assume(Claim::may_remain, {.table = change.place, .is_likely = is_likely}, seen);

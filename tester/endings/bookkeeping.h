@@ -57,7 +57,7 @@ private:
     std::optional<Explanation> of_leftover_update(const Change& change) const;
     bool is_work(const std::string& table) const;
     bool is_expiring_count(const Change& change) const;
-    /// The cells with which the application has ended a new row, such as `status=expired`.
+    /// The cells with which the application may have ended a new row, such as `status=expired`.
     Row final_state(const Change& change) const;
 
     const Reference& reference_;

@@ -217,7 +217,8 @@ private:
             if (!table.missing.empty()) return;
             // A copy of a finished row is work that was done twice.
             for (const Change* const change : table.extra)
-                if (table.pattern_of(*change) != nullptr) return;
+                for (const RowPattern* const row : table.wanted)
+                    if (bookkeeping_.of_row(*row, *change)) return;
         }
         if (!explained_.add(bookkeeping_.of_leftovers(all_of(&Table::extra)))) return;
         for (auto& [name, table] : tables_) table.extra.clear();

@@ -81,6 +81,21 @@ TEST(NoAlarm, AHoldMayExpireIfNothingElseRemains) {
     EXPECT_EQ(api.says({held, set("holds", "status", "held", "paying")}, fails), "HALF DONE");
 }
 
+TEST(Questions, ANoteOnARowDoesNotEndIt) {
+    const Row begun = {{"id", "a"}, {"status", "new"}, {"by", "NULL"}, {"at", "NULL"}};
+    const auto moved = [&](const Row& cells) {
+        return Writes{insert("carts", begun), update("carts", begun, cells)};
+    };
+    const Application api([&](int n) {
+        Writes writes = moved({{"status", "paid"}, {"by", "web"}});
+        writes.push_back(order(n));
+        return writes;
+    });
+    EXPECT_EQ(api.says(moved({{"status", "expired"}, {"by", "sweeper"}}), fails), "");
+    for (const Row& cells : {Row{{"status", "paid"}, {"by", "sweeper"}}, Row{{"at", time(later)}}})
+        EXPECT_EQ(api.says(moved(cells), fails), "carts may remain after a failed request?");
+}
+
 TEST(NoAlarm, TheStorageOfAJobLibraryIsAQueue) {
     const Write count = set("Redis bull:pay:id", "value", "1", "2");
     const Write job = entry("Redis bull:pay:wait", 1, "job");
