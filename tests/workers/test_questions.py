@@ -26,7 +26,7 @@ class WithReview(WithApplication):
         process = subprocess.Popen(words, cwd=self.folder, stdin=theirs, stdout=theirs)
         os.close(theirs)
         output = b""
-        with open(ours, "r+b", buffering=0) as terminal, suppress(OSError):
+        with os.fdopen(ours, "r+b", buffering=0) as terminal, suppress(OSError):
             terminal.write(typed + b"\x04")
             while chunk := terminal.read(4096):
                 output += chunk

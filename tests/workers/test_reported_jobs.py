@@ -31,7 +31,7 @@ class WithReport(WithApplication):
 
     def shows(self, what, kind, *options):
         """Returns the sentence of the first finding."""
-        output = self.expect_of(self.begin("--json", "--first", *options), 1)
+        output = self.gives(1, [], "--json", "--first", *options)
         [found] = [
             each for each in json.loads(output[output.index("{\n") :])["findings"] if each["what"] == what
         ]
@@ -98,7 +98,7 @@ class Queues(WithReport):
             return (*options, "--restart", "--horizon", "5h")
 
         def long_outage_while_idle(*options):
-            output = self.expect_of(self.begin("--json", *options), 1)
+            output = self.gives(1, [], "--json", *options)
             tried = json.loads(output[output.index("{\n") :])["tried"]
             return [
                 each["outcome"]
