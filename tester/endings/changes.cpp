@@ -202,7 +202,9 @@ std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool
     const std::vector<std::size_t> firsts = first_writes(trial.writes);
     std::map<std::size_t, std::vector<std::size_t>> rows;
     for (std::size_t i = 0; i < firsts.size(); ++i)
-        if (counts[i]) rows[firsts[i]].push_back(i);
+        // The statement that finishes a job looks like background if recurring jobs use it too.
+        if (counts[i] || (counts[firsts[i]] && library_of(roles, trial.writes[i].place)))
+            rows[firsts[i]].push_back(i);
     std::vector<Change> changes;
     std::set<std::pair<std::string, std::optional<Row>>> messages;
     for (const auto& [first, positions] : rows) {

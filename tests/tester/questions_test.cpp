@@ -112,6 +112,18 @@ TEST(NoAlarm, TheStorageOfAJobLibraryIsAQueue) {
     EXPECT_EQ(without_library.says({order(later), entry("Redis retry", 1, "x")}), "DIFFERENT");
 }
 
+TEST(NoAlarm, AJobIsFinishedEvenByAStatementThatRecurringJobsSend) {
+    const auto job = [](int id, const std::string& task) {
+        const Row row = {{"id", std::to_string(id)}, {"task", task}, {"status", "todo"}};
+        return Writes{insert("procrastinate_jobs", row),
+                      with_cause(Write::Cause::timer,
+                                 update("procrastinate_jobs", row, {{"status", "succeeded"}}))};
+    };
+    const auto paid = [&](int n) { return Writes{job(n, key(n))[0], order(n), job(n, key(n))[1]}; };
+    const Application api(paid, job(100, "sweep"));
+    EXPECT_THAT(api.run(paid(later)).application.value().changes, testing::SizeIs(1));
+}
+
 TEST(Questions, ANameMakesAQuestionAndOnlyAnAnswerAPass) {
     for (const auto& [column, unanswered] :
          {std::pair("retryCount", "jobs.retryCount counts attempts?"),
