@@ -36,11 +36,12 @@ class InSandbox(WithOriginals):
     def prepare(self, script, folder=None):
         return output_of(*NOBODY, "sh", "-ec", script, cwd=folder or self.folder)
 
-    def begin(self, *arguments):
+    def begin(self, *arguments, **environment):
+        out = () if "--out" in arguments else ("--out", self.new_out())
         process = subprocess.Popen(
-            [*self.launcher, self.program, "test", "--out", self.new_out(), *arguments],
+            [*self.launcher, self.program, "test", *out, *arguments],
             cwd=self.folder,
-            env={name: str(value) for name, value in self.variables.items()},
+            env={name: str(value) for name, value in (self.variables | environment).items()},
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
