@@ -146,6 +146,10 @@ function describeReport(report) {
         rows.push([finding.what, key + finding.sentence + (finding.confirmed ? "" : " (not confirmed)")]);
         for (const name of ["page", "replay"]) if (finding[name]) rows.push([name, finding[name]]);
     }
+    for (const question of report.questions ?? []) {
+        rows.push(["QUESTION", question.text], ["risk", question.risk]);
+        for (const line of question.answers) rows.push(["answer", line]);
+    }
     if (report.stopped) rows.push(["stopped", report.stopped]);
     for (const gap of report.not_tested ?? []) if (gap.prevents_pass) rows.push(["not tested", gap.text]);
     for (const [outcome, label] of [["not_reached", "missed"], ["undecided", "undecided"]]) {

@@ -142,6 +142,9 @@ def _describe(report: dict[str, Any]) -> list[str]:
         doubt = "" if finding.get("confirmed") else " (not confirmed)"
         rows.append((finding["what"], key + finding["sentence"] + doubt))
         rows += [(name, finding[name]) for name in ("page", "replay") if name in finding]
+    for question in report.get("questions", []):
+        rows += [("QUESTION", question["text"]), ("risk", question["risk"])]
+        rows += [("answer", line) for line in question["answers"]]
     if "stopped" in report:
         rows.append(("stopped", report["stopped"]))
     rows += [("not tested", gap["text"]) for gap in report.get("not_tested", []) if gap["prevents_pass"]]
