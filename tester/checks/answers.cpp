@@ -4,11 +4,11 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/replace.hpp>
 
 #include "scenarios/json/printable.h"
 #include "tester/endings/questions.h"
 #include "tester/endings/values.h"
-#include "tester/topology/setup.h"
 
 namespace redeliver::tester {
 namespace {
@@ -38,7 +38,8 @@ std::string claim_at_start(std::string_view text) {
 
 bool read_answer(std::string_view line, const scenarios::Place& place, UserAnswers& answers) {
     // People copy the line from a page, or from the terminal with its label.
-    const std::string plain = replaced(replaced(std::string(line), "\xC2\xA0", " "), "\t", " ");
+    const std::string plain = boost::replace_all_copy(
+        boost::replace_all_copy(std::string(line), "\xC2\xA0", " "), "\t", " ");
     constexpr std::string_view label = "answer ";
     line =
         without_blanks(std::string_view(plain).substr(plain.starts_with(label) ? label.size() : 0));

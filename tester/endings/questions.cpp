@@ -5,11 +5,11 @@
 #include <cctype>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/replace.hpp>
 
 #include "sim/ensure.h"
 #include "tester/endings/values.h"
 #include "tester/history/rows.h"
-#include "tester/topology/setup.h"
 
 namespace redeliver::tester {
 namespace {
@@ -83,9 +83,10 @@ const ClaimInfo& info_of(Claim claim) {
 }
 
 std::string claim_text(Claim claim, std::string_view place) {
-    return fmt::format("{} {}",
-                       quoted_if_needed(replaced(std::string(place), "\xC2\xA0", " "), "#"),
-                       info_of(claim).words);
+    return fmt::format(
+        "{} {}",
+        quoted_if_needed(boost::replace_all_copy(std::string(place), "\xC2\xA0", " "), "#"),
+        info_of(claim).words);
 }
 
 const ClaimInfo* claim_in(std::string_view text) {
