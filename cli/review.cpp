@@ -17,6 +17,7 @@
 #include "reports/text/json_text.h"
 #include "reports/text/paragraph.h"
 #include "tester/campaign/review.h"
+#include "tester/causes/cause_table.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/evidence/secrets.h"
 #include "tester/topology/case.h"
@@ -42,6 +43,23 @@ std::string rules_text(const ReviewOptions& options, const reports::Look& look) 
         text +=
             reports::paragraph(rule.name, rule.name, margin,
                                fmt::format("{} Example: {}", rule.sentence, rule.example), look);
+    return text;
+}
+
+std::string causes_text(const ReviewOptions& options, const reports::Look& look) {
+    const auto title_of = [](const tester::CauseRow& row) {
+        return fmt::format(fmt::runtime(row.title), "A", "B", fmt::arg("service", "a service"));
+    };
+    if (options.is_json)
+        return json_text(
+            reports::json_list(tester::every_cause(), [&](const tester::CauseRow& row) {
+                return reports::Json{
+                    {"name", row.name}, {"title", title_of(row)}, {"lesson", row.lesson}};
+            }));
+    constexpr std::size_t margin = 23;
+    std::string text;
+    for (const tester::CauseRow& row : tester::every_cause())
+        text += reports::paragraph(row.name, row.name, margin, title_of(row), look);
     return text;
 }
 
@@ -173,12 +191,13 @@ void add_review_syntax(Syntax command, ReviewOptions& options) {
     command.flag("--json", options.is_json, "print one JSON document");
     command.flag("--verbose", options.is_verbose, "also print which rule excused which difference");
     command.flag("--rules", options.lists_rules, "list the rules that can excuse a difference");
+    command.flag("--causes", options.lists_causes, "list the bugs that redeliver recognises");
     command.teach(help::after_review);
 }
 
 ExitCode review(const ReviewOptions& options, Streams& streams) {
-    if (options.lists_rules) {
-        streams.out.print(rules_text(options, streams.look));
+    if (options.lists_rules || options.lists_causes) {
+        streams.out.print((options.lists_rules ? rules_text : causes_text)(options, streams.look));
         return ExitCode::as_expected;
     }
     const fs::path file = evidence_path(options);

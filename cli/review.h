@@ -19,6 +19,7 @@ struct ReviewOptions {
     bool is_json = false;
     bool is_verbose = false;
     bool lists_rules = false;
+    bool lists_causes = false;
 };
 
 /// The parser fills `options`.

@@ -154,7 +154,7 @@ private:
                                         ? ""
                                         : record.keys.at(breach.message - 1) + "  ";
             display_.print(info_of(breach.promise).breach, key + reports::sentence(finding));
-            display_.print(reports::rows_and_questions(reports::in_words(finding)));
+            display_.print(reports::rows_and_questions(reports::in_words(finding), streams_.look));
         }
         for (const tester::EndedWorker& ended : record.ended)
             display_.print(reports::output_lines(*ended.log));

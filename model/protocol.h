@@ -73,6 +73,10 @@ struct Request {
     bool is_script = false;
     /// The client does not wait for a reply, so holding the request does not hold the client.
     bool is_unanswered = false;
+    /// It publishes, and the client has asked for no confirmation.
+    bool is_unconfirmed = false;
+    /// It delivers from a queue that is deleted when its consumer is gone.
+    bool is_from_temporary_queue = false;
     /// It changes when another request takes the place of one that was not executed. A broker's
     /// push is a request that gives way to what the client sends.
     std::uint64_t identity = 0;

@@ -4,7 +4,6 @@ add_folder_library(tester
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/campaign_result.cpp
-        campaign/causes.cpp
         campaign/coverage.cpp
         campaign/effect_plan.cpp
         campaign/effects_command.cpp
@@ -33,8 +32,17 @@ add_folder_library(tester
         campaign/shard_merge.cpp
         campaign/shards.cpp
         campaign/time_estimate.cpp
+        campaign/trial_groups.cpp
         campaign/trial_order.cpp
         campaign/user_checks.cpp
+        causes/actions.cpp
+        causes/consuming.cpp
+        causes/diagnosis.cpp
+        causes/incident.cpp
+        causes/living.cpp
+        causes/racing.cpp
+        causes/retrying.cpp
+        causes/writing.cpp
         checks/accepted_endings.cpp
         checks/answers.cpp
         checks/checks.cpp

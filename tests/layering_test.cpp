@@ -98,7 +98,7 @@ TEST(Layering, DecideDoesNoIoAndReadsNoClock) {
 
 TEST(Layering, TheVerdictDoesNoIoTakesNoLockAndReadsNoClock) {
     EXPECT_THAT(
-        lines_with(tester_files({"tester/verdict", "tester/endings"}),
+        lines_with(tester_files({"tester/verdict", "tester/endings", "tester/causes"}),
                    R"(#include <(sys/|unistd|thread|mutex|random|fstream|iostream|filesystem))"
                    R"(|tester/(campaign|trial|servers|stores|process)/|now\(\))"),
         IsEmpty());

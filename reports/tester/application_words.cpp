@@ -38,6 +38,7 @@ std::string with_and(const std::vector<std::string>& parts) {
 std::string rows_text(std::size_t count, std::string_view preposition, const std::string& table) {
     if (table == "mail") return counted(count, "mail");
     if (tester::holds_calls(table)) return counted(count, "call") + " of " + table;
+    if (tester::holds_messages(table)) return counted(count, "message") + " to " + table;
     return fmt::format("{} {} {}", counted(count, "row"), preposition, table);
 }
 
@@ -62,6 +63,18 @@ std::string row_text(const Row& row, const Row& others = {}, std::string_view ma
         if (others.contains(column)) cells.back() += fmt::format(" ({} {})", mark, shown(other));
     }
     return fmt::format("{}", fmt::join(cells, " "));
+}
+
+std::string short_row_line(tester::RowDifference row, std::string_view mark) {
+    Row telling = row.cells;
+    std::erase_if(telling, [&](const auto& cell) {
+        const auto& [column, value] = cell;
+        if (!row.baseline.empty()) return !row.baseline.contains(column) && !row.key.empty();
+        return value == "*" || value == "NULL" || value.starts_with("<time");
+    });
+    if (!telling.empty()) row.cells = std::move(telling);
+    // The line may be cut, and a key may be a long random id.
+    return row_line(row, mark) + (row.key.empty() ? "" : " where " + row_text(row.key));
 }
 
 std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t most,
@@ -219,7 +232,7 @@ std::string data_consequence(const tester::Finding& finding) {
                               : tester::replaced(text, "where the baseline has", "in place of");
 }
 
-std::vector<std::string> row_lines(const tester::Finding& finding) {
+std::vector<std::string> row_lines(const tester::Finding& finding, Cells cells) {
     constexpr std::size_t most_lines = 8;
     std::vector<std::string> lines;
     if (finding.breach.promise == Promise::checks_hold) {
@@ -231,10 +244,11 @@ std::vector<std::string> row_lines(const tester::Finding& finding) {
     if (finding.breach.is_stranded)
         for (const tester::ChangedRow& row : finding.record.application.value().stranded)
             lines.push_back(fmt::format("left in {}: {}", row.table, row_text(row.cells)));
+    const char* const mark =
+        finding.plan.has(tester::Fault::requests_overlap) ? "serial:" : "baseline:";
     for (const TableDifference& difference : differences_of(finding))
         for (const tester::RowDifference& row : difference.details)
-            lines.push_back(row_line(
-                row, finding.plan.has(tester::Fault::requests_overlap) ? "serial:" : "baseline:"));
+            lines.push_back(cells == Cells::all ? row_line(row, mark) : short_row_line(row, mark));
     return first_lines(lines, most_lines, "are on the page");
 }
 

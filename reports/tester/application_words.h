@@ -9,6 +9,9 @@
 /// What reports say about an application and its data.
 namespace redeliver::reports {
 
+/// The telling cells of a row are its key, and those that differ or have a fixed value.
+enum class Cells : std::uint8_t { all, telling };
+
 /// `18 steps in api and billing; adds 1 row to orders and 1 mail`
 std::string application_baseline(const tester::Record& first);
 
@@ -26,7 +29,7 @@ std::string ending_text(const tester::EndingGroup& group);
 std::string data_consequence(const tester::Finding& finding);
 
 /// One line for each row that is missing, extra or different, up to a limit.
-std::vector<std::string> row_lines(const tester::Finding& finding);
+std::vector<std::string> row_lines(const tester::Finding& finding, Cells cells);
 /// The same for a page.
 std::vector<model::Table> row_tables(const tester::ApplicationResult& result);
 

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "reports/tester/advice.h"
 #include "reports/tester/application_words.h"
 #include "reports/tester/race_words.h"
 #include "reports/text/words.h"
@@ -160,7 +159,8 @@ std::string consequence_of(const tester::Finding& finding) {
 std::string role_of(const tester::Step& step, const tester::Finding& finding) {
     const auto traits = finding.record.traits.find(step);
     const auto source = finding.sources.find(step);
-    const bool is_library = source != finding.sources.end() && source->second.file.empty();
+    const bool is_library =
+        source != finding.sources.end() && finding.libraries.contains(source->second.library);
     const std::string who = is_library ? source->second.library : "it";
     if (traits != finding.record.traits.end() && traits->second.is_fetch)
         return who + " takes the message";
@@ -176,10 +176,14 @@ std::string when_of(const tester::Finding& finding) {
     if (!fault || !kills(fault->injected()) || fault->fault == tester::Fault::renamed ||
         !window.after || !window.before)
         return cause_of(finding);
+    const std::string first = role_of(*window.after, finding);
+    const bool is_committed = window.is_committed && first.starts_with("its ");
     return fmt::format("{} is killed after {}{}, and before {}{}",
-                       fault->at.service.empty() ? "its worker" : fault->at.service,
-                       role_of(*window.after, finding), window.is_committed ? " is committed" : "",
-                       role_of(*window.before, finding),
+                       fault->at.service.empty() ? "its worker" : fault->at.service, first,
+                       is_committed ? " is committed" : "",
+                       is_committed && window.before->command == "COMMIT"
+                           ? "its next COMMIT"
+                           : role_of(*window.before, finding),
                        fault->cause ? "; the failed request is then retried" : "");
 }
 
@@ -192,6 +196,42 @@ std::string damage_of(const tester::Finding& finding) {
         text.insert(0, "{key}: ");
     return finding.breach.service.empty() ? text
                                           : fmt::format("{}, in {}", text, finding.breach.service);
+}
+
+std::string why_no_source(const tester::Finding& finding) {
+    if (!finding.sources.empty()) return {};
+    if (finding.shown_steps.empty()) return "no source lines, because this happens at no step";
+    if (!finding.has_stacks)
+        return "no source lines, because the trial that finds them did not run";
+    const std::string& service = finding.shown_steps.front().service;
+    if (!*finding.has_stacks)
+        return fmt::format(
+            "no source lines, because {} gave no call stacks: redeliver reads only those of "
+            "Python, Node, Ruby and the JVM",
+            service.empty() ? "the worker" : service);
+    return "no source lines, because the call stacks do not show which line sent these steps";
+}
+
+std::vector<std::string> events_around_fault(const tester::Finding& finding) {
+    constexpr std::size_t most_before = 3;
+    constexpr std::size_t most_lines = 10;
+    std::vector<std::string> lines;
+    bool has_begun = !finding.plan.fault;
+    for (const Event& event : finding.record.events) {
+        const bool is_other_message =
+            event.message != 0 && event.message != finding.breach.message && !event.fault;
+        if (is_other_message || event.kind == Event::Kind::time_passed ||
+            event.kind == Event::Kind::compared)
+            continue;
+        if (lines.size() == most_lines) {
+            lines.emplace_back("and more on the page");
+            break;
+        }
+        has_begun |= event.fault.has_value();
+        lines.push_back(event.who.empty() ? event.what : event.who + ": " + event.what);
+        if (!has_begun && lines.size() > most_before) lines.erase(lines.begin());
+    }
+    return lines;
 }
 
 }  // namespace
@@ -249,13 +289,22 @@ ToldFinding in_words(const tester::Finding& finding) {
                         .when = when_of(finding),
                         .is_in_library = finding.is_in_library(),
                         .holds_all = finding.window.holds_all,
-                        .advice = std::string(advice_for(finding)),
-                        .rows = row_lines(finding),
+                        .why_no_source = why_no_source(finding),
+                        .rows = row_lines(finding, Cells::all),
+                        .short_rows = row_lines(finding, Cells::telling),
                         .race_steps = race_step_lines(finding.record),
                         .race_endings = race_ending_lines(finding.record),
                         .questions = doubts_about(finding),
                         .names_place = !place_of(finding.breach, finding.record).empty()};
-    for (const tester::Step& step : finding.window.steps())
+    if (const std::optional<tester::Diagnosis>& diagnosis = finding.diagnosis) {
+        told.cause = diagnosis->id;
+        told.title = diagnosis->title;
+        told.advice = diagnosis->repair;
+        told.lesson = diagnosis->lesson;
+    } else if (told.race_steps.empty()) {
+        told.facts = events_around_fault(finding);
+    }
+    for (const tester::Step& step : finding.shown_steps)
         if (finding.sources.contains(step))
             told.source.push_back({step.command, finding.sources.at(step)});
     const auto log =
@@ -264,6 +313,46 @@ ToldFinding in_words(const tester::Finding& finding) {
                                                        : nullptr;
     if (log) told.output = tester::failure_lines(log->text());
     return told;
+}
+
+std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings) {
+    std::vector<Bug> bugs;
+    for (const ToldFinding& told : findings) {
+        const auto same = std::ranges::find_if(bugs, [&](const Bug& each) {
+            return !told.cause.name.empty() && each.first->cause == told.cause;
+        });
+        if (same == bugs.end())
+            bugs.push_back({&told});
+        else
+            same->others.push_back(&told);
+    }
+    return bugs;
+}
+
+std::string heading_text(const ToldFinding& told) {
+    return told.title.empty() ? damage_text(told) : told.title;
+}
+
+std::string other_damage_text(const ToldFinding& told) {
+    const tester::Finding& finding = *told.finding;
+    return fmt::format("{} in {}{}: {}", info_of(finding.breach.promise).breach,
+                       counted(std::max(finding.extent, 1U), "trial"),
+                       finding.is_confirmed() ? "" : ", not confirmed", damage_text(told));
+}
+
+std::vector<std::string> other_fault_lines(const ToldFinding& told) {
+    std::vector<std::string> lines;
+    for (const tester::PlannedFault& each : told.finding->other_faults) {
+        std::string line = fmt::format("{}: {}", each.injected().name, each.at.name());
+        if (each.at.occurrence > 1)
+            line += fmt::format(", the {} time", ordinal(each.at.occurrence));
+        if (each.at.message > 1) line += fmt::format(", message {}", each.at.message);
+        if (each.fault == tester::Fault::requests_overlap)
+            line +=
+                fmt::format(" ({})", tester::rival_names.at(static_cast<std::size_t>(each.rival)));
+        lines.push_back(each.cause ? line + ", and the request is retried" : line);
+    }
+    return lines;
 }
 
 std::string damage_text(const ToldFinding& told) {
@@ -277,8 +366,9 @@ std::string damage_text(const ToldFinding& told) {
 std::vector<std::string> source_lines(const ToldFinding& told) {
     constexpr std::size_t longest_code = 70;
     const auto place_of = [](const tester::SourceLine& origin) {
-        return origin.file.empty() ? "inside " + origin.library
-                                   : fmt::format("{}:{}", origin.file, origin.line);
+        if (!origin.file.empty()) return fmt::format("{}:{}", origin.file, origin.line);
+        if (origin.library_file.empty()) return "inside " + origin.library;
+        return fmt::format("inside {}, {}:{}", origin.library, origin.library_file, origin.line);
     };
     std::size_t width = 0;
     for (const StepSource& each : told.source)
@@ -288,7 +378,7 @@ std::vector<std::string> source_lines(const ToldFinding& told) {
         if (std::string line = fmt::format(
                 "{:{}}   {}", place_of(origin), width,
                 scenarios::printable(origin.code.empty() ? step : origin.code, longest_code));
-            lines.empty() || lines.back() != line)
+            std::ranges::count(lines, line) == 0)
             lines.push_back(std::move(line));
     if (told.is_in_library)
         lines.emplace_back(

@@ -35,8 +35,17 @@ struct ToldFinding {
     bool is_in_library = false;
     /// All faults of its cause lie between the two lines of `source`.
     bool holds_all = false;
+    std::string why_no_source = {};
+    /// These four are empty unless the cause is recognised.
+    tester::CauseId cause = {};
+    std::string title = {};
     std::string advice = {};
+    std::string lesson = {};
+    /// In their place: what happened around the fault.
+    std::vector<std::string> facts = {};
     std::vector<std::string> rows = {};
+    /// The same with the key and the cells that differ, for a terminal.
+    std::vector<std::string> short_rows = {};
     /// Only for a race between two requests.
     std::vector<std::string> race_steps = {};
     std::vector<std::string> race_endings = {};
@@ -49,6 +58,20 @@ struct ToldFinding {
 /// The result has no keys and no files yet.
 ToldFinding in_words(const tester::Finding& finding);
 
+/// One bug can break several promises. People read the first finding, and a line for each other.
+struct Bug {
+    const ToldFinding* first = nullptr;
+    std::vector<const ToldFinding*> others = {};
+};
+/// One for each recognised cause and service, and one for each other finding.
+std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings);
+
+/// The title of the cause, or else the damage.
+std::string heading_text(const ToldFinding& told);
+/// `DIFFERENT in 3 trials: customers.balance is …`
+std::string other_damage_text(const ToldFinding& told);
+/// `answer lost: COMMIT in web`, for each other trial of the finding.
+std::vector<std::string> other_fault_lines(const ToldFinding& told);
 std::string damage_text(const ToldFinding& told);
 /// `billing.py:41  db.execute("insert into payments …`, for each step whose origin is sure.
 std::vector<std::string> source_lines(const ToldFinding& told);

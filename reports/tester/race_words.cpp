@@ -92,7 +92,7 @@ std::string rival_text(const tester::PlannedFault& overlap, const tester::Record
     std::string text = overlap.rival == Rival::next_request
                            ? fmt::format("request {}", overlap.at.request + 2)
                        : overlap.rival == Rival::other_key ? "one with another key"
-                                                           : "an equal one";
+                                                           : "an identical one";
     text += " runs";
     if (const auto& service = record.application.value().replicated)
         text += service->empty() ? " in another worker" : " in a second replica of " + *service;

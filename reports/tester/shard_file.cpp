@@ -20,7 +20,7 @@
 namespace redeliver::reports {
 namespace {
 
-constexpr std::uint32_t shard_file_version = 4;
+constexpr std::uint32_t shard_file_version = 5;
 
 /// One list of members for each type serves for writing and for reading.
 namespace shard_format {
@@ -58,6 +58,11 @@ void members(auto& io, tester::Breach& breach) {
     io("service", breach.service);
 }
 
+void members(auto& io, tester::CauseId& cause) {
+    io("name", cause.name);
+    io("service", cause.service);
+}
+
 void members(auto& io, tester::Tried& tried) {
     io("fault", tried.fault);
     io("then", tried.then);
@@ -65,6 +70,7 @@ void members(auto& io, tester::Tried& tried) {
     io("covered", tried.is_covered);
     io("moment", tried.moment);
     io("breaches", tried.breaches);
+    io("causes", tried.causes);
 }
 
 void members(auto& io, tester::Finding& finding) {
@@ -151,6 +157,7 @@ void members(auto& io, StepSource& source) {
     io("line", source.origin.line);
     io("code", source.origin.code);
     io("library", source.origin.library);
+    io("library_file", source.origin.library_file);
 }
 
 void members(auto& io, ToldFinding& told) {
@@ -166,6 +173,12 @@ void members(auto& io, ToldFinding& told) {
     io("source", told.source);
     io("in_library", told.is_in_library);
     io("holds_all", told.holds_all);
+    io("why_no_source", told.why_no_source);
+    io("cause", told.cause);
+    io("title", told.title);
+    io("lesson", told.lesson);
+    io("facts", told.facts);
+    io("short_rows", told.short_rows);
     io("advice", told.advice);
     io("rows", told.rows);
     io("overlap_steps", told.race_steps);

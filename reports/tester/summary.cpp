@@ -37,6 +37,19 @@ std::string whole_lines(std::string_view label, const std::vector<std::string>& 
     return text;
 }
 
+/// Cut at the edge of the terminal, because the page has them whole.
+std::string fitted_lines(std::string_view label, std::vector<std::string> lines, const Look& look) {
+    constexpr std::size_t narrowest = 40;
+    constexpr std::size_t without_terminal = 100;
+    const std::size_t room =
+        (look.width == unlimited_width ? without_terminal : std::max(look.width, narrowest)) -
+        label_width;
+    for (std::string& line : lines)
+        if (line = scenarios::printable(line); line.size() > room)
+            line = scenarios::printable(line, room - 1);
+    return whole_lines(label, lines);
+}
+
 std::string seconds_text(double seconds) {
     return seconds < 10 ? fmt::format("{:.2f} s", seconds) : fmt::format("{:.0f} s", seconds);
 }
@@ -131,23 +144,31 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
     return text;
 }
 
-std::string finding_lines(const ToldFinding& told, const Look& look) {
+std::string finding_lines(const Bug& bug, const Look& look) {
+    const ToldFinding& told = *bug.first;
     const tester::Finding& finding = *told.finding;
-    std::string lines = "\n" +
-                        labelled(info_of(finding.breach.promise).breach, damage_text(told), look) +
-                        labelled("when", told.when, look) + whole_lines("", source_lines(told));
+    std::string lines =
+        "\n" + labelled(info_of(finding.breach.promise).breach, heading_text(told), look);
+    if (!told.title.empty()) lines += labelled("damage", damage_text(told), look);
+    lines += labelled("when", told.when, look) + whole_lines("", source_lines(told));
+    if (!told.why_no_source.empty()) lines += labelled("", "(" + told.why_no_source + ")", look);
     if (const std::string also = also_text(told); !also.empty())
         lines += labelled("also", also, look);
+    for (const ToldFinding* const other : bug.others)
+        lines += labelled("also", other_damage_text(*other), look);
     if (told.output) lines += whole_lines("output", *told.output);
-    lines += rows_and_questions(told);
+    lines += rows_and_questions(told, look);
     if (told.names_place)
         lines += labelled("",
                           "If the data that is named above is no effect of the work, choose other "
                           "data with --effects-in.",
                           look);
-    lines +=
-        labelled("repair", fmt::format("{} (This repair was not tested.)", told.advice), look) +
-        labelled("repeats", repeats_text(finding), look);
+    lines += fitted_lines("steps", told.facts, look);
+    lines += told.advice.empty()
+                 ? labelled("cause", "not recognised, so there is no advice", look)
+                 : labelled("repair", told.advice + " (This repair was not tested.)", look);
+    if (!told.lesson.empty()) lines += whole_line("lesson", "redeliver lesson " + told.lesson);
+    lines += labelled("repeats", repeats_text(finding), look);
     if (!told.replay.empty())
         lines += whole_line("replay", told.replay) + whole_line("page", told.page);
     if ((told.output || !finding.is_confirmed()) && !told.logs.empty())
@@ -371,7 +392,7 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
         text += labelled("note", note, look);
     for (const std::string& note : premise_notes(words)) text += labelled("note", note, look);
     if (!words.index_page.empty()) text += whole_line("index", words.index_page);
-    for (const ToldFinding& finding : findings) text += finding_lines(finding, look);
+    for (const Bug& bug : bugs_of(findings)) text += finding_lines(bug, look);
     for (const tester::Question& question : words.questions) text += question_lines(question, look);
     if (!words.questions.empty()) text += "\n" + labelled("to answer", how_to_answer(), look);
     if (!findings.empty() && !(result_text(result, words) + limits_of(words)).empty()) text += '\n';
@@ -398,9 +419,9 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
     return verdict.empty() ? "" : shard_prefix(words) + verdict;
 }
 
-std::string rows_and_questions(const ToldFinding& told) {
-    return whole_lines("rows", told.rows) + whole_lines("steps", told.race_steps) +
-           whole_lines("endings", told.race_endings) + whole_lines("check", told.questions);
+std::string rows_and_questions(const ToldFinding& told, const Look& look) {
+    return fitted_lines("rows", told.short_rows, look) + whole_lines("steps", told.race_steps) +
+           fitted_lines("endings", told.race_endings, look) + whole_lines("check", told.questions);
 }
 
 std::string output_lines(const tester::WorkerLog& log) {

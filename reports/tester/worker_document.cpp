@@ -68,11 +68,24 @@ Json json_of(const ToldFinding& told) {
                  {"hits", finding.hits},
                  {"confirmed", finding.is_confirmed()},
                  {"untested_advice", told.advice}};
+    if (!told.cause.name.empty()) {
+        json.add("cause", told.cause.name);
+        json.add("title", told.title);
+    }
+    if (!told.cause.service.empty()) json.add("service", told.cause.service);
+    if (!told.lesson.empty()) json.add("lesson", told.lesson);
+    if (!told.why_no_source.empty()) json.add("why_no_source", told.why_no_source);
     json.add("damage", damage_text(told));
     json.add("when", told.when);
     if (!told.source.empty())
         json.add("source", json_list(told.source, [](const StepSource& each) {
                      const tester::SourceLine& origin = each.origin;
+                     if (!origin.library_file.empty())
+                         return Json{{"step", each.step},
+                                     {"library", origin.library},
+                                     {"library_file", origin.library_file},
+                                     {"line", origin.line},
+                                     {"code", origin.code}};
                      if (origin.file.empty())
                          return Json{{"step", each.step}, {"library", origin.library}};
                      return Json{{"step", each.step},

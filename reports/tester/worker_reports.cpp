@@ -109,7 +109,13 @@ std::string run_headline(const WorkerRun& run) {
 }
 
 std::string advice_line(const ToldFinding& told) {
-    return fmt::format("Advice (not tested): {}", told.advice);
+    return told.advice.empty() ? "The cause is not recognised, so there is no advice."
+                               : "Advice (not tested): " + told.advice;
+}
+
+/// `TWICE: billing is not idempotent …`
+std::string titled_word(const ToldFinding& told) {
+    return fmt::format("{}{}{}", violation_word(told), told.title.empty() ? "" : ": ", told.title);
 }
 
 // ------------------------------------------------------------------ the index page
@@ -127,29 +133,57 @@ std::string lines_html(const std::vector<std::string>& lines) {
     return lines.empty() ? "" : fmt::format("<pre class=\"lines\" tabindex=\"0\">{}</pre>\n", html);
 }
 
-std::string finding_card(const WorkerRun& run, const ToldFinding& told) {
+std::string trial_link_html(const WorkerRun& run, const ToldFinding& told) {
+    if (told.page.empty()) return {};
+    return fmt::format(
+        "<p class=\"way\"><a class=\"button\" href=\"{}\">Open the trial</a></p>\n<p>{}</p>\n",
+        page_link(run, told), command_html(told.replay));
+}
+
+std::string also_html(const std::string& text, const std::string& body) {
+    const std::string line = fmt::format("<b>Also</b> {}.", markup_text(text));
+    return body.empty() ? fmt::format("<p>{}</p>\n", line)
+                        : fmt::format("<details><summary>{}</summary>\n{}</details>\n", line, body);
+}
+
+std::string when_html(const ToldFinding& told) {
+    return fmt::format("<p><b>When</b> {}.</p>\n", markup_text(told.when)) +
+           lines_html(source_lines(told));
+}
+
+std::string finding_card(const WorkerRun& run, const Bug& bug) {
+    const ToldFinding& told = *bug.first;
     const bool is_confirmed = told.finding->is_confirmed();
     std::string html = fmt::format(
         "<div class=\"found {0}\"><span class=\"badge {0}\">{1}</span>"
         "<span class=\"sentence\">{2}</span>\n",
         is_confirmed ? "wrong" : "inconclusive", violation_word(told),
-        markup_text(damage_text(told)));
-    html += fmt::format("<p><b>When</b> {}.</p>\n", markup_text(told.when)) +
-            lines_html(source_lines(told));
-    if (const std::string also = also_text(told); !also.empty())
-        html += fmt::format("<p><b>Also</b> {}.</p>\n", markup_text(also));
+        markup_text(heading_text(told)));
+    if (!told.title.empty())
+        html += fmt::format("<p><b>Damage</b> {}.</p>\n", markup_text(damage_text(told)));
+    html += when_html(told);
+    if (!told.why_no_source.empty())
+        html +=
+            fmt::format("<p class=\"soft\">There are {}.</p>\n", markup_text(told.why_no_source));
     for (const std::vector<std::string>& lines :
          {told.output.value_or(std::vector<std::string>()), told.rows, told.race_steps,
-          told.race_endings, told.questions})
+          told.race_endings, told.facts, told.questions})
         html += lines_html(lines);
-    html += fmt::format(
-        "<p><b>Repair</b> {} This repair was not tested.</p>\n<p class=\"soft\">Repeats: {}.</p>\n",
-        markup_text(told.advice), repeats_text(*told.finding));
-    if (!told.page.empty())
-        html += fmt::format(
-            "<p class=\"way\"><a class=\"button\" href=\"{}\">Open the trial</a></p>\n<p>{}</p>\n",
-            page_link(run, told), command_html(told.replay));
-    return html + "</div>\n";
+    if (const std::string also = also_text(told); !also.empty())
+        html += also_html(also, lines_html(other_fault_lines(told)));
+    for (const ToldFinding* const other : bug.others)
+        html += also_html(other_damage_text(*other), when_html(*other) + lines_html(other->rows) +
+                                                         lines_html(other_fault_lines(*other)) +
+                                                         trial_link_html(run, *other));
+    html += told.advice.empty()
+                ? fmt::format("<p>{}</p>\n", advice_line(told))
+                : fmt::format("<p><b>Repair</b> {} This repair was not tested.</p>\n",
+                              markup_text(told.advice));
+    if (!told.lesson.empty())
+        html += fmt::format("<p><b>Lesson</b> <code>redeliver lesson {}</code></p>\n",
+                            markup_text(told.lesson));
+    html += fmt::format("<p class=\"soft\">Repeats: {}.</p>\n", repeats_text(*told.finding));
+    return html + trial_link_html(run, told) + "</div>\n";
 }
 
 std::string questions_html(const CampaignWords& words) {
@@ -248,6 +282,8 @@ JunitCase case_of_finding(const ToldFinding& told) {
     for (const std::string& line : source_lines(told)) test.body.emplace_back("source", line);
     if (!told.replay.empty())
         test.body.insert(test.body.end(), {{"replay", told.replay}, {"page", told.page}});
+    if (told.advice.empty()) return test;
+    test.body.emplace_back("cause", told.title);
     test.body.emplace_back("advice", fmt::format("(not tested) {}", told.advice));
     return test;
 }
@@ -291,7 +327,7 @@ std::string worker_index(const WorkerRun& run) {
         html += fmt::format("<section id=\"{}\">\n{}</section>\n", id, body);
     };
     std::string cards;
-    for (const ToldFinding& told : run.findings) cards += finding_card(run, told);
+    for (const Bug& bug : bugs_of(run.findings)) cards += finding_card(run, bug);
     if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
     if (!run.words.questions.empty()) add("questions", "questions", questions_html(run.words));
     if (!run.words.facts.changes.empty())
@@ -355,9 +391,12 @@ std::string worker_junit(const WorkerRun& run) {
 
 std::string worker_summary(const WorkerRun& run) {
     std::string text = fmt::format("## {}\n", markdown_text(run_headline(run)));
-    for (const ToldFinding& told : run.findings) {
-        text += fmt::format("\n### {}\n\n{}\n\n", violation_word(told),
+    for (const auto& [first, others] : bugs_of(run.findings)) {
+        const ToldFinding& told = *first;
+        text += fmt::format("\n### {}\n\n{}\n\n", markdown_text(titled_word(told)),
                             markdown_text(finding_text(told)));
+        for (const ToldFinding* const other : others)
+            text += fmt::format("Also {}\n\n", markdown_text(other_damage_text(*other)));
         if (!told.source.empty()) text += markdown_code(source_lines(told)) + "\n";
         if (!told.replay.empty()) text += markdown_code({told.replay});
         text += fmt::format("\n{}\n", markdown_text(advice_line(told)));
@@ -379,6 +418,7 @@ std::string worker_annotations(const WorkerRun& run) {
     for (const ToldFinding& told : run.findings) {
         std::vector<std::string> lines = source_lines(told);
         lines.insert(lines.begin(), finding_text(told));
+        if (!told.title.empty()) lines.insert(lines.begin(), told.title);
         lines.insert(lines.end(), {told.replay, advice_line(told)});
         const auto own = std::ranges::find_if(
             told.source, [](const StepSource& each) { return !each.origin.file.empty(); });

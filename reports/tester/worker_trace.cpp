@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "reports/tester/advice.h"
 #include "reports/tester/application_words.h"
 #include "reports/tester/race_words.h"
 #include "reports/tester/summary.h"
@@ -366,7 +365,7 @@ TracePromise broken_promise(const tester::Finding& finding, const WorkerSteps& s
     promise.is_accused = true;
     promise.subject = steps.key_of(breach.message);
     promise.evidence = evidence_of(breach.promise);
-    promise.advice = advice_for(finding);
+    promise.advice = finding.diagnosis ? finding.diagnosis->repair : "";
     const ToldFinding words = in_words(finding);
     if (record.application) {
         promise.subject.clear();

@@ -9,10 +9,10 @@
 #include <fmt/format.h>
 
 #include "sim/choices.h"
-#include "tester/campaign/causes.h"
 #include "tester/campaign/effect_plan.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/plans.h"
+#include "tester/campaign/trial_groups.h"
 #include "tester/campaign/trial_order.h"
 #include "tester/messages/request_history.h"
 
@@ -78,6 +78,7 @@ private:
     void unless_stopped(const std::function<void()>& work);
 
     Tried outcome_of(const TrialPlan& trial, const Record& record) const;
+    void add_causes(const Record& record, Tried& tried) const;
     /// Removes the faults that could show nothing new.
     void narrow(Sequel& sequel) const;
 
@@ -462,9 +463,20 @@ void Campaign::add_example(const TrialPlan& trial, const Breach& breach, const R
     const auto is_same = [&](const Finding& each) {
         return each.breach.promise == breach.promise && cell_of(each.plan) == cell_of(trial);
     };
-    if (result_.examples.size() == most_examples || std::ranges::any_of(result_.examples, is_same))
-        return;
-    result_.examples.push_back({.breach = breach, .plan = trial, .record = record});
+    Finding example = {.breach = breach,
+                       .plan = trial,
+                       .record = record,
+                       .diagnosis = diagnose({breach, trial, record, result_.calm})};
+    const auto has_same_cause = [&](const Finding& each) {
+        return each.breach.promise == breach.promise && each.diagnosis &&
+               each.diagnosis->id == example.diagnosis.value().id;
+    };
+    // A cause without an example could not get a finding of its own.
+    const bool is_new_cause =
+        example.diagnosis && std::ranges::none_of(result_.examples, has_same_cause);
+    const bool is_new_cell =
+        result_.examples.size() < most_examples && std::ranges::none_of(result_.examples, is_same);
+    if (is_new_cause || is_new_cell) result_.examples.push_back(std::move(example));
 }
 
 void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
@@ -508,12 +520,23 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         if (!tried.breaches.empty())
             tried.outcome =
                 std::ranges::all_of(tried.breaches, is_known) ? Outcome::known : Outcome::broken;
+        add_causes(record, tried);
         if (tried.outcome == Outcome::known && record.is_cut_short) {
             tried.outcome = Outcome::undecided;
             tried.why = "an accepted message came again and again, which ended the trial early";
         }
     }
     return tried;
+}
+
+void Campaign::add_causes(const Record& record, Tried& tried) const {
+    const TrialPlan trial = plan_of(tried);
+    std::set<Promise> seen;
+    for (const Breach& breach : tried.breaches) {
+        if (plan_.known.has(breach, trial) || !seen.insert(breach.promise).second) continue;
+        if (const auto diagnosis = diagnose({breach, trial, record, result_.calm}))
+            tried.causes.emplace(info_of(breach.promise).breach, diagnosis->id);
+    }
 }
 
 void Campaign::narrow(Sequel& sequel) const {

@@ -9,6 +9,7 @@
 
 #include "tester/campaign/baseline.h"
 #include "tester/campaign/shards.h"
+#include "tester/causes/diagnosis.h"
 #include "tester/checks/checks.h"
 #include "tester/checks/known.h"
 #include "tester/history/plan.h"
@@ -42,6 +43,10 @@ struct Tried {
     std::optional<std::uint32_t> moment = {};
     std::set<Excuse> excused = {};
     std::set<Assumption> assumptions = {};
+    /// The recognised causes, by the word for the violation: `LOST`.
+    std::map<std::string, CauseId> causes = {};
+
+    std::optional<CauseId> cause_of(Promise promise) const;
 };
 
 /// Trials that need an option: with several faults, or with faults at start-up.
@@ -89,12 +94,19 @@ struct Finding {
     /// Other messages that the same fault harmed in the same way.
     std::vector<std::uint32_t> others = {};
     Window window = {};
-    /// For the steps of the window, as far as they are sure.
+    std::optional<Diagnosis> diagnosis = {};
+    /// The single faults of the other trials with this cause.
+    std::vector<PlannedFault> other_faults = {};
+    /// Those of the cause, of the window and of the wrong values, in the baseline's order.
+    std::vector<Step> shown_steps = {};
+    /// For those steps, as far as they are sure.
     std::map<Step, SourceLine> sources = {};
     /// The job libraries of its service.
     std::set<std::string> libraries = {};
+    /// Whether the services of the shown steps gave call stacks. Nothing if no trial asked them.
+    std::optional<bool> has_stacks = {};
 
-    /// Whether a library sends all steps of the window by itself.
+    /// Whether a job library sends all shown steps by itself.
     bool is_in_library() const;
 
     std::chrono::milliseconds delay() const { return record.delays.at(breach.message); }
@@ -180,7 +192,7 @@ struct CampaignResult {
     Further random;
     std::vector<Finding> findings;
     /// For each cell of the tables of faults, the first trial that broke each promise there. They
-    /// are not repeated. There are at most `most_examples`.
+    /// are not repeated. There are at most `most_examples`, and one for each further cause.
     std::vector<Finding> examples;
     /// The trial with faults in which a message took longest to take effect, and that message.
     std::optional<Finding> slowest;
@@ -215,7 +227,8 @@ std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBre
 std::vector<std::string> tolerance_notes(const CampaignResult& result);
 /// For each rule, what it has excused and in how many trials.
 std::map<std::string, std::map<std::string, std::size_t>> excuses_of(const CampaignResult& result);
-void add_windows(CampaignResult& result, const KnownBreaches& known);
+/// Gives the findings their causes, their windows and the steps to show.
+void explain_findings(CampaignResult& result, const KnownBreaches& known);
 /// Gives the findings their source lines, and puts those in the user's own code first.
 void add_sources(const Sources& sources, CampaignResult& result);
 

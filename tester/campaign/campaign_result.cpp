@@ -7,11 +7,29 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/campaign.h"
-#include "tester/campaign/causes.h"
 #include "tester/campaign/findings.h"
 #include "tester/campaign/open_questions.h"
+#include "tester/campaign/trial_groups.h"
 
 namespace redeliver::tester {
+namespace {
+
+std::vector<Step> steps_to_show(const Finding& finding, const Violation& violation,
+                                const Record& points) {
+    std::vector<Step> steps;
+    for (const std::vector<Step>& part :
+         {finding.window.steps(), finding.diagnosis.value_or(Diagnosis()).steps,
+          wrong_writers(violation)})
+        for (const Step& step : part)
+            if (std::ranges::count(steps, step) == 0) steps.push_back(step);
+    // A worker's baseline lists its inferred steps last, whenever they are sent.
+    if (std::ranges::none_of(steps, &Step::is_inferred))
+        std::ranges::stable_sort(
+            steps, {}, [&](const Step& step) { return std::ranges::find(points.steps, step); });
+    return steps;
+}
+
+}  // namespace
 
 Theme theme_of(const TrialPlan& trial, Promise promise) {
     if (!is_about_data(promise) && promise != Promise::checks_hold) return Theme::faults;
@@ -109,7 +127,7 @@ KnownBreaches accepting_everything(const CampaignResult& result) {
     return all;
 }
 
-void add_windows(CampaignResult& result, const KnownBreaches& known) {
+void explain_findings(CampaignResult& result, const KnownBreaches& known) {
     const std::vector<Cause> causes = causes_of(result.tried, known);
     for (Finding& finding : result.findings) {
         const auto cause = std::ranges::find_if(causes, [&](const Cause& each) {
@@ -117,6 +135,10 @@ void add_windows(CampaignResult& result, const KnownBreaches& known) {
         });
         finding.window =
             window_of(finding, cause == causes.end() ? Cause() : *cause, result.baseline.points);
+        const Violation violation = {finding.breach, finding.plan, finding.record, result.calm};
+        finding.diagnosis = diagnose(violation);
+        finding.shown_steps = steps_to_show(finding, violation, result.baseline.points);
+        if (cause != causes.end()) finding.other_faults = cause->faults_besides(finding.plan);
     }
     // Causes of the same kind of damage are read together.
     std::map<Promise, std::size_t> places;

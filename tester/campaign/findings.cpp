@@ -43,7 +43,8 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
         const std::string& service =
             std::ranges::find(each.breaches, promise, &Breach::promise)->service;
         const bool is_elsewhere = !service.empty() && service != each.fault.at.service;
-        return std::tuple(each.then.size(), is_elsewhere, -victims, each.fault.fault);
+        return std::tuple(each.then.size(), certainty_of(each, promise), is_elsewhere, -victims,
+                          each.fault.fault);
     });
     return culprits;
 }
@@ -57,18 +58,38 @@ std::vector<Step> Window::steps() const {
     return all;
 }
 
+std::optional<CauseId> Tried::cause_of(Promise promise) const {
+    const auto found = causes.find(std::string(info_of(promise).breach));
+    return found == causes.end() ? std::nullopt : std::optional(found->second);
+}
+
+Certainty certainty_of(const Tried& tried, Promise promise) {
+    const std::optional<CauseId> id = tried.cause_of(promise);
+    if (!id) return Certainty::none;
+    return is_secondary(*id) ? Certainty::secondary : Certainty::recognised;
+}
+
 bool Finding::is_in_library() const {
-    return !sources.empty() && sources.size() == window.steps().size() &&
-           std::ranges::all_of(sources, [](const auto& each) { return each.second.file.empty(); });
+    return !sources.empty() && sources.size() == shown_steps.size() &&
+           std::ranges::all_of(
+               sources, [&](const auto& each) { return libraries.contains(each.second.library); });
 }
 
 void add_sources(const Sources& sources, CampaignResult& result) {
-    for (Finding& finding : result.findings)
-        for (const Step& step : finding.window.steps()) {
+    for (Finding& finding : result.findings) {
+        finding.has_stacks = finding.has_stacks.value_or(false);
+        for (const Step& step : finding.shown_steps) {
             if (sources.lines.contains(step)) finding.sources[step] = sources.lines.at(step);
-            if (sources.libraries.contains(step.service))
-                finding.libraries = sources.libraries.at(step.service);
+            const auto used = sources.libraries.find(step.service);
+            if (used == sources.libraries.end()) continue;
+            finding.has_stacks = true;
+            finding.libraries.insert(used->second.begin(), used->second.end());
         }
+        if (finding.diagnosis && sources.libraries.contains(finding.diagnosis->id.service))
+            finding.diagnosis =
+                diagnose({finding.breach, finding.plan, finding.record, result.calm},
+                         sources.libraries.at(finding.diagnosis->id.service));
+    }
     std::ranges::stable_sort(result.findings, {}, [](const Finding& each) {
         return std::pair(!each.is_confirmed(), each.is_in_library());
     });

@@ -10,6 +10,10 @@ namespace redeliver::tester {
 
 TrialPlan plan_of(const Tried& tried);
 
+/// How much a trial says about the cause of its violation.
+enum class Certainty : std::uint8_t { recognised, secondary, none };
+Certainty certainty_of(const Tried& tried, Promise promise);
+
 /// Confirms findings: a violation must happen again with fresh processes.
 class Findings {
 public:

@@ -184,7 +184,7 @@ private:
     void find_sources(CampaignResult& campaign) {
         std::set<bool> needs_single;
         for (const Finding& finding : campaign.findings)
-            for (const Step& step : finding.window.steps()) needs_single.insert(step.is_inferred);
+            for (const Step& step : finding.shown_steps) needs_single.insert(step.is_inferred);
         // With --seconds, a short time more is worth the lines.
         grace_ = timing::long_grace;
         try {

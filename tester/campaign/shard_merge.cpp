@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/campaign/causes.h"
+#include "tester/campaign/trial_groups.h"
 
 namespace redeliver::tester {
 namespace {
@@ -229,6 +229,10 @@ MergedShards merge_shards(const std::vector<ShardResult>& shards) {
         merge_findings(shards[i].campaign.findings, i, causes, merged);
         merge_examples(shards[i].campaign.examples, i, merged);
     }
+    for (Finding& finding : merged.campaign.findings)
+        for (const Cause& cause : causes)
+            if (cause.promise == finding.breach.promise && cause.has(finding.plan))
+                finding.other_faults = cause.faults_besides(finding.plan);
     sort_as_planned(shards, merged.campaign);
     const auto joined = [&](std::string Summary::*text) {
         const auto text_of = [&](const ShardResult& part) {

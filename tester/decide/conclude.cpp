@@ -23,6 +23,10 @@ public:
         const Memory& memory = trial_.memory;
         record_.waited = memory.waited;
         record_.waited_on_broker = memory.waited_on_servers;
+        for (const auto& [server, groups] : backlog_.groups)
+            for (const auto& [name, has_members] : groups.subscribers)
+                record_.has_new_group |=
+                    !backlog_.first_groups.contains(name) && trial_.plan.has_fault;
         if (trial_.plan.is_application) return {};
         record_.last_seen_in = memory.last_seen_in;
         find_deaf_workers();
@@ -80,11 +84,8 @@ private:
     Messages follow_logs() {
         bool has_deserted_group = false;
         for (const auto& [server, groups] : backlog_.groups)
-            for (const auto& [name, has_members] : groups.subscribers) {
-                const bool is_new = !backlog_.first_groups.contains(name);
-                record_.has_new_group |= is_new && trial_.plan.has_fault;
-                has_deserted_group |= !is_new && !has_members;
-            }
+            for (const auto& [name, has_members] : groups.subscribers)
+                has_deserted_group |= backlog_.first_groups.contains(name) && !has_members;
         const auto is_uncommitted = [&](const Location& location) {
             return location.is_in_log && known_.is_unfinished(location);
         };

@@ -340,6 +340,9 @@ private:
                 found && (!wanted || wanted->text().empty() || wanted->text() == "NULL");
             result_.lacks_writes |= writes < usual_writes;
         }
+        if (!change.writes.empty())
+            for (const std::string& column : trial_.writes.at(change.writes.front()).key)
+                if (change.cells.contains(column)) row.key[column] = change.cells.at(column).value;
         // An accepted ending must say which of several rows may differ.
         for (const auto& [column, cell] : pattern.cells)
             if (table.wanted.size() > 1 && cell.is_exact())

@@ -93,6 +93,8 @@ void members(Of<StepTraits> /*type*/, auto& io, auto& it) {
     io("is_work", it.is_work);
     io("settles", it.settles);
     io("is_from_child", it.is_from_child);
+    io("is_unconfirmed", it.is_unconfirmed);
+    io("is_from_temporary_queue", it.is_from_temporary_queue);
 }
 
 void members(Of<model::Column> /*type*/, auto& io, auto& it) {
@@ -378,6 +380,7 @@ void members(Of<SourceLine> /*type*/, auto& io, auto& it) {
     io("line", it.line);
     io.data("code", it.code);
     io("library", it.library);
+    io("library_file", it.library_file);
 }
 
 void members(Of<Sources> /*type*/, auto& io, auto& it) {

@@ -36,6 +36,7 @@ std::string difference_text(const TableDifference& difference) {
     const std::int64_t rows = difference.rows;
     const std::int64_t wanted = difference.baseline_rows;
     if (table == outcomes_name) return "both requests succeed, and one after the other they do not";
+    if (rows == wanted && holds_messages(table)) return table + " gets a message with other values";
     if (rows == wanted)
         return table + (difference.kind == TableDifference::Kind::lost ? " lacks an update"
                                                                        : " has other values");
@@ -44,9 +45,9 @@ std::string difference_text(const TableDifference& difference) {
                            wanted);
     const std::string count = rows == 0 ? "no" : std::to_string(rows);
     const bool is_mail = table == "mail";
-    if (holds_calls(table))
-        return fmt::format("{} gets {} call{} where the baseline has {}", table, count,
-                           rows > 1 ? "s" : "", wanted);
+    if (holds_calls(table) || holds_messages(table))
+        return fmt::format("{} gets {} {}{} where the baseline has {}", table, count,
+                           holds_calls(table) ? "call" : "message", rows > 1 ? "s" : "", wanted);
     return fmt::format("{} where the baseline has {}",
                        is_mail
                            ? fmt::format("{} mail{} sent", count, rows > 1 ? "s are" : " is")
@@ -58,8 +59,11 @@ Ending ending_of(const Comparison& comparison, bool has_failed) {
     Ending ending = {.has_failed = has_failed};
     if (has_failed && comparison.changes.empty()) return ending;
     for (const TableDifference& table : comparison.differences)
-        for (const RowDifference& row : table.details)
-            ending.rows.emplace_back(row).baseline.clear();
+        for (const RowDifference& row : table.details) {
+            RowDifference& kept = ending.rows.emplace_back(row);
+            kept.baseline.clear();
+            kept.key.clear();
+        }
     // What was done matters as much: a cancelled order is right only if nothing stays charged.
     if (!ending.rows.empty())
         ending.rows.insert(ending.rows.begin(), comparison.same.begin(), comparison.same.end());

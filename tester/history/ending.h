@@ -32,6 +32,8 @@ struct RowDifference {
     Row baseline = {};
     /// False if its table alone says which row of the baseline is meant.
     bool needs_cells = true;
+    /// Only for reports: the cells of its primary key.
+    Row key = {};
     friend auto operator<=>(const RowDifference&, const RowDifference&) = default;
 };
 

@@ -140,6 +140,9 @@ struct StepTraits {
     /// Its process was started by another one of the worker that is no shell. Only trials without
     /// faults find that out.
     bool is_from_child = false;
+    /// See `model::Request`.
+    bool is_unconfirmed = false;
+    bool is_from_temporary_queue = false;
 
     /// What a fault does at this step. Null if it does not fit.
     const WorkerFault* row_of(Fault fault) const;

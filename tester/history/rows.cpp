@@ -34,6 +34,11 @@ std::string cells_text(const Row& row) {
     return text;
 }
 
+bool holds_messages(std::string_view table) {
+    return std::ranges::any_of(std::array{"RabbitMQ ", "Kafka ", "SQS "},
+                               [&](const char* broker) { return table.starts_with(broker); });
+}
+
 bool holds_calls(std::string_view table) {
     return std::ranges::any_of(std::array{"POST ", "PUT ", "PATCH ", "DELETE "},
                                [&](const char* method) { return table.starts_with(method); });

@@ -20,5 +20,7 @@ inline constexpr std::uint32_t no_http_reply = 599;
 
 /// Whether the rows are the calls of the HTTP stub, as in `POST api.payments.test/charges`.
 bool holds_calls(std::string_view table);
+/// Whether it is a queue, topic or exchange, such as `Kafka orders`.
+bool holds_messages(std::string_view table);
 
 }  // namespace redeliver::tester

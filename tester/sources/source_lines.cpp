@@ -20,6 +20,9 @@ using Chain = std::vector<std::pair<std::string, std::uint32_t>>;
 struct Origin {
     Chain chain;
     std::set<std::string> libraries;
+    /// The innermost frame of a package that is no mere client, and the path of its file.
+    SourceLine sender = {};
+    std::string sender_path = {};
 };
 
 bool has_text(std::string_view text, std::string_view part) {
@@ -48,6 +51,37 @@ void add_libraries(std::string_view frame, std::set<std::string>& libraries) {
          {"org.springframework.amqp.rabbit.listener.", "Spring AMQP"}});
     for (const auto& [part, name] : known)
         if (has_text(frame, part)) libraries.emplace(name);
+}
+
+/// Drivers, ORMs and event loops send only what their callers ask for.
+bool is_client(std::string_view package) {
+    static constexpr std::array prefixes = {
+        "aio",          "amqp",       "anyio",           "asgiref",       "asyncpg",
+        "billiard",     "boto",       "confluent_kafka", "django/db",     "django/core",
+        "django/utils", "eventlet",   "gevent",          "httpcore",      "httpx",
+        "kafka/",       "kombu",      "mysql",           "opentelemetry", "pika",
+        "psycopg",      "pymongo",    "pymysql",         "redis/",        "requests",
+        "sentry_sdk",   "sqlalchemy", "urllib3",         "vine"};
+    return std::ranges::any_of(prefixes,
+                               [&](const char* each) { return package.starts_with(each); });
+}
+
+/// Nothing for a client or the standard library. Only Python's stacks are whole enough to trust a
+/// package that is no known job library.
+std::optional<SourceLine> sender_at(const std::string& path, std::uint32_t line) {
+    std::set<std::string> known;
+    add_libraries(path, known);
+    for (const std::string_view folder : {"-packages/", "node_modules/", "/gems/"}) {
+        const std::size_t at = path.rfind(folder);
+        if (at == std::string::npos) continue;
+        const std::string file = path.substr(at + folder.size());
+        if (known.empty() && (!file.ends_with(".py") || is_client(file))) return {};
+        return SourceLine{
+            .line = line,
+            .library = known.empty() ? file.substr(0, file.find_first_of("/.")) : *known.begin(),
+            .library_file = file};
+    }
+    return {};
 }
 
 /// A launcher such as `bin/celery` has no extension.
@@ -122,10 +156,15 @@ public:
             if (path.ends_with("/asyncio/events.py") || path.ends_with("/asyncio/runners.py"))
                 break;
             if (!library_paths_.contains(path)) library_paths_[path] = library_path(path);
-            if (const std::string& library = library_paths_[path]; !library.empty())
+            if (const std::string& library = library_paths_[path]; !library.empty()) {
                 add_libraries(library, origin.libraries);
-            else if (is_script_file(path))
+                const auto sender = sender_at(library, number_after(frame, colon));
+                if (!sender || !origin.sender.library.empty()) continue;
+                origin.sender = *sender;
+                origin.sender_path = path;
+            } else if (is_script_file(path)) {
                 origin.chain.emplace_back(path, number_after(frame, colon));
+            }
         }
         if (threads.empty()) return origin;
         // The writer comes first. If it only serves others, a single one must be waiting for it.
@@ -166,6 +205,11 @@ private:
         std::istringstream frames(stack.substr(1));
         for (std::string frame; std::getline(frames >> std::ws, frame, ',');) {
             add_libraries(frame, origin.libraries);
+            // Hibernate sends the user's changes at the commit, after the user's method has
+            // returned.
+            std::string& sender = origin.sender.library;
+            if (sender.empty() && has_text(frame, "org.hibernate.")) sender = "Hibernate";
+            if (sender.empty() && !origin.libraries.empty()) sender = *origin.libraries.begin();
             const std::size_t open = frame.find('(');
             const std::size_t colon = frame.find(':', open);
             if (colon == std::string::npos) continue;
@@ -259,6 +303,9 @@ Sources sources_of(const Record& record, const fs::path& project) {
             Origin each = reader.origin_of(stack);
             chains.insert(origin.chain = each.chain);
             origin.libraries.merge(each.libraries);
+            if (each.sender.library.empty()) continue;
+            origin.sender = each.sender;
+            origin.sender_path = each.sender_path;
         }
         sources.libraries[step.service].insert(origin.libraries.begin(), origin.libraries.end());
         // Several lines have written to the connection since its last request.
@@ -277,7 +324,9 @@ Sources sources_of(const Record& record, const fs::path& project) {
         const bool is_entry = !chain.empty() && ((entries.contains(chain) && !is_own_fetch) ||
                                                  std::ranges::any_of(origins, is_called_from_here));
         if (chain.empty() || is_entry) {
-            if (!origin.libraries.empty()) sources.lines[step].library = *origin.libraries.begin();
+            if (origin.sender.library.empty()) continue;
+            SourceLine& line = sources.lines[step] = origin.sender;
+            if (line.line > 0) line.code = statement_at(project / origin.sender_path, line.line);
             continue;
         }
         const auto& [file, line] = chain.at(telling_frame(step, origins));

@@ -16,15 +16,18 @@ struct SourceLine {
     std::uint32_t line = 0;
     /// The statement that begins there, on one line.
     std::string code = {};
-    /// The job library that sends the step by itself.
+    /// The library whose code sends the step by itself. `line` and `code` are then from its file,
+    /// such as `rq/worker.py`.
     std::string library = {};
+    std::string library_file = {};
     friend bool operator==(const SourceLine&, const SourceLine&) = default;
 };
 
 struct Sources {
     /// A step whose origin is not sure has no entry.
     std::map<Step, SourceLine> lines = {};
-    /// The job libraries that each service uses, of those that redeliver knows.
+    /// The job libraries that each service uses, of those that redeliver knows. A service without
+    /// any stack has no entry.
     std::map<std::string, std::set<std::string>> libraries = {};
 };
 

@@ -222,6 +222,11 @@ std::optional<Snapshot> Observer::take_last(const Messages& left) {
     if (trial_.is_over || progress.moved != moved) return {};
     Snapshot snapshot = take();
     snapshot.backlog = backlog();
+    // The ledger does not follow the brokers of an application.
+    for (model::Server* const broker : trial_.servers.brokers())
+        if (trial_.setup.is_application() && trial_.servers.style_of(*broker).has_groups)
+            snapshot.backlog->groups[trial_.servers.index_of(*broker)] =
+                broker->backlog().groups.value();
     if (!snapshot.has_clock)
         for (const Worker& worker : trial_.pool.workers())
             if (worker.is_served()) add({Look::Fact::threads, worker.index}, snapshot);

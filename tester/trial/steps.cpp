@@ -41,6 +41,8 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     traits.is_late = timing == Timing::late && !step.is_inferred;
     traits.server = server.name();
     traits.is_for_broker = trial_.servers.is_broker(server);
+    traits.is_unconfirmed = request.is_unconfirmed;
+    traits.is_from_temporary_queue = request.is_from_temporary_queue;
     if (step.message > 0) note_role(traits, worker, *trial_.gate.find(id));
     note_catching_up(step);
     if (!exchange.stacks.empty()) trial_.record.stacks[step] = exchange.stacks;

@@ -50,8 +50,8 @@ TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
 TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
     const Finished found = test("no_unique_key", {"--only", "killed-before"});
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, AllOf(HasSubstr("TWICE      o-1"), HasSubstr("before it acknowledges"),
-                                 HasSubstr("5 of 5 times"),
+    EXPECT_THAT(found.out, AllOf(HasSubstr("damage     o-1 is processed again"),
+                                 HasSubstr("before it acknowledges"), HasSubstr("5 of 5 times"),
                                  HasSubstr("broke   XACK, 3 of 3 trials: killed before\n"),
                                  HasSubstr("redeliver test --case out/twice-o-1.json -- python3")));
 
@@ -96,7 +96,7 @@ TEST_F(WorkersTest, MergesAllShardsOfOneRunAndNoOthers) {
     shard("no_unique_key", "1/2", elsewhere);
     shard("no_unique_key", "2/2", elsewhere);
     std::filesystem::rename(folder.path() / elsewhere, folder.path() / "wrong");
-    EXPECT_THAT(merge(1, {"wrong"}), AllOf(HasSubstr("TWICE      o-1 is processed again"),
+    EXPECT_THAT(merge(1, {"wrong"}), AllOf(HasSubstr("damage     o-1 is processed again"),
                                            HasSubstr("--case out/twice-o-1.json -- python3")));
     EXPECT_EQ(test("no_unique_key", {"--case", "out/twice-o-1.json"}).exit_code, 1);
     EXPECT_EQ(file("out/twice-o-1/report.html").find("-of-2/"), std::string::npos);
@@ -128,8 +128,8 @@ TEST_F(WorkersTest, WritesAnIndexAndFilesForCI) {
                                               "1",      "--out",         "ci"};
     const Finished found = test("no_unique_key", options);
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, AllOf(HasSubstr("index      ci/report.html"),
-                                 HasSubstr("repair     If a worker fails")));
+    EXPECT_THAT(found.out,
+                AllOf(HasSubstr("index      ci/report.html"), HasSubstr("repair     Take an id")));
     EXPECT_THAT(file("report.html"), HasSubstr("1 of 1 break <a href=\"trials/trial-1.html\""));
     EXPECT_THAT(file("junit.xml"), AllOf(HasSubstr("<failure"), HasSubstr("killed before: XACK")));
     EXPECT_THAT(file("annotations.txt"), HasSubstr("title=redeliver test%3A TWICE::o-1"));
@@ -155,7 +155,7 @@ TEST_F(WorkersTest, WantsMessagesThatBelongTogetherInTheirOrder) {
     EXPECT_EQ(test("comes_back_late", {"--workers", "1", "--only", "answer-lost"}).exit_code, 0);
     const Finished found = test("comes_back_late", options);
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, AllOf(HasSubstr("OVERTAKEN  o-1 takes effect after a later message"),
+    EXPECT_THAT(found.out, AllOf(HasSubstr("damage     o-1 takes effect after a later message"),
                                  HasSubstr("--case out/overtaken-o-1.json")));
     const Finished again = test("comes_back_late", {"--case", "out/overtaken-o-1.json"});
     EXPECT_EQ(again.exit_code, 1) << again.err;
@@ -220,7 +220,7 @@ TEST_F(WorkersTest, TakesFromAFileWhatWouldBeTyped) {
     test_file.arguments = {"test", "worker.json"};
     const Finished found = run_program(test_file);
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, HasSubstr("TWICE      o-1"));
+    EXPECT_THAT(found.out, HasSubstr("damage     o-1 is processed again"));
 
     // What is typed goes before what the file says.
     Call accepted = test_file;
@@ -269,7 +269,9 @@ TEST_F(WorkersTest, WantsAPoisonedMessageToBeSetAside) {
     EXPECT_EQ(test("none", options).exit_code, 0);
     const Finished stuck = test("keeps_dead_letters", options);
     EXPECT_EQ(stuck.exit_code, 1);
-    EXPECT_THAT(stuck.out, HasSubstr("STUCK      p-1"));
+    EXPECT_THAT(
+        stuck.out,
+        HasSubstr("STUCK      the worker never gives up a job that always fails\ndamage     p-1"));
 }
 
 TEST_F(WorkersTest, TakesNoDeadLettersForWorkThatIsDone) {
@@ -301,7 +303,7 @@ TEST_F(WorkersTest, TellsWhatItHasFoundWhenItIsInterrupted) {
     interrupted.signal_after = "first ";
     const Finished finished = run_program(interrupted);
     EXPECT_EQ(finished.exit_code, 130);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 53 tried"), HasSubstr("\nTWICE      o-1"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 53 tried"), HasSubstr("\ndamage     o-1"),
                                     HasSubstr("--case out/twice-o-1.json")));
 }
 

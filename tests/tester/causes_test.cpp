@@ -1,56 +1,82 @@
-// Which trials share a finding.
-
-#include "tester/campaign/causes.h"
+// The causes of the recorded runs in the corpus, and how reports show them.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "tester/campaign/review.h"
+#include "tester/causes/cause_table.h"
+#include "tester/evidence/evidence_file.h"
+#include "tests/cli/program.h"
+#include "tests/source_root.h"
+
 namespace redeliver::tester {
 namespace causes_test {
 
-using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
 
-/// A trial that repeats a row of the table, or passes if there is none.
-Tried trial(const std::string& service, std::uint32_t moment, const std::string& table,
-            Fault fault = Fault::killed_before) {
-    Tried tried = {.fault = {.at = {.command = "STEP" + std::to_string(moment),
-                                    .message = 1,
-                                    .service = service},
-                             .fault = fault},
-                   .moment = moment};
-    if (table.empty()) return tried;
-    tried.outcome = Tried::Outcome::broken;
-    tried.breaches.push_back({.promise = Promise::none_twice, .message = 1});
-    tried.breaches.back().ending.rows.push_back(
-        {RowDifference::How::extra, Operation::insert, table});
-    return tried;
+std::filesystem::path in_corpus(const std::string& file) {
+    return house::source_root() / "tests/tester/corpus" / file;
 }
 
-std::vector<std::size_t> sizes_of(const std::vector<Tried>& trials) {
-    std::vector<std::size_t> sizes;
-    for (const Cause& cause : causes_of(trials, {})) sizes.push_back(cause.trials.size());
-    return sizes;
+TEST(Diagnosis, EachRecordedRunHasItsCauses) {
+    std::ifstream list(in_corpus("causes.txt"));
+    ASSERT_TRUE(list.is_open());
+    for (std::string line; std::getline(list, line);) {
+        if (line.empty() || line.starts_with('#')) continue;
+        const std::string name = line.substr(0, line.find(": "));
+        const Result result = review(read_evidence_file(in_corpus(name + ".jsonl.gz")), {});
+        std::set<std::string> found;
+        for (const Finding& each : result.campaign.value().findings)
+            found.insert(each.diagnosis
+                             ? each.diagnosis->id.name + " in " + each.diagnosis->id.service
+                             : "none");
+        EXPECT_EQ(fmt::format("{}: {}", name, fmt::join(found, ", ")), line);
+    }
 }
 
-TEST(Causes, NeighbouringStepsShareOne) {
-    EXPECT_THAT(sizes_of({trial("a", 3, "paid"), trial("a", 1, ""), trial("a", 2, "paid")}),
-                ElementsAre(2));
+TEST(Diagnosis, EachRowEndsWithADefaultRepairAndNamesARealLesson) {
+    const std::string lessons = cli::run_program({.arguments = {"lesson"}}).out;
+    for (const CauseRow& row : every_cause()) {
+        EXPECT_THAT(lessons, HasSubstr(fmt::format("    {} ", row.lesson)));
+        for (const Repair& repair : row.repairs) {
+            EXPECT_EQ(repair.fits == nullptr, &repair == &row.repairs.back()) << row.name;
+            EXPECT_THAT(fmt::format(fmt::runtime(repair.text), "A", "B", fmt::arg("caution", "")),
+                        testing::EndsWith("."));
+        }
+    }
 }
 
-TEST(Causes, ASafeStepLiesBetweenTwo) {
-    EXPECT_THAT(sizes_of({trial("a", 1, "paid"), trial("a", 2, ""), trial("a", 3, "paid")}),
-                ElementsAre(1, 1));
+std::string reviewed(const std::string& name, const cli::TemporaryFolder& folder) {
+    return cli::run_program({.arguments = {"review", in_corpus(name + ".jsonl.gz"), "--out", "out"},
+                             .folder = folder.path()})
+        .out;
 }
 
-TEST(Causes, OtherServicesAndOtherTablesAreApart) {
-    EXPECT_THAT(sizes_of({trial("a", 1, "paid"), trial("b", 1, "paid"), trial("a", 2, "mail")}),
-                ElementsAre(1, 1, 1));
+TEST(Diagnosis, OneBugIsOneFindingWhoseRowsFit) {
+    const cli::TemporaryFolder folder;
+    const std::string output = reviewed("shop-naive", folder);
+    EXPECT_THAT(output, HasSubstr("\nTWICE      billing is not idempotent"));
+    EXPECT_THAT(output, HasSubstr("\nalso       DIFFERENT in 4 trials: customers.balance"));
+    EXPECT_THAT(output, Not(HasSubstr("\nDIFFERENT")));
+    EXPECT_THAT(output, HasSubstr("balance=old-1998 (baseline: old-999) where id=1\n"));
+    EXPECT_THAT(output, testing::ContainsRegex("\n {30}new in mail: [^\n]{56}…\n"));
+    std::ostringstream page;
+    page << std::ifstream(folder.path() / "out/report.html").rdbuf();
+    EXPECT_THAT(page.str(), HasSubstr("request lost: basic.ack billing in billing\n"));
 }
 
-TEST(Causes, AnOutageJoinsTheCauseOfItsDamage) {
-    EXPECT_THAT(sizes_of({trial("a", 1, "mail", Fault::long_outage), trial("a", 1, "paid"),
-                          trial("b", 2, "mail")}),
-                ElementsAre(1, 2));
+TEST(Diagnosis, AnUnknownCauseGetsTheFactsAndNoAdvice) {
+    const cli::TemporaryFolder folder;
+    const std::string output = reviewed("saga", folder);
+    EXPECT_THAT(output, HasSubstr("api-1: POST /refunds\n"));
+    EXPECT_THAT(output, HasSubstr("cause      not recognised"));
+    EXPECT_THAT(output, Not(HasSubstr("\nrepair")));
 }
 
 }  // namespace causes_test

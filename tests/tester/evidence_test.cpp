@@ -5,10 +5,10 @@
 
 #include <fstream>
 
-#include "tester/campaign/causes.h"
 #include "tester/campaign/effect_plan.h"
 #include "tester/campaign/evidence_gaps.h"
 #include "tester/campaign/review.h"
+#include "tester/campaign/trial_groups.h"
 #include "tester/endings/hashes.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/evidence/secrets.h"

@@ -37,8 +37,25 @@ TEST(SourceLines, PipSaysWhatItHasInstalledIntoTheProject) {
     const cli::TemporaryFolder project;
     std::filesystem::create_directory(project.path() / "rq-2.0.dist-info");
     project.write("rq-2.0.dist-info/RECORD", "rq/worker.py,sha256=x,1\r\n");
-    EXPECT_EQ(line_in("rq/worker.py", project.path()), SourceLine{.library = "RQ"});
+    EXPECT_EQ(line_in("rq/worker.py", project.path()),
+              (SourceLine{.line = 7, .library = "RQ", .library_file = "rq/worker.py"}));
     EXPECT_EQ(line_in("worker.py", project.path()).file, "worker.py");
+}
+
+TEST(SourceLines, AStepBelongsToTheInnermostLibraryThatIsNoClient) {
+    const auto library_of = [](const std::vector<std::string>& files) {
+        const Step step = {.command = "SELECT mails", .message = 1};
+        Record record;
+        record.traits[step] = {};
+        std::string& stack = record.stacks[step].emplace_back();
+        for (const std::string& file : files) stack += "\t/venv/site-packages/" + file + ":7";
+        return sources_of(record, "/srv/shop").lines[step].library;
+    };
+    EXPECT_EQ(library_of({"django/db/utils.py", "post_office/mail.py", "celery/app/trace.py"}),
+              "post_office");
+    EXPECT_EQ(library_of({"redis/client.py", "kombu/message.py", "celery/worker/loops.py"}),
+              "Celery");
+    EXPECT_EQ(library_of({"redis/client.py"}), "");
 }
 
 TEST(SourceLines, TheHookNeverAsksRubyForThePathOfCCode) {

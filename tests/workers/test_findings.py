@@ -54,7 +54,9 @@ class Workers(WithApplication):
         self.assertNotIn("<b>&", (self.folder / "out/report.html").read_text())
 
     def test_worker_that_refuses_the_hooks_keeps_its_verdict(self):
-        self.assertNotIn("source", self.finds({"TWICE"}, *self.options("shy"))["TWICE"])
+        finding = self.finds({"TWICE"}, *self.options("shy"))["TWICE"]
+        self.assertNotIn("source", finding)
+        self.assertIn("did not run", finding["why_no_source"])
 
     def test_pass_fits_in_twelve_lines(self):
         command = [os.environ["REDELIVER"], "test", *self.options("right")]
@@ -71,22 +73,23 @@ class Shop(WithApplication):
         output = self.gives(1, [], "--json", "--procfile", "Procfile", "--postgres", "empty", *SHOP_REQUEST)
         findings = json.loads(output[output.index("{\n") :])["findings"]
         self.assertTrue(all(each["confirmed"] for each in findings), output)
-        found = [(each["what"], " | ".join(line["code"] for line in each["source"])) for each in findings]
-        expected = [
-            ("HALF DONE", r"execute\(insert, order\) \| .*insert into requests"),
-            ("LOST", r"execute\(take\): \| .*basic_publish"),
-            ("DIFFERENT", r"update customers .* \| .*insert into payments"),
-            ("TWICE", r"insert into payments .* \| .*basic_ack"),
-            ("TWICE", r"select from requests .* \| .*insert into requests"),
-            ("TWICE", r"execute\(insert, order\) \| .*insert into requests"),
-            ("STUCK", "update customers"),
-            ("STUCK", "sendmail"),
-            ("ENDED", "basic_publish"),
-            ("ENDED", r"channel.consume|basic_ack"),
-            ("DEAF", r"channel.consume|basic_ack"),
-        ]
-        self.assertEqual(len(found), len(expected), found)
-        for kind, lines in expected:
-            self.assertRegex("\n".join(code for what, code in found if what == kind), lines)
+        found = {
+            (each["service"], each["cause"]): " | ".join(line["code"] for line in each["source"])
+            for each in findings
+        }
+        expected = {
+            ("api", "two-transactions"): r"execute\(insert, order\) \| .*insert into requests",
+            ("api", "key-after-work"): r"select from requests .* \| .*insert into requests",
+            ("relay", "marked-before-publish"): r"execute\(take\): \| .*basic_publish",
+            ("relay", "uncaught-error"): "basic_publish",
+            ("billing", "not-idempotent"): r"update customers .* \| .*insert into payments",
+            ("billing", "unsettled-message"): "update customers",
+            ("billing", "uncaught-error"): r"channel.consume|basic_ack",
+            ("mailer", "unsettled-message"): "sendmail",
+            ("mailer", "no-reconnect"): r"channel.consume|basic_ack",
+        }
+        self.assertEqual(set(found), set(expected))
+        for bug, lines in expected.items():
+            self.assertRegex(found[bug], lines)
         different = next(each for each in findings if each["what"] == "DIFFERENT")
         self.assertEqual(different["rows"], ["different in customers: balance=old-1998 (baseline: old-999)"])

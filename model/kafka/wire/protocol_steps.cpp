@@ -46,7 +46,8 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client, bool 
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }
         // Without acknowledgements there is no reply that could carry an error.
-        if (request.body["Acks"].number() != 0) step.faults = {faults::failed.name};
+        step.is_unconfirmed = request.body["Acks"].number() == 0;
+        if (!step.is_unconfirmed) step.faults = {faults::failed.name};
     } else if (name == "EndTxn") {
         const Transaction& open = transactions_[request.body["TransactionalId"].text()];
         const bool commits = request.body["Committed"].is_true();

@@ -65,6 +65,7 @@ void RabbitmqProtocol::describe_get(const std::string& name, Request& request) c
     make_step(request, name, name);
     request.meaning = Meaning::reads;
     request.reads_published = is_source(name);
+    request.is_from_temporary_queue = exists && is_temporary(queue->second);
     if (exists)
         for (const Queue::Entry* const entry : queue->second.head(1))
             request.item_ids.push_back(item_id(entry->payload.id));
@@ -74,6 +75,7 @@ void RabbitmqProtocol::describe_get(const std::string& name, Request& request) c
 void RabbitmqProtocol::describe_publish(const Channel& channel, const Command& command,
                                         Request& request) const {
     request.is_unanswered = !channel.confirms;
+    request.is_unconfirmed = !channel.confirms;
     const std::string& exchange = command.texts[0];
     const std::string& key = command.texts[1];
     const Node& node = server_.node();
@@ -137,6 +139,7 @@ std::optional<Request> RabbitmqProtocol::describe_push(Client& client) const {
             const std::string queue = server_.work_queues().name_of(consumer.queue);
             make_step(request, queue, queue);
             request.reads_published = is_source(queue);
+            request.is_from_temporary_queue = is_temporary(node.queues().at(consumer.queue));
             for (const MessageId message : node.deliverable(id))
                 request.item_ids.push_back(item_id(message));
             if (!request.item_ids.empty()) {

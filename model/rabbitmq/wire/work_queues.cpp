@@ -4,13 +4,10 @@
 #include <chrono>
 
 namespace redeliver::model::rabbitmq::wire {
-namespace {
 
 bool is_temporary(const Queue& queue) {
     return queue.settings.owner != 0 || queue.settings.is_auto_delete;
 }
-
-}  // namespace
 
 void WorkQueues::note_binding(const Queue& queue, const std::string& exchange,
                               const std::string& key) {

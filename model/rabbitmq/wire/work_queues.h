@@ -10,6 +10,9 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
+/// Whether it is exclusive or auto-delete.
+bool is_temporary(const Queue& queue);
+
 /// Which queues carry the work in a test.
 ///
 /// Exclusive and auto-delete queues usually carry a library's own traffic, such as replies. They

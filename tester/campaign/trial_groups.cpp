@@ -1,4 +1,4 @@
-#include "tester/campaign/causes.h"
+#include "tester/campaign/trial_groups.h"
 
 #include <algorithm>
 #include <set>
@@ -82,12 +82,18 @@ bool are_apart(const Tried& one, const Tried& other, const Cause& cause,
 /// 0 if the trial has another cause, and higher the better it fits.
 int fit_of(const Tried& tried, const Breach& breach, const Cause& cause,
            const std::vector<Tried>& all) {
+    const std::optional<CauseId> id = tried.cause_of(cause.promise);
+    if (id && id == cause.id) return 4;
+    if (id && !is_secondary(*id)) return 0;
     int best = 0;
     for (const Tried& other : cause.trials) {
         const Breach& known = *breach_in(other, cause.promise);
         // A service that exits or goes deaf lacks the same handling after any fault.
         if (breach.message == 0) return breach.service == known.service ? 1 : 0;
         if (!is_same_damage(breach, known)) continue;
+        // A kill cannot have the cause of an error, such as one that is swallowed.
+        if (cause.id && is_sharp(tried) && family_of(tried.fault) != family_of(other.fault))
+            continue;
         const bool is_same_service = tried.fault.at.service == other.fault.at.service;
         const bool is_near =
             is_same_service && tried.moment && other.moment && !are_apart(tried, other, cause, all);
@@ -120,6 +126,13 @@ bool Cause::has(const TrialPlan& trial) const {
            });
 }
 
+std::vector<PlannedFault> Cause::faults_besides(const TrialPlan& trial) const {
+    std::vector<PlannedFault> faults;
+    for (const Tried& each : trials)
+        if (each.fault != trial.fault) faults.push_back(each.fault);
+    return faults;
+}
+
 std::optional<std::uint32_t> moment_of(const PlannedFault& fault, const Record& baseline) {
     const std::vector<Step> course = course_in(fault.at.service, baseline);
     Step step = fault.at;
@@ -137,23 +150,27 @@ std::vector<Cause> causes_of(const std::vector<Tried>& trials, const KnownBreach
     std::ranges::stable_sort(
         sorted, {}, [](const Tried& each) { return std::pair(!is_sharp(each), each.moment); });
     std::vector<Cause> causes;
-    for (const Tried& tried : sorted) {
-        std::set<Promise> seen;
-        for (const Breach& breach : tried.breaches) {
-            const TrialPlan plan = plan_of(tried);
-            if (known.has(breach, plan) || !seen.insert(breach.promise).second) continue;
-            const Theme theme = theme_of(plan, breach.promise);
-            const auto fit = [&](const Cause& cause) {
-                return cause.promise == breach.promise && cause.theme == theme
-                           ? fit_of(tried, breach, cause, trials)
-                           : 0;
-            };
-            auto best = std::ranges::max_element(causes, {}, fit);
-            if (best == causes.end() || fit(*best) == 0)
-                best = causes.insert(causes.end(), {breach.promise, theme});
-            best->trials.push_back(tried);
+    const auto add = [&](const Tried& tried, const Breach& breach) {
+        const Theme theme = theme_of(plan_of(tried), breach.promise);
+        const auto fit = [&](const Cause& cause) {
+            return cause.promise == breach.promise && cause.theme == theme
+                       ? fit_of(tried, breach, cause, trials)
+                       : 0;
+        };
+        auto best = std::ranges::max_element(causes, {}, fit);
+        if (best == causes.end() || fit(*best) == 0)
+            best = causes.insert(causes.end(),
+                                 {breach.promise, theme, {}, tried.cause_of(breach.promise)});
+        best->trials.push_back(tried);
+    };
+    for (const Certainty certainty : {Certainty::recognised, Certainty::secondary, Certainty::none})
+        for (const Tried& tried : sorted) {
+            std::set<Promise> seen;
+            for (const Breach& breach : tried.breaches)
+                if (certainty_of(tried, breach.promise) == certainty &&
+                    !known.has(breach, plan_of(tried)) && seen.insert(breach.promise).second)
+                    add(tried, breach);
         }
-    }
     return causes;
 }
 

@@ -1,0 +1,429 @@
+// Causes in how a service takes a message, and how it settles it.
+
+#include <algorithm>
+
+#include "tester/causes/cause_table.h"
+
+namespace redeliver::tester {
+namespace {
+
+bool is_on_kafka(const Incident& it, const Match& /*match*/) {
+    const Action* const fetch = first_of(it.job(), Action::Kind::fetch);
+    return (fetch != nullptr ? fetch->event->server : it.record().broker) == "Kafka";
+}
+
+bool is_left_in_broker(const Incident& it) {
+    return it.record().last_seen_in.contains(it.breach().message);
+}
+
+/// Whether a fetch is followed by an acknowledgement as often as in the baseline.
+bool finishes_deliveries(const Incident& it, const Action& fetch) {
+    const auto is_its_own = [&](const Action& each) {
+        return each.step.service == fetch.step.service &&
+               (each.is_like(fetch) || each.is(Action::Kind::ack) || each.is(Action::Kind::reject));
+    };
+    return those_of(it.trial(), is_its_own).size() >= those_of(it.baseline(), is_its_own).size();
+}
+
+MaybeMatch temporary_queue(const Incident& it) {
+    for (const Action* const fetch : it.baseline()) {
+        if (!fetch->traits.is_from_temporary_queue) continue;
+        const Actions copies =
+            those_of(it.trial(), [&](const Action& each) { return each.is_like(*fetch); });
+        const bool has_copy_for_each =
+            copies.size() > 1 && copies[0]->event->who != copies[1]->event->who;
+        if (has_copy_for_each && !it.repeated().empty() &&
+            (!it.plan().fault || it.has_fault({"second replica"})))
+            return match_of({fetch});
+        if (!it.lacks_work() || it.has_failed_request() || it.is_redelivered()) continue;
+        // An error of another server leaves the queue alone, and so does a fault in the publisher.
+        const Action* const fault = it.fault();
+        const bool is_disconnected =
+            fault == nullptr ? it.plan().fault && it.plan().fault->at.command == idle_step
+                             : fault->step.service == fetch->step.service &&
+                                   (!it.is_error() || fault->event->server == fetch->event->server);
+        if (is_disconnected && !finishes_deliveries(it, *fetch)) return match_of({fetch});
+    }
+    return {};
+}
+
+MaybeMatch anonymous_group(const Incident& it) {
+    if (!it.record().has_new_group || it.breach().message == 0) return {};
+    if (!it.record().application)
+        return match_if(it.breaks(Promise::none_lost) || it.breaks(Promise::none_twice), it);
+    // The new group may be another consumer's, so this one must have left the message unread.
+    const Action* const fetch = first_of(it.job(), Action::Kind::fetch);
+    const bool is_skipped = (it.lacks_work() || it.breaks(Promise::none_stuck)) &&
+                            it.has_stopped() &&
+                            first_of(it.attempt(), Action::Kind::ack) == nullptr &&
+                            first_of(it.later_attempts(), Action::Kind::fetch) == nullptr;
+    return fetch != nullptr && is_on_kafka(it, {}) && is_skipped ? match_of({fetch}) : MaybeMatch();
+}
+
+/// The attempt was cut short, and the broker has nothing to deliver again.
+bool is_gone_unfinished(const Incident& it) {
+    if (!it.lacks_work() || it.fault() == nullptr || it.is_redelivered()) return false;
+    if (!it.record().application && is_left_in_broker(it)) return false;
+    if (it.has_fault({"requests overlap"}) || it.record().is_of_producer) return false;
+    const bool compares = it.record().application.has_value();
+    return first_of(it.attempt(), Action::Kind::fetch) != nullptr &&
+           (!compares || !it.undone().empty());
+}
+
+/// A commit covers all earlier records, so leaving out that of a failed record does not keep it.
+MaybeMatch skipped_record(const Incident& it) {
+    if (it.fault() == nullptr || !is_on_kafka(it, {}) || it.is_redelivered()) return {};
+    const Action& fault = *it.fault();
+    const Action* const ack = first_of(it.attempt(), Action::Kind::ack);
+    const Action* const usual_ack = first_of(it.job(), Action::Kind::ack);
+    if (fault.traits.is_for_broker || usual_ack == nullptr) return {};
+    if (ack == nullptr)
+        return it.breaks(Promise::none_stuck) && it.is_error() ? match_of({&fault, usual_ack})
+                                                               : MaybeMatch();
+    const auto is_later_work = [&](const Event& event) {
+        return &event > fault.event && &event < ack->event && event.who == fault.event->who &&
+               event.message > it.breach().message && event.server == fault.event->server;
+    };
+    return is_gone_unfinished(it) && std::ranges::any_of(it.record().events, is_later_work)
+               ? match_of({&fault, ack})
+               : MaybeMatch();
+}
+
+MaybeMatch ack_before_work(const Incident& it) {
+    const Action* const ack = first_of(it.attempt(), Action::Kind::ack);
+    if (ack == nullptr || !is_gone_unfinished(it)) return {};
+    // After an error, a later acknowledgement is a reaction to it. A killed process has not
+    // reacted.
+    const bool is_killed = it.has_fault({"killed late", "killed before", "killed after"});
+    if (ack->index > it.fault()->index && !is_killed) return {};
+    const Actions undone = it.undone();
+    if (!undone.empty() && undone.front()->traits.is_unconfirmed && ack->index > it.fault()->index)
+        return {};
+    return match_of({ack, undone.empty() ? nullptr : undone.front()});
+}
+
+MaybeMatch ack_on_fetch(const Incident& it) {
+    if (!is_gone_unfinished(it) || is_on_kafka(it, {})) return {};
+    const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
+    const auto is_for_its_broker = [&](const Action& each) {
+        return each.event->server == fetch->event->server &&
+               (each.is(Action::Kind::ack) || each.is(Action::Kind::reject) ||
+                each.is(Action::Kind::other));
+    };
+    if (first_of(it.attempt(), is_for_its_broker) != nullptr) return {};
+    // Celery pops a task, and then stores it as unacknowledged.
+    const bool is_popped = fetch->verb().ends_with("POP");
+    return is_popped || first_of(it.job(), is_for_its_broker) == nullptr ? match_of({fetch})
+                                                                         : MaybeMatch();
+}
+
+Actions after_error(const Incident& it) {
+    return those_of(it.attempt(), [&](const Action& each) {
+        return each.index > it.fault()->index && each.step != it.fault()->step;
+    });
+}
+
+/// The step has failed, and nothing has sent it again.
+bool is_never_retried(const Incident& it) {
+    const bool is_harmed =
+        it.lacks_work() || (it.breaks(Promise::none_different) && it.repeated().empty());
+    if (!it.is_error() || !is_harmed || it.has_failed_request() || it.is_redelivered())
+        return false;
+    const Action& fault = *it.fault();
+    if (fault.traits.is_unconfirmed || it.has_fault({"request retried"})) return false;
+    const auto is_alike = [&](const Action& each) { return each.is_like(fault); };
+    const auto is_other_run = [&](const Action& each) {
+        return is_alike(each) && each.step != fault.step;
+    };
+    return those_of(it.trial(), is_other_run).size() <
+           std::max<std::size_t>(1, those_of(it.baseline(), is_alike).size());
+}
+
+/// It goes on as in the baseline, so it has not noticed the error, or has only logged it.
+MaybeMatch swallowed_error(const Incident& it) {
+    if (!is_never_retried(it) || (!it.record().application && is_left_in_broker(it))) return {};
+    const Actions next = those_of(after_error(it), [](const Action& each) {
+        return each.is_effect() || each.is(Action::Kind::ack) || each.is(Action::Kind::reject);
+    });
+    const auto is_new = [&](const Action& each) {
+        const Action* const usual = it.in_baseline(each);
+        return usual == nullptr ||
+               (each.verb() == "UPDATE" && usual->statement() != each.statement());
+    };
+    if (first_of(next, is_new) != nullptr) return {};
+    if (!next.empty()) return match_of({it.fault(), next.back()});
+    // To fail a request after its commit would only leave it half done.
+    return !it.fault()->traits.is_job && it.done().empty() ? match_of({it.fault()}) : MaybeMatch();
+}
+
+MaybeMatch no_retry(const Incident& it) {
+    if (is_never_retried(it))
+        if (const Action* const reject = first_of(after_error(it), Action::Kind::reject))
+            return match_of({it.fault(), reject});
+    if (!it.record().application)
+        return match_if(it.breaks(Promise::none_lost) && it.plan().fault && is_left_in_broker(it) &&
+                            (it.is_error() || it.has_stopped()) && !it.is_redelivered() &&
+                            first_of(it.attempt(), Action::Kind::fetch) != nullptr,
+                        it);
+    if (!is_never_retried(it) || first_of(it.attempt(), Action::Kind::fetch) == nullptr) return {};
+    const auto gives_up = [](const Action& each) {
+        return each.is(Action::Kind::ack) ||
+               (each.is(Action::Kind::other) && each.traits.changes_broker);
+    };
+    return first_of(after_error(it), gives_up) != nullptr ? match_of({it.fault()}) : MaybeMatch();
+}
+
+/// Whether the job writes the same table again when it is done, as `running` becomes `done`.
+bool is_claim(const Incident& it, const Action& write) {
+    // A relay may note the id of its message after a mark that already meant "sent".
+    if (!it.undone().empty() && it.undone().front()->is(Action::Kind::publish)) return false;
+    return write.traits.is_job && write.verb() != "INSERT" &&
+           first_of(it.undone(), [&](const Action& each) { return each.shares_target(write); }) !=
+               nullptr;
+}
+
+MaybeMatch no_takeover(const Incident& it) {
+    if (it.fault() == nullptr || it.has_fault({"requests overlap", "always fails"})) return {};
+    if (const Action* const mark = skipping_mark(it))
+        return is_claim(it, *mark) ? match_of({mark}) : MaybeMatch();
+    if (it.is_redelivered() || it.attempt().empty()) return {};
+    const Action* const start = it.attempt().front();
+    if (start->is(Action::Kind::fetch)) {
+        const bool needs_claim = start->event->server == "Redis" || !start->traits.is_for_broker;
+        return match_if(it.breaks(Promise::none_stuck) && needs_claim &&
+                            first_of(it.attempt(), Action::Kind::ack) == nullptr,
+                        it);
+    }
+    const Action* const claim =
+        first_of(it.done(), [&](const Action& each) { return each.shares_target(*start); });
+    const bool is_taken_again = first_of(it.later_attempts(), [&](const Action& each) {
+                                    return each.is_poll() && each.shares_target(*start);
+                                }) != nullptr;
+    const bool is_left = it.breaks(Promise::none_stuck) || it.lacks_work();
+    return is_left && start->is_poll() && claim != nullptr && is_claim(it, *claim) &&
+                   !is_taken_again
+               ? match_of({claim})
+               : MaybeMatch();
+}
+
+/// The last attempt is alive, and has neither acknowledged nor rejected.
+MaybeMatch unsettled_message(const Incident& it) {
+    if (!it.breaks(Promise::none_stuck) || it.breach().is_stranded || it.fault() == nullptr)
+        return {};
+    if (!it.is_error() && !it.is_redelivered()) return {};
+    const Actions fetches = those_of(it.trial(), [&](const Action& each) {
+        return each.is(Action::Kind::fetch) && each.step.service == it.service();
+    });
+    if (fetches.empty() || it.record().fault_positions.size() > 1) return {};
+    const Actions last = attempt_of(*fetches.back(), it.trial());
+    const Action* const ack = first_of(it.job(), Action::Kind::ack);
+    const bool is_settled = first_of(last, Action::Kind::ack) != nullptr ||
+                            first_of(last, Action::Kind::reject) != nullptr;
+    const bool has_tried = ack != nullptr && ack->is_like(*it.fault()) && !it.is_redelivered();
+    return ack != nullptr && !is_settled && !has_tried ? match_of({ack}) : MaybeMatch();
+}
+
+MaybeMatch short_timeout(const Incident& it) {
+    if (it.breaks(Promise::none_taken)) return match_if(true, it);
+    if (!it.breaks(Promise::none_twice) || it.record().application) return {};
+    const auto is_fetch = [](const Action& each) { return each.is(Action::Kind::fetch); };
+    const bool is_only_slow = !it.plan().fault || it.has_fault({"slow work"});
+    // In two consumer groups, each has its first delivery.
+    const Actions fetches = those_of(it.trial(), is_fetch);
+    return match_if(is_only_slow && fetches.size() > 1 && fetches.back()->event->deliveries != 1 &&
+                        fetches.front()->step.service == fetches.back()->step.service &&
+                        !is_on_kafka(it, {}),
+                    it);
+}
+
+bool has_raised_in_celery(const Incident& it, const Match& /*match*/) {
+    return it.uses("Celery") && it.is_error();
+}
+
+constexpr std::string_view retry_in_celery =
+    "Celery does not run a task again that has raised. Give the task autoretry_for and "
+    "retry_backoff, and do not catch the error.{caution}";
+constexpr std::string_view retry_in_rq =
+    "Enqueue the job with retry=Retry(max=3), because RQ does not run a failed or abandoned job "
+    "again.{caution}";
+
+}  // namespace
+
+CauseRows consuming_causes() {
+    return {
+        {.name = "broker-data-loss",
+         .title = "the broker loses a message that it had confirmed",
+         .test =
+             [](const Incident& it) {
+                 return match_if(
+                     it.breaks(Promise::none_lost) && it.has_fault({"forgotten", "empty restart"}),
+                     it);
+             },
+         .repairs = {{"Turn on persistence and wait for replicas, or keep each message in an "
+                      "outbox and publish it again until it is done."}},
+         .lesson = "kafka-acks"},
+        {.name = "temporary-queue",
+         .title = "{service} reads from an exclusive or auto-delete queue, which is deleted with "
+                  "its connection",
+         .test = temporary_queue,
+         .repairs =
+             {{"Declare the queue of {0} with a fixed name, as durable, and neither exclusive nor "
+               "auto-delete. All replicas then share it, and its messages wait for a restart."}}},
+        {.name = "anonymous-group",
+         .title = "{service} joins a new consumer group at each start",
+         .test = anonymous_group,
+         .repairs = {{"Give all replicas the same fixed group.id, and set auto.offset.reset to "
+                      "earliest for its first start. A new group has no offsets, so it starts "
+                      "where auto.offset.reset says."}},
+         .lesson = "kafka-commit"},
+        {.name = "offset-reset",
+         .title = "{service} starts at the end of a partition that has no valid offset",
+         .test =
+             [](const Incident& it) {
+                 return match_if(it.breaks(Promise::none_lost) && resets_offset(it.plan()) &&
+                                     !it.is_redelivered() &&
+                                     first_of(it.attempt(), Action::Kind::ack) == nullptr,
+                                 it);
+             },
+         .repairs = {{"Set auto.offset.reset to earliest.{caution} Alert on a lag that comes near "
+                      "the topic's retention."}},
+         .lesson = "kafka-commit"},
+        {.name = "dropped-poison",
+         .title = "{service} drops a record that it cannot process",
+         .test =
+             [](const Incident& it) {
+                 return match_if(it.breaks(Promise::none_lost) && it.breach().is_about_poison, it);
+             },
+         .repairs =
+             {{"Produce the record to a dead-letter topic, and wait for the acknowledgement before "
+               "you commit its offset. If you drop such records on purpose, use --accept."}},
+         .lesson = "kafka-poison"},
+        {.name = "lost-with-child",
+         .title = "{service} gives up a job when the child process that runs it dies",
+         .test =
+             [](const Incident& it) {
+                 return match_if(it.breaks(Promise::none_lost) && it.has_fault({"child killed"}) &&
+                                     !it.is_redelivered(),
+                                 it);
+             },
+         .repairs = {{"Set task_reject_on_worker_lost=True, which needs task_acks_late=True, so "
+                      "that Celery gives back the task of a child that dies.",
+                      [](const Incident& it, const Match&) { return it.uses("Celery"); }},
+                     {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
+                     {"Have the pool give a job back when the process that runs it dies."}}},
+        {.name = "skipped-record",
+         .title = "{service} moves past a Kafka record that it has not finished",
+         .test = skipped_record,
+         .repairs =
+             {{"Kafka does not deliver the record again by itself, and the next commit covers it. "
+               "Retry it in place, seek back to it, or forward it to a retry topic. Commit an "
+               "offset only when all records before it are done.{caution}"}},
+         .lesson = "kafka-commit"},
+        {.name = "ack-before-work",
+         .title = "{service} acknowledges a message before its work is done",
+         .test = ack_before_work,
+         .repairs = {{retry_in_celery, has_raised_in_celery},
+                     {"Set task_acks_late=True, so that Celery acknowledges a task after its "
+                      "work.{caution}",
+                      [](const Incident& it, const Match&) { return it.uses("Celery"); }},
+                     {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
+                     {"Commit an offset only when that record and all before it are done, and "
+                      "everything produced for them is acknowledged. With auto-commit, store the "
+                      "offset only after the work.{caution}",
+                      is_on_kafka},
+                     {"Send {0} only after {1} has succeeded and is committed.{caution}"}},
+         .lesson = "ack-first"},
+        {.name = "ack-on-fetch",
+         .title = "{service} takes a message out of the broker as soon as it fetches it",
+         .test = ack_on_fetch,
+         .repairs = {{"Turn off automatic acknowledgements, and acknowledge after the work is "
+                      "committed. After an error, reject the message with requeue.{caution}",
+                      [](const Incident&, const Match& match) {
+                          return match.steps.front()->event->server == "RabbitMQ";
+                      }},
+                     {"Fetch in a way that keeps the message in the broker until you acknowledge "
+                      "it, such as a stream with a consumer group. If a library sends {0}, that "
+                      "takes another broker or mode, or you store this loss with --accept."}},
+         .lesson = "ack-first"},
+        {.name = "swallowed-error",
+         .title = "{service} goes on after an error at {0}, as if it had succeeded",
+         .test = swallowed_error,
+         .repairs =
+             {{retry_in_celery, has_raised_in_celery},
+              {"Check the result of {0}. After an error, retry it, or roll back and fail the "
+               "request.",
+               [](const Incident& it, const Match&) { return !it.fault()->traits.is_job; }},
+              {"Check the result of {0}, and do not only log an error. Stop the job there without "
+               "acknowledging it or marking it as done, and have it retried.{caution}"}},
+         .lesson = "dead-letter"},
+        {.name = "no-retry",
+         .title = "{service} gives up a job after one failure",
+         .test = no_retry,
+         .repairs = {{retry_in_celery, has_raised_in_celery},
+                     {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
+                     {"Add the job with attempts and backoff, because BullMQ does not retry a job "
+                      "that has thrown.{caution}",
+                      [](const Incident& it, const Match&) { return it.uses("BullMQ"); }},
+                     {"{1} does not requeue the message. Requeue it after an error that can pass, "
+                      "and give up only after several attempts, into a dead-letter queue.{caution}",
+                      [](const Incident&, const Match& match) { return match.steps.size() > 1; }},
+                     {"Retry after an error that can pass, and give up only after several "
+                      "attempts.{caution} If giving up is intended, store this with --accept."}},
+         .lesson = "dead-letter"},
+        {.name = "no-takeover",
+         .title = "nobody takes over a job that {service} has begun and not finished",
+         .test = no_takeover,
+         .repairs =
+             {{"The job comes again, but {0} finds it marked as begun, so it is skipped. Skip only "
+               "jobs that are finished, or let the mark expire like a lease.{caution}",
+               [](const Incident& it, const Match&) { return skipping_mark(it) != nullptr; }},
+              {"Give the claim in {0} a lease, and let workers claim a job again when its lease "
+               "has expired.{caution}",
+               [](const Incident&, const Match& match) { return !match.steps.empty(); }},
+              {"The job stays in the list to which it was moved. Note when each job was taken, and "
+               "regularly move those that are too old back to the queue. If your code or library "
+               "has such a recovery, it has missed this job.{caution}",
+               [](const Incident& it, const Match&) {
+                   return is_one_of(it.attempt().front()->verb(),
+                                    {"BLMOVE", "LMOVE", "BRPOPLPUSH", "RPOPLPUSH"});
+               }},
+              {"Some worker must regularly claim the messages that have been idle for too long, "
+               "including those of other workers, as XAUTOCLAIM does on a stream. If your code or "
+               "library has such a recovery, it has missed this message."}},
+         .lesson = "idle-threshold"},
+        {.name = "unsettled-message",
+         .title = "{service} neither acknowledges nor rejects a message that it does not finish",
+         .test = unsettled_message,
+         .repairs = {{"The message comes again, and gets no {0}. Acknowledge a duplicate that you "
+                      "skip. If the attempt fails again, replace the connection that the first "
+                      "error has broken.",
+                      [](const Incident& it, const Match&) { return it.is_redelivered(); }},
+                     {"Retry a record that has failed, or forward it to a retry topic and commit "
+                      "it. A running consumer never gets it again by itself.",
+                      is_on_kafka},
+                     {"After an error, reject the message with requeue, so that it comes "
+                      "again.{caution}"}},
+         .lesson = "dead-letter"},
+        {.name = "short-timeout",
+         .title = "a message is delivered again while {service} still holds it",
+         .test = short_timeout,
+         .repairs =
+             {{"With Redis or SQS, raise visibility_timeout in broker_transport_options above the "
+               "longest countdown and the longest task. Make the task idempotent as well.",
+               [](const Incident& it, const Match&) { return it.uses("Celery"); }},
+              {"Set the idle threshold or visibility timeout above the longest time that a worker "
+               "holds a message, including the wait behind the rest of its batch. Or renew the "
+               "claim while the work runs."}},
+         .lesson = "idle-threshold"},
+        {.name = "late-redelivery",
+         .title = "a message that {service} has left waits too long for its next delivery",
+         .test =
+             [](const Incident& it) {
+                 return match_if(it.breaks(Promise::none_late) && it.is_redelivered(), it);
+             },
+         .repairs = {{"Give back what you will not process, also on SIGTERM. Keep the broker's "
+                      "timeout and your retry delays below the limit."}},
+         .lesson = "idle-threshold"}};
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,178 @@
+#include "tester/causes/incident.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace redeliver::tester {
+namespace {
+
+Actions effects_in(const Actions& actions) {
+    Actions effects = those_of(actions, &Action::is_effect);
+    std::ranges::stable_sort(effects, {}, &Action::commit);
+    return effects;
+}
+
+}  // namespace
+
+Actions those_of(const Actions& actions, const ActionTest& test) {
+    Actions found;
+    std::ranges::copy_if(actions, std::back_inserter(found),
+                         [&](const Action* each) { return test(*each); });
+    return found;
+}
+
+const Action* first_of(const Actions& actions, const ActionTest& test) {
+    const auto found =
+        std::ranges::find_if(actions, [&](const Action* each) { return test(*each); });
+    return found == actions.end() ? nullptr : *found;
+}
+
+const Action* first_of(const Actions& actions, Action::Kind kind) {
+    return first_of(actions, [&](const Action& each) { return each.is(kind); });
+}
+
+Actions attempt_of(const Action& action, const Actions& all) {
+    return those_of(all, [&](const Action& each) { return each.attempt == action.attempt; });
+}
+
+Incident::Incident(const Violation& violation, std::set<std::string> libraries)
+    : violation_(violation), libraries_(std::move(libraries)) {
+    const KnownPlaces places = places_in(violation.baseline, record());
+    const std::uint32_t message = std::max(breach().message, 1U);
+    trial_storage_ = actions_of(record(), message, places);
+    baseline_storage_ = actions_of(violation.baseline, message, places);
+    // Half a job would show causes that are none.
+    if (baseline_storage_.size() > most_actions / 2) return;
+    for (const Action& each : baseline_storage_) baseline_.push_back(&each);
+    for (const Action& each : trial_storage_)
+        if (!each.is_fault())
+            trial_.push_back(&each);
+        else if (fault_ == nullptr || !plan().then.empty())
+            fault_ = &each;
+    repeated_ = find_repeated();
+    if (fault_ == nullptr) return;
+    for (const Event& event : record().events)
+        if (event.kind == Event::Kind::resumed && event.who == fault_->event->who)
+            release_ = &event;
+    attempt_ = attempt_of(*fault_, trial_);
+    const Action* usual =
+        first_of(baseline_, [&](const Action& each) { return each.step == fault_->step; });
+    if (usual == nullptr) usual = in_baseline(attempt_.empty() ? *fault_ : *attempt_.front());
+    if (usual != nullptr) job_ = attempt_of(*usual, baseline_);
+}
+
+const Action* Incident::in_baseline(const Action& action) const {
+    const Actions alike =
+        those_of(baseline_, [&](const Action& each) { return each.is_like(action); });
+    const Action* const same =
+        first_of(alike, [&](const Action& each) { return each.statement() == action.statement(); });
+    return same != nullptr || alike.empty() ? same : alike.front();
+}
+
+bool Incident::has_fault(std::initializer_list<std::string_view> names) const {
+    return std::ranges::any_of(faults_of(plan()), [&](const PlannedFault& each) {
+        return is_one_of(each.fault.name, names) || is_one_of(each.injected().name, names);
+    });
+}
+
+std::string Incident::service() const {
+    return fault_ != nullptr && breach().message > 0 ? fault_->step.service : breach().service;
+}
+
+bool Incident::has_stopped() const {
+    return fault_ != nullptr && std::ranges::any_of(record().events, [&](const Event& event) {
+               return event.who == fault_->event->who &&
+                      (event.kind == Event::Kind::crashed || event.kind == Event::Kind::ended);
+           });
+}
+
+bool Incident::is_error() const {
+    return fault_ != nullptr && !has_stopped() &&
+           has_fault({"request lost", "answer lost", "failed", "failed in part", "memory full",
+                      "short outage", "long outage"});
+}
+
+bool Incident::is_during_hold(const Action& action) const {
+    return release_ != nullptr && action.index > fault_->index && action.event < release_ &&
+           action.attempt != fault_->attempt;
+}
+
+Actions Incident::done() const { return effects_in(attempt_); }
+
+Actions Incident::undone() const {
+    Actions left = effects_in(job_);
+    for (const Action* const effect : done())
+        std::erase(left, first_of(left, [&](const Action& each) { return each.is_like(*effect); }));
+    return left;
+}
+
+Actions Incident::later_attempts() const {
+    return those_of(trial_, [&](const Action& each) {
+        return fault_ != nullptr && each.attempt > fault_->attempt && each.index > fault_->index &&
+               each.step.service == fault_->step.service;
+    });
+}
+
+/// A service may have several jobs for one request, so a later fetch alone says nothing.
+bool Incident::is_redelivered() const {
+    return first_of(later_attempts(), [&](const Action& fetch) {
+               const auto is_alike = [&](const Action& each) { return each.is_like(fetch); };
+               return fetch.is(Action::Kind::fetch) &&
+                      those_of(trial_, is_alike).size() > those_of(baseline_, is_alike).size();
+           }) != nullptr;
+}
+
+bool Incident::has_failed_request() const {
+    const std::optional<ApplicationResult>& result = record().application;
+    return result && !result->request_failure.empty();
+}
+
+bool Incident::lacks_work() const {
+    if (breaks(Promise::none_lost) || breaks(Promise::none_half_done)) return true;
+    const std::optional<ApplicationResult>& result = record().application;
+    return (breaks(Promise::none_different) || breaks(Promise::checks_hold)) && result &&
+           result->lacks_writes;
+}
+
+const TableDifference* Incident::damage_at(const Action& action) const {
+    if (const std::optional<ApplicationResult>& result = record().application)
+        for (const TableDifference& each : result->differences)
+            if (action.touches(each.table)) return &each;
+    return nullptr;
+}
+
+bool Incident::has_wrong_rows(const Action& action) const {
+    if (!compares_rows()) return breaks(Promise::none_twice) && action.traits.is_work;
+    const TableDifference* const damage = damage_at(action);
+    return damage != nullptr && std::ranges::any_of(damage->details, [](const RowDifference& row) {
+               return row.how == RowDifference::How::extra ||
+                      row.how == RowDifference::How::different;
+           });
+}
+
+Actions Incident::find_repeated() const {
+    const bool may_repeat = is_about_data(breach().promise) || breaks(Promise::checks_hold);
+    if (!may_repeat || breaks(Promise::none_lost)) return {};
+    const std::size_t keys = needs_other_key(plan()) ? 2 : 1;
+    Actions found;
+    for (const Action* const effect : effects_in(trial_)) {
+        const auto is_alike = [&](const Action& each) {
+            return each.is_effect() && each.is_like(*effect);
+        };
+        if (!has_wrong_rows(*effect) || first_of(found, is_alike) != nullptr) continue;
+        const Actions runs = those_of(trial_, is_alike);
+        if (runs.size() > keys * std::max<std::size_t>(1, those_of(baseline_, is_alike).size()))
+            found.push_back(runs.back());
+    }
+    // A request that has made a second order rightly gets a second job, which may even end first.
+    std::ranges::stable_partition(found, [](const Action* each) { return !each->traits.is_job; });
+    // A job's own row is written at each attempt, and may differ only because of the copy.
+    std::ranges::stable_partition(found, [&](const Action* each) {
+        const TableDifference* const damage = damage_at(*each);
+        return damage != nullptr && damage->rows > damage->baseline_rows;
+    });
+    return found;
+}
+
+}  // namespace redeliver::tester

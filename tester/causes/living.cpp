@@ -1,0 +1,160 @@
+// Causes that stop a service, or keep it from ever finishing a job.
+
+#include <algorithm>
+
+#include "tester/causes/cause_table.h"
+
+namespace redeliver::tester {
+namespace {
+
+bool hangs(const Incident& it) {
+    return it.breaks(Promise::none_deaf) || it.breaks(Promise::none_stuck);
+}
+
+/// A fault at a step breaks only its own process's connection, unless the whole server is down.
+bool loses_connection(const Incident& it) {
+    if (it.has_fault({"short outage", "long outage", "broker restarts", "silent connection",
+                      "break during recovery", "empty restart", "forgotten"}))
+        return true;
+    return it.fault() != nullptr && it.fault()->step.service == it.breach().service &&
+           it.has_fault({"request lost", "answer lost", "timed out", "cancelled"});
+}
+
+bool takes_work(const Incident& it, const Match& /*match*/) {
+    return !it.record().deaf.empty() && it.record().deaf.front().takes_work;
+}
+
+/// A service that still reaches the server in the last request lacks something else.
+MaybeMatch no_reconnect(const Incident& it) {
+    if (it.breaks(Promise::none_stuck) && it.has_fault({"silent connection"}) &&
+        !it.is_redelivered() && it.record().broker_redelivers)
+        return match_if(true, it);
+    if (!it.breaks(Promise::none_deaf) || !loses_connection(it)) return {};
+    const std::string& server =
+        it.fault() != nullptr ? it.fault()->event->server : it.record().broker;
+    bool has_reached_it = false;
+    for (const Event& event : it.record().events) {
+        if (event.kind == Event::Kind::published) has_reached_it = false;
+        has_reached_it |= event.service == it.breach().service && event.server == server;
+    }
+    return match_if(!takes_work(it, {}) || !has_reached_it, it);
+}
+
+MaybeMatch uncaught_error(const Incident& it) {
+    const bool is_own_error = it.fault() != nullptr &&
+                              it.fault()->step.service == it.breach().service &&
+                              it.has_fault({"failed", "memory full", "always fails"});
+    const bool is_poisoned = !it.plan().fault && it.record().poison > 0;
+    if (it.breaks(Promise::all_at_work))
+        return match_if(is_own_error || is_poisoned || loses_connection(it), it);
+    return match_if(
+        it.breaks(Promise::none_deaf) && !takes_work(it, {}) && (is_own_error || is_poisoned), it);
+}
+
+MaybeMatch exit_during_job(const Incident& it) {
+    if (!it.has_fault({"terminated"}) || !it.has_stopped() || !it.fault()->traits.is_job) return {};
+    if (!(it.lacks_work() || it.breaks(Promise::none_stuck)) || it.attempt().empty()) return {};
+    // Another message of a batch, or a job that was finished, has gone wrong in another way.
+    const bool is_unfinished = it.record().application
+                                   ? !it.undone().empty()
+                                   : it.fault()->step.message == it.breach().message;
+    const bool was_killed =
+        std::ranges::count(it.record().events, Event::Kind::crashed, &Event::kind) > 0;
+    return match_if(is_unfinished && !was_killed, it);
+}
+
+MaybeMatch endless_retries(const Incident& it) {
+    if (!it.breaks(Promise::none_stuck)) return {};
+    if (it.has_fault({"always fails"})) return match_if(it.record().is_cut_short, it);
+    const auto is_fetch = [](const Action& each) { return each.is(Action::Kind::fetch); };
+    const bool comes_again = those_of(it.trial(), is_fetch).size() > 1 || it.record().is_cut_short;
+    return match_if(it.breach().is_about_poison && (comes_again || it.record().held_up.count() > 0),
+                    it);
+}
+
+}  // namespace
+
+CauseRows living_causes() {
+    return {
+        {.name = "no-timeout",
+         .title = "{service} waits for ever for a reply",
+         .test =
+             [](const Incident& it) {
+                 return match_if(hangs(it) && it.has_fault({"call never answered"}), it);
+             },
+         .repairs = {{"Give the call a timeout, and treat a timeout like any other error."}}},
+        {.name = "no-reconnect",
+         .title = "{service} does not recover from a broken connection",
+         .test = no_reconnect,
+         .repairs =
+             {{"Add cancelOnError(error -> false) to the StreamReadRequest. By default, the first "
+               "exception cancels the subscription.",
+               [](const Incident& it, const Match&) { return it.uses("Spring Data Redis"); }},
+              {"Create the queue or the consumer group again when the broker reports that it is "
+               "missing, and not only at start-up.",
+               [](const Incident& it, const Match&) { return it.has_fault({"empty restart"}); }},
+              {"The client must notice a connection that has gone silent, by heartbeats, a read "
+               "timeout or TCP keepalive, and then reconnect. If those are on, try the library's "
+               "latest version.",
+               [](const Incident& it, const Match&) {
+                   return it.has_fault({"silent connection"});
+               }},
+              {"It keeps using the broken connection. Open a new one after an error, or exit so "
+               "that a supervisor restarts the process.",
+               takes_work},
+              {"Retry the whole recovery after an error at any of its requests, and not only the "
+               "connection. If a library does the recovery, try its latest version.",
+               [](const Incident& it, const Match&) {
+                   return it.has_fault({"break during recovery"});
+               }},
+              {"The connection stays open when the broker closes a channel or cancels a consumer. "
+               "Watch for both, and consume again or exit.",
+               [](const Incident& it, const Match&) {
+                   return it.has_fault({"timed out", "cancelled"});
+               }},
+              {"Catch connection errors around the consumer loop, reconnect, and subscribe again. "
+               "Or exit, so that a supervisor restarts the process. If a library runs the loop, "
+               "try its latest version."}}},
+        {.name = "uncaught-error",
+         .title = "an error stops {service}",
+         .test = uncaught_error,
+         .repairs = {{"Catch errors for each message inside the consumer loop. Move a message that "
+                      "always fails to a dead-letter queue.",
+                      [](const Incident& it, const Match&) { return !it.plan().fault; }},
+                     {"Catch errors for each message inside the consumer loop, and have the "
+                      "message retried.",
+                      [](const Incident& it, const Match&) {
+                          return it.breaks(Promise::none_deaf);
+                      }},
+                     {"Catch the error, reconnect, and retry with a backoff. If a supervisor "
+                      "restarts the process in production, pass --restart."}}},
+        {.name = "exit-during-job",
+         .title = "{service} exits on SIGTERM in the middle of a job",
+         .test = exit_during_job,
+         .repairs = {{"On SIGTERM, stop taking jobs, and finish those in progress before you exit. "
+                      "A crash gives no such warning, so test kills too."}},
+         .is_secondary = true},
+        {.name = "missed-heartbeats",
+         .title = "the work of {service} blocks its heartbeats",
+         .test =
+             [](const Incident& it) {
+                 return match_if(it.breaks(Promise::none_stuck) && it.record().outlasts_heartbeats,
+                                 it);
+             },
+         .repairs =
+             {{"Keep the connection's heartbeats going while the work runs, for example by working "
+               "in another thread. Or set a heartbeat timeout that is longer than the work."}}},
+        {.name = "endless-retries",
+         .title = "{service} never gives up a job that always fails",
+         .test = endless_retries,
+         .repairs = {{"Retry a record in place only briefly. Then forward it to a retry topic or a "
+                      "dead-letter topic, and commit it.",
+                      [](const Incident& it, const Match&) {
+                          return it.record().broker == "Kafka";
+                      }},
+                     {"Limit the number of attempts. After the last one, mark the job as failed, "
+                      "or move the message to a dead-letter queue and acknowledge it."}},
+         .lesson = "dead-letter"}};
+}
+
+}  // namespace redeliver::tester

@@ -1,0 +1,259 @@
+// Causes in how a service splits one change over transactions and servers.
+
+#include <algorithm>
+
+#include "tester/causes/cause_table.h"
+
+namespace redeliver::tester {
+namespace {
+
+/// The sender has reported success, or has gone on, although its message never arrived.
+MaybeMatch unconfirmed_publish(const Incident& it) {
+    const Action* const publish = it.fault();
+    if (publish == nullptr || publish->kind != Action::Kind::publish || !it.lacks_work()) return {};
+    const auto has_arrived = [&](const Action& each) {
+        return each.is_effect() && each.is_like(*publish);
+    };
+    if (first_of(it.attempt(), has_arrived) != nullptr || it.has_failed_request()) return {};
+    const bool goes_on =
+        first_of(it.attempt(), [&](const Action& each) {
+            return each.index > publish->index && (each.is_effect() || each.is(Action::Kind::ack));
+        }) != nullptr;
+    // A confirmation would not help a sender that has committed before it publishes.
+    const bool has_committed = first_of(it.done(), [&](const Action& each) {
+                                   return each.commit < publish->index;
+                               }) != nullptr;
+    if (publish->traits.is_unconfirmed)
+        return goes_on || !has_committed ? match_of({publish}) : MaybeMatch();
+    return !has_committed && it.has_stopped() && !it.has_fault({"request retried"}) &&
+                   !it.is_redelivered()
+               ? match_of({publish})
+               : MaybeMatch();
+}
+
+/// The consumer is too early even without a fault, so a trial in which it is late looks wrong.
+MaybeMatch early_read_in_baseline(const Incident& it) {
+    for (const Action* const write : it.baseline()) {
+        if (write->traits.is_job || write->commit <= write->index ||
+            it.damage_at(*write) == nullptr)
+            continue;
+        const Actions open = those_of(it.baseline(), [&](const Action& each) {
+            return each.index > write->index && each.index < write->commit;
+        });
+        const Action* const publish = first_of(attempt_of(*write, open), Action::Kind::publish);
+        const Action* const read = first_of(open, [&](const Action& each) {
+            return each.traits.is_job && each.shares_target(*write) && each.found_nothing();
+        });
+        if (publish != nullptr && read != nullptr && is_about_data(it.breach().promise))
+            return match_of({publish, write, read});
+    }
+    return {};
+}
+
+MaybeMatch publish_before_commit(const Incident& it) {
+    if (MaybeMatch found = early_read_in_baseline(it)) return found;
+    const Action* const publish = first_of(it.done(), Action::Kind::publish);
+    const Action* const usual = first_of(it.job(), Action::Kind::publish);
+    if (publish == nullptr || usual == nullptr || publish->index > it.fault()->index) return {};
+    // A relay rightly marks its row afterwards, and a consumer does its part again.
+    const bool comes_again =
+        it.job().front()->is_poll() || it.job().front()->is(Action::Kind::fetch);
+    const Action* const write = first_of(it.job(), [&](const Action& each) {
+        const bool is_mark = each.index > usual->index && (comes_again || each.verb() != "INSERT");
+        return each.is(Action::Kind::write) && each.commit > usual->index && !is_mark &&
+               !each.is_poll() && !each.rows.empty();
+    });
+    if (write == nullptr || !is_about_data(it.breach().promise)) return {};
+    const bool is_rolled_back = !comes_again && std::ranges::count(it.undone(), write) > 0;
+    const bool is_read_early = it.lacks_work() && first_of(it.trial(), [&](const Action& each) {
+                                                      return it.is_during_hold(each) &&
+                                                             each.traits.is_job &&
+                                                             each.shares_target(*write);
+                                                  }) != nullptr;
+    return is_rolled_back || is_read_early ? match_of({usual, write}) : MaybeMatch();
+}
+
+/// The last write that the attempt has committed, and the first effect that it lacks for good.
+MaybeMatch gap_in(const Incident& it) {
+    if (!it.lacks_work() || it.done().empty()) return {};
+    // What comes after the fault is a reaction to it, such as a compensation.
+    if (it.done().back()->index > it.fault()->index && it.is_error()) return {};
+    if (it.has_fault({"requests overlap"}) && !it.has_failed_request()) return {};
+    // A redelivery would have closed the gap, so the bug is that none came.
+    if (it.attempt().front()->is(Action::Kind::fetch) && !it.is_redelivered()) return {};
+    const Action* const next = first_of(it.undone(), [&](const Action& each) {
+        const auto is_made_later = [&](const Action& other) {
+            return other.is_effect() && other.is_like(each) && !it.is_during_hold(other);
+        };
+        return (!each.is(Action::Kind::write) || !each.rows.empty()) &&
+               first_of(it.later_attempts(), is_made_later) == nullptr;
+    });
+    const Action* const last = it.done().back();
+    if (next == nullptr || !last->is(Action::Kind::write)) return {};
+    // The first statement of a transaction is mostly its main one.
+    return match_of(
+        {first_of(it.done(), [&](const Action& each) { return each.commit == last->commit; }),
+         next});
+}
+
+MaybeMatch marked_before_publish(const Incident& it) {
+    if (it.record().is_of_producer) {
+        const Action* const mark = first_of(it.done(), Action::Kind::write);
+        const bool is_early = mark != nullptr && mark->commit < it.fault()->index;
+        return it.lacks_work() && is_early ? match_of({mark}) : MaybeMatch();
+    }
+    MaybeMatch gap = gap_in(it);
+    if (!gap || gap->steps.back()->is(Action::Kind::write)) return {};
+    const Action& start = *it.attempt().front();
+    return start.is_poll() && start.shares_target(*gap->steps.front()) ? gap : MaybeMatch();
+}
+
+bool is_in_one_store(const Match& gap) {
+    const Action& next = *gap.steps.back();
+    return next.is(Action::Kind::write) && next.event->server == gap.steps.front()->event->server;
+}
+
+MaybeMatch no_outbox(const Incident& it) {
+    MaybeMatch gap = gap_in(it);
+    if (!gap || is_in_one_store(*gap) || skipping_mark(it) != nullptr) return {};
+    // A key in Redis before the real change is a counter, a lock or a cache.
+    const bool is_real_change = gap->steps.front()->event->server != "Redis" ||
+                                gap->steps.back()->is(Action::Kind::publish);
+    return is_real_change && !gap->steps.front()->rows.empty() ? gap : MaybeMatch();
+}
+
+/// A job reads its own row, commits the work, and only then commits that row's progress.
+MaybeMatch progress_apart(const Incident& it) {
+    if (it.repeated().empty() || it.fault() == nullptr || it.has_fault({"requests overlap"}))
+        return {};
+    const Action* const work = first_of(it.job(), [&](const Action& each) {
+        return each.is(Action::Kind::write) && each.is_like(*it.repeated().front());
+    });
+    if (work == nullptr || !work->traits.is_job) return {};
+    const Action* const progress = first_of(it.job(), [&](const Action& each) {
+        const auto is_looked_up = [&](const Action& other) {
+            return other.index < work->index && other.shares_target(each);
+        };
+        return each.commit > work->commit && is_in_one_store(match_of({work, &each})) &&
+               !each.shares_target(*work) && first_of(it.job(), is_looked_up) != nullptr &&
+               !it.has_wrong_rows(each);
+    });
+    if (progress == nullptr) return {};
+    const auto committed = [&](const Action* like) {
+        return those_of(it.done(),
+                        [&](const Action& each) {
+                            return each.commit < it.fault()->index &&
+                                   each.statement() == like->statement();
+                        })
+            .size();
+    };
+    return committed(work) > committed(progress) ? match_of({work, progress}) : MaybeMatch();
+}
+
+MaybeMatch two_transactions(const Incident& it) {
+    if (key_after_work(it) || skipping_mark(it) != nullptr) return {};
+    MaybeMatch found = gap_in(it);
+    if (!found || !is_in_one_store(*found)) found = progress_apart(it);
+    if (!found) return {};
+    // The commit between them may hide in a helper.
+    const Action* const first = it.in_baseline(*found->steps.front());
+    if (first != nullptr && first->commit > first->index)
+        found->steps.push_back(it.baseline().at(first->commit.value()));
+    return found;
+}
+
+MaybeMatch expiry_apart(const Incident& it) {
+    if (!has_wrong_detail(it, Detail::expiry)) return {};
+    const Action* const expire =
+        first_of(it.job(), [](const Action& each) { return contains_text(each.verb(), "EXPIRE"); });
+    if (expire == nullptr) return {};
+    return match_of({expire, first_of(it.job(), [&](const Action& each) {
+                         return each.shares_target(*expire) && each.traits.changes_broker;
+                     })});
+}
+
+bool uses_two_connections(const Incident& it, const Match& match) {
+    const Action* const first = it.in_baseline(*match.steps.front());
+    return first != nullptr && first->event->connection != match.steps[1]->event->connection;
+}
+
+}  // namespace
+
+CauseRows writing_causes() {
+    return {
+        {.name = "expiry-apart",
+         .title = "{service} writes a key and its expiry in two commands",
+         .test = expiry_apart,
+         .repairs =
+             {{"Write the key and its expiry together: in one command, in MULTI or in a script."}}},
+        {.name = "notify-apart",
+         .title = "{service} commits a change, and sends its NOTIFY afterwards",
+         .test =
+             [](const Incident& it) {
+                 return match_if(has_only_wrong_detail(it, Detail::notification) &&
+                                     it.lacks_work() && !it.done().empty(),
+                                 it);
+             },
+         .repairs = {{"Send the NOTIFY in the transaction of the change that it announces."}},
+         .lesson = "outbox"},
+        {.name = "unconfirmed-publish",
+         .title = "{service} does not wait for the broker to confirm {0}",
+         .test = unconfirmed_publish,
+         .repairs = {{"Wait for the result of {0} before you answer the request or mark anything "
+                      "as done. If it fails, publish again or fail.",
+                      [](const Incident&, const Match& match) {
+                          return !match.steps.front()->traits.is_unconfirmed;
+                      }},
+                     {"Set acks=all, and wait for the result of {0} before you answer the request "
+                      "or mark anything as done. If it fails, publish again or fail.",
+                      [](const Incident&, const Match& match) {
+                          return match.steps.front()->event->server == "Kafka";
+                      }},
+                     {"Turn on publisher confirms, and wait for the confirmation before you answer "
+                      "the request or mark anything as done. Without one, publish again or fail."}},
+         .lesson = "kafka-acks"},
+        {.name = "publish-before-commit",
+         .title = "{service} sends {0} before {1} is committed",
+         .test = publish_before_commit,
+         .repairs = {{"Even in the baseline, the consumer looks before the commit and finds "
+                      "nothing, so the baseline is the wrong ending. Write the message into an "
+                      "outbox table in the transaction of {1}, and let a relay publish it.",
+                      [](const Incident&, const Match& match) { return match.steps.size() > 2; }},
+                     {"The consumer can get a message about a change that is not there. Write the "
+                      "message into an outbox table in the transaction of {1}, and let a relay "
+                      "publish it. Publishing after the commit, as with on_commit, ends the race, "
+                      "but loses the message in a crash."}},
+         .lesson = "publish-first"},
+        {.name = "marked-before-publish",
+         .title = "{service} marks a row as sent before it has sent it",
+         .test = marked_before_publish,
+         .repairs = {{"Send first, and commit {0} only after the receiver has confirmed it. The "
+                      "message can then go out twice, so the receiver must be idempotent."}},
+         .lesson = "outbox"},
+        {.name = "no-outbox",
+         .title = "{service} commits {0}, and then sends {1} without an outbox",
+         .test = no_outbox,
+         .repairs = {{"Both go to the same Redis, so send them together in MULTI or in a script.",
+                      [](const Incident&, const Match& match) {
+                          return match.steps.front()->event->server ==
+                                 match.steps.back()->event->server;
+                      }},
+                     {"Record what is still to do in an outbox table, in the transaction of {0}. "
+                      "Let a relay send {1}, and mark the row only after that is confirmed. It can "
+                      "then be sent twice, so the receiver must be idempotent."}},
+         .lesson = "outbox"},
+        {.name = "two-transactions",
+         .title = "{service} commits {0} and {1} in two transactions",
+         .test = two_transactions,
+         .repairs = {
+             {"Send both together, in MULTI or in a script.",
+              [](const Incident&, const Match& match) {
+                  return match.steps.front()->event->server == "Redis";
+              }},
+             {"They use different connections. Send both on the same one, in one transaction.",
+              uses_two_connections},
+             {"Put all writes of this change into one transaction, with no commit between "
+              "them."}}}};
+}
+
+}  // namespace redeliver::tester
