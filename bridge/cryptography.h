@@ -25,6 +25,7 @@ public:
     virtual std::string take_output() = 0;
     /// The client has closed the session, or has broken it.
     virtual bool has_ended() const = 0;
+    virtual bool is_established() const = 0;
 };
 
 /// A new certificate authority, which has signed one certificate for a server. Its own key is

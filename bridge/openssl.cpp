@@ -137,6 +137,7 @@ public:
 
     std::string take_output() override { return take_all(SSL_get_wbio(ssl_.get())); }
     bool has_ended() const override { return has_ended_; }
+    bool is_established() const override { return SSL_is_init_finished(ssl_.get()) != 0; }
 
 private:
     /// Other errors come from clients that give up, as they may after a fault.
@@ -149,7 +150,7 @@ private:
         if (std::ranges::count(distrust, ERR_GET_REASON(error)) > 0)
             throw model::ProtocolViolation(
                 fmt::format("does not trust redeliver's certificate ({}): it needs redeliver's CA "
-                            "in its own CA file",
+                            "in its own CA file, or pass --no-tls",
                             reason_of(error)));
         if (ERR_GET_REASON(error) == SSL_R_NO_APPLICATION_PROTOCOL)
             throw model::ProtocolViolation(
@@ -157,7 +158,8 @@ private:
                 "HTTP/1.1: run a fake of that server as a service");
         if (std::ranges::count(mismatch, ERR_GET_REASON(error)) > 0)
             throw model::ProtocolViolation(
-                fmt::format("failed the TLS handshake ({}): allow TLS 1.2 or 1.3 with ECDSA",
+                fmt::format("failed the TLS handshake with redeliver ({}): allow TLS 1.2 or 1.3 "
+                            "with ECDSA, or pass --no-tls",
                             reason_of(error)));
     }
 

@@ -24,6 +24,8 @@ public:
     /// What must be written to the socket.
     std::string take_output();
     bool has_ended() const { return session_ && session_->has_ended(); }
+    bool is_in_handshake() const { return session_ && !session_->is_established(); }
+    bool is_established() const { return session_ && session_->is_established(); }
 
 private:
     /// Removes a request for TLS from `head_` and answers it. False while bytes are missing.

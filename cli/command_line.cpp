@@ -10,6 +10,7 @@
 
 #include "cli/arguments.h"
 #include "cli/errors.h"
+#include "cli/flow_merge.h"
 #include "cli/help_page.h"
 #include "cli/interruption.h"
 #include "cli/output.h"
@@ -21,6 +22,7 @@
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/printable.h"
 #include "sim/ensure.h"
+#include "tester/flows/sender.h"
 
 namespace redeliver::cli {
 
@@ -44,6 +46,7 @@ struct CarryOut {
     ExitCode operator()(const ExploreOptions& options) const { return explore(options, streams); }
     ExitCode operator()(const MergeOptions& options) const {
         const ShardFiles files = find_shard_files(options.places);
+        if (!files.surveys.empty()) return merge_flows(files.surveys, options, streams);
         if (!files.tests.empty()) return merge_tests(files.tests, options, streams);
         const Merge merge(files.journals, options);
         // The folder may hold an earlier campaign than the one that its owner has in mind.
@@ -150,6 +153,8 @@ std::string typed(int argc, const char* const* argv) {
 }  // namespace
 
 int run_command_line(int argc, const char* const* argv) {
+    if (argc == 3 && argv[1] == tester::sender_argument)
+        return tester::send_recorded_request(argv[2]);
     occupy_closed_streams();
     // A reader that is gone is a failed write, so that files are still written.
     std::signal(SIGPIPE, SIG_IGN);

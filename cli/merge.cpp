@@ -8,9 +8,11 @@
 #include <set>
 
 #include "cli/errors.h"
+#include "cli/flow_merge.h"
 #include "cli/shard.h"
 #include "cli/test_shard.h"
 #include "sim/ensure.h"
+#include "tester/flows/survey.h"
 
 namespace redeliver::cli {
 
@@ -27,7 +29,8 @@ std::vector<std::filesystem::path> shard_files_at(const std::string& place) {
             // These are an application's own files, whatever their names.
             if (path.filename() == "changed-files") entry.disable_recursion_pending();
             if (entry->is_regular_file() &&
-                (JournalFile::has_journal_name(path) || path.filename() == shard_file_name))
+                (JournalFile::has_journal_name(path) || path.filename() == shard_file_name ||
+                 is_survey_of_shard(path)))
                 found.push_back(path);
         }
     } catch (const fs::filesystem_error& error) {
@@ -49,7 +52,16 @@ ShardFiles find_shard_files(const std::vector<std::string>& places) {
     for (const std::string& place : places)
         for (const std::filesystem::path& path : shard_files_at(place))
             if (seen.insert(std::filesystem::canonical(path)).second)
-                (path.filename() == shard_file_name ? files.tests : files.journals).push_back(path);
+                (path.filename() == shard_file_name            ? files.tests
+                 : path.filename() == tester::survey_file_name ? files.surveys
+                                                               : files.journals)
+                    .push_back(path);
+    for (const auto* const others : {&files.journals, &files.tests})
+        if (!files.surveys.empty() && !others->empty())
+            throw UsageError(
+                fmt::format("{} has operations of flows, but {} has none; if that shard has "
+                            "failed, run it again",
+                            files.surveys.front().string(), others->front().string()));
     if (!files.journals.empty() && !files.tests.empty())
         throw UsageError(fmt::format(
             "{} is of a simulation, but {} is of `redeliver test`; merge them separately",

@@ -21,10 +21,12 @@ struct MergeOptions {
     bool is_verbose = false;
 };
 
-/// The files of the shards at these places, each once. One of the lists is empty.
+/// The files of the shards at these places, each once. Only one of the lists has any.
 struct ShardFiles {
     std::vector<std::filesystem::path> journals;
     std::vector<std::filesystem::path> tests;
+    /// Those of a test with flows.
+    std::vector<std::filesystem::path> surveys;
 };
 /// Throws UsageError.
 ShardFiles find_shard_files(const std::vector<std::string>& places);

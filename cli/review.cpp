@@ -16,6 +16,7 @@
 #include "reports/tester/summary.h"
 #include "reports/text/json_text.h"
 #include "reports/text/paragraph.h"
+#include "tester/campaign/operation_merge.h"
 #include "tester/campaign/review.h"
 #include "tester/causes/cause_table.h"
 #include "tester/evidence/evidence_file.h"
@@ -77,26 +78,6 @@ fs::path evidence_path(const ReviewOptions& options) {
 
 bool has_hidden_secret(const std::string* command) {
     return command->find(tester::secret_prefix) != std::string::npos;
-}
-
-/// A case needs the real commands to be replayed. The cases that the run has written have them.
-void restore_commands(tester::Setup& setup, const fs::path& folder) {
-    const std::vector<std::string*> hidden = commands_of(setup);
-    std::error_code error;
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) try {
-            if (std::ranges::none_of(hidden, has_hidden_secret)) return;
-            if (entry.path().extension() != ".json" || !entry.is_regular_file(error)) continue;
-            tester::Setup other = tester::read_case(read_file(entry.path()), entry.path()).setup;
-            const std::vector<std::string*> plain = commands_of(other);
-            const auto fits = [](const std::string* from, const std::string* to) {
-                return tester::may_be_hidden_as(*from, *to);
-            };
-            if (!std::ranges::equal(plain, hidden, fits)) continue;
-            for (std::size_t i = 0; i < plain.size(); ++i) *hidden[i] = *plain[i];
-        } catch (const std::runtime_error&) {
-            // It is no case.
-            continue;
-        }
 }
 
 bool names_any_data(const std::string& pattern, const tester::Evidence& evidence) {
@@ -178,7 +159,62 @@ tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Stream
     return result;
 }
 
+bool can_ask(const ReviewOptions& options) {
+    return !options.is_json && ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
+}
+
+void refuse_shard(bool is_shard, const ReviewOptions& options) {
+    if (is_shard && !options.out)
+        throw UsageError(
+            "review: this is a shard, whose files merge needs as they are, so add --out DIR");
+}
+
+ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Streams& streams) {
+    const tester::StoredSurvey stored = tester::read_survey(read_file(file), file);
+    refuse_shard(stored.shard.has_value(), options);
+    std::map<std::size_t, tester::StoredRun> runs;
+    TestOptions test = {.is_json = options.is_json};
+    for (std::size_t i = 0; i < stored.survey.operations.size(); ++i) {
+        const fs::path folder = file.parent_path() / folder_of(stored.survey, i);
+        if (!fs::exists(folder / tester::evidence_file_name)) continue;
+        runs[i] = tester::read_evidence_file(folder / tester::evidence_file_name);
+        test = present_options(options, folder, runs[i]);
+        if (!can_ask(options)) continue;
+        streams.out.print(
+            reports::labelled("operation", runs[i].setup.operation.label, streams.look));
+        judge_in_dialog(test, runs[i], streams);
+    }
+    // An answer for one operation holds for the earlier ones too.
+    tester::Result whole = {.survey = stored.survey};
+    whole.operations.resize(stored.survey.operations.size());
+    for (auto& [index, run] : runs) whole.operations[index] = judge_again(test, run);
+    merge_operations(whole);
+    test.folder = options.out.value_or(file.parent_path());
+    test.shard = stored.shard;
+    streams.typed = stored.typed;
+    return report_review(test, whole, streams);
+}
+
 }  // namespace
+
+void restore_commands(tester::Setup& setup, const fs::path& folder) {
+    const std::vector<std::string*> hidden = commands_of(setup);
+    std::error_code error;
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) try {
+            if (std::ranges::none_of(hidden, has_hidden_secret)) return;
+            if (entry.path().extension() != ".json" || !entry.is_regular_file(error)) continue;
+            tester::Setup other = tester::read_case(read_file(entry.path()), entry.path()).setup;
+            const std::vector<std::string*> plain = commands_of(other);
+            const auto fits = [](const std::string* from, const std::string* to) {
+                return tester::may_be_hidden_as(*from, *to);
+            };
+            if (!std::ranges::equal(plain, hidden, fits)) continue;
+            for (std::size_t i = 0; i < plain.size(); ++i) *hidden[i] = *plain[i];
+        } catch (const std::runtime_error&) {
+            // It is no case.
+            continue;
+        }
+}
 
 void add_review_syntax(Syntax command, ReviewOptions& options) {
     command.option("folder", "DIR", options.source, "the output folder of the test (default: out)");
@@ -200,18 +236,17 @@ ExitCode review(const ReviewOptions& options, Streams& streams) {
         streams.out.print((options.lists_rules ? rules_text : causes_text)(options, streams.look));
         return ExitCode::as_expected;
     }
+    const fs::path survey = fs::path(options.source.value_or("out")) / tester::survey_file_name;
+    if (std::error_code error; fs::exists(survey, error))
+        return review_flows(options, survey, streams);
     const fs::path file = evidence_path(options);
     tester::StoredRun run = tester::read_evidence_file(file);
-    if (run.shard && !options.out)
-        throw UsageError(
-            "review: this is a shard, whose files merge needs as they are, so add --out DIR");
+    refuse_shard(run.shard.has_value(), options);
     TestOptions test =
         present_options(options, file.has_parent_path() ? file.parent_path() : ".", run);
     try {
-        const bool can_ask =
-            !options.is_json && ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
         tester::Result result =
-            can_ask ? judge_in_dialog(test, run, streams) : judge_again(test, run);
+            can_ask(options) ? judge_in_dialog(test, run, streams) : judge_again(test, run);
         if (!result.campaign.value().findings.empty() &&
             std::ranges::any_of(commands_of(run.setup), has_hidden_secret))
             result.summary.notes.emplace_back(

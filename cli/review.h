@@ -1,5 +1,6 @@
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -7,6 +8,10 @@
 #include "cli/exit_code.h"
 #include "cli/run.h"
 #include "cli/syntax.h"
+
+namespace redeliver::tester {
+struct Setup;
+}
 
 namespace redeliver::cli {
 
@@ -27,5 +32,8 @@ void add_review_syntax(Syntax command, ReviewOptions& options);
 
 /// `redeliver review`: judges the stored evidence of a run again, and starts nothing.
 ExitCode review(const ReviewOptions& options, Streams& streams);
+
+/// A case needs the real commands to be replayed. The cases that the run has written have them.
+void restore_commands(tester::Setup& setup, const std::filesystem::path& folder);
 
 }  // namespace redeliver::cli

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
+
 #include <cstdlib>
 #include <filesystem>
 #include <utility>
@@ -11,9 +11,10 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
-#include "cli/test_progress.h"
+#include "cli/test_display.h"
 #include "cli/test_shard.h"
 #include "cli/worker_findings.h"
+#include "reports/tester/operation_words.h"
 #include "reports/tester/summary.h"
 #include "reports/text/json_text.h"
 #include "reports/text/words.h"
@@ -28,81 +29,12 @@
 namespace redeliver::cli {
 namespace {
 
-/// Shows what happens while the tester runs.
-class TestDisplay final : public tester::Listener {
-public:
-    TestDisplay(const TestOptions& options, Streams& streams)
-        : options_(options), streams_(streams), progress_(streams) {}
-
-    void attend(std::string_view waiting_for) override {
-        if (Interruption::has_come()) throw tester::Interrupted();
-        progress_.show(waiting_for);
-    }
-
-    void on_notice(std::string_view label, const std::string& text) override { warn(label, text); }
-
-    void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
-        setup_ = so_far.setup;
-        if (options_.is_json) return;
-        if (!so_far.setup.is_redis() && !so_far.setup.has_request()) print("broker", so_far.broker);
-        print(reports::baseline_line(first, so_far.summary, options_.is_verbose, streams_.look));
-    }
-
-    void on_planned(const tester::CampaignResult& campaign,
-                    std::optional<std::chrono::seconds> estimate) override {
-        if (estimate && !options_.is_json)
-            print(reports::plan_line(campaign, *estimate, streams_.look));
-        on_trial(0, campaign.planned);
-        if (!options_.is_json && options_.is_verbose)
-            print(reports::inferred_line(campaign.baseline, streams_.look));
-    }
-
-    void on_trial(std::size_t done, std::size_t of) override {
-        progress_.set_stage(
-            fmt::format("{} of {} trials{}", done, of,
-                        done == of && has_first_ ? ", confirming the findings" : ""));
-    }
-
-    /// The user has something to look at while the remaining trials run.
-    void on_confirmed(const tester::Finding& finding, double seconds) override {
-        if (options_.is_json || std::exchange(has_first_, true)) return;
-        const std::uint32_t message = finding.breach.message;
-        const std::string key =
-            message == 0 || setup_.has_request() ? "" : shown_key(setup_, message) + " ";
-        print("first",
-              fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
-                          key, std::ceil(seconds), reports::sentence(finding)));
-    }
-
-    void print(const std::string& lines) {
-        progress_.erase();
-        streams_.out.print(lines);
-        streams_.out.flush();
-    }
-    void print(std::string_view label, const std::string& text) {
-        print(reports::labelled(label, text, streams_.look));
-    }
-    void complain(const std::string& lines) {
-        progress_.erase();
-        streams_.err.print(lines);
-        streams_.err.flush();
-    }
-
-    /// On one line, because it holds paths and options to copy.
-    void warn(std::string_view label, const std::string& text) {
-        complain(fmt::format("{:11}{}\n", label, scenarios::printable(text)));
-    }
-
-    double seconds() const { return progress_.seconds(); }
-
-private:
-    const TestOptions& options_;
-    Streams& streams_;
-    TestProgress progress_;
-    /// With what the run has found out itself.
-    tester::Setup setup_;
-    bool has_first_ = false;
-};
+/// A review must not take the evidence of an earlier run for that of this one.
+void remove_evidence(const std::filesystem::path& folder) {
+    std::error_code ignored;
+    std::filesystem::remove(folder / tester::evidence_file_name, ignored);
+    std::filesystem::remove(folder / tester::survey_file_name, ignored);
+}
 
 /// Writes and prints the result of one run.
 class TestReport {
@@ -178,14 +110,39 @@ private:
         return ExitCode::as_expected;
     }
 
-    /// Writes the files first: after SIGHUP, nobody may be reading the output.
-    ExitCode write_campaign(const tester::CampaignResult& campaign) {
-        Writing writing;
-        words_.facts = reports::record_facts(campaign);
+    /// Each operation gets the files of a whole run, in a folder of its own.
+    void keep_operations(const tester::FlowSurvey& survey, Writing& writing) {
+        for (std::size_t i = 0; i < survey.operations.size(); ++i) {
+            const tester::Result& own = result_.operations.at(i);
+            words_.operations.push_back(reports::operation_line(survey.operations[i], own));
+            const TestOptions options = {
+                .command = options_.command,
+                .setup = options_.setup,
+                .folder = std::filesystem::path(files_.folder()) / folder_of(survey, i),
+                .variables = options_.variables};
+            if (!files_.are_for_review()) remove_evidence(options.folder);
+            if (!own.campaign) continue;
+            const WorkerFiles files(options, files_);
+            TestReport report(options, own, files, streams_, display_);
+            report.keep_files(*own.campaign, writing);
+            words_.operations.back().page = report.words_.index_page;
+            findings_.insert(findings_.end(), report.findings_.begin(), report.findings_.end());
+        }
+        if (!files_.are_for_review())
+            writing.attempt([&] { write_survey_file(options_, survey, typed_without_password()); });
+    }
+
+    void keep_findings(const tester::CampaignResult& campaign, Writing& writing) {
         for (const tester::Finding& each : campaign.findings) {
             findings_.push_back(reports::in_words(each));
             writing.attempt([&] { findings_.back() = files_.keep(each, result_); });
         }
+    }
+
+    void keep_files(const tester::CampaignResult& campaign, Writing& writing) {
+        words_.facts = reports::record_facts(campaign);
+        result_.survey ? keep_operations(*result_.survey, writing)
+                       : keep_findings(campaign, writing);
         if (options_.accepted) writing.attempt([&] { write_accepted(campaign); });
         if (!result_.undecided_logs.empty())
             writing.attempt([&] {
@@ -203,7 +160,7 @@ private:
         std::vector<reports::ToldFinding> examples;
         writing.attempt([&] { examples = files_.keep_examples(campaign.examples, result_); });
         if (result_.stored) keep_evidence(*result_.stored);
-        if (options_.shard && !files_.are_for_review())
+        if (options_.shard && !files_.are_for_review() && !result_.survey)
             writing.attempt([&] {
                 // A shard that lacks the files of a finding must not look complete.
                 writing.finish();
@@ -211,6 +168,12 @@ private:
             });
         if (options_.shard) mark_as_shard(options_, words_);
         keep_reports(campaign, examples);
+    }
+
+    /// Writes the files first: after SIGHUP, nobody may be reading the output.
+    ExitCode write_campaign(const tester::CampaignResult& campaign) {
+        Writing writing;
+        keep_files(campaign, writing);
         // Without a page, the terminal must have everything.
         words_.is_verbose = options_.is_verbose || words_.index_page.empty();
         display_.print(options_.is_json
@@ -346,10 +309,7 @@ ExitCode test(const TestOptions& options, Streams& streams) {
     const Interruption interruption(Interruption::Hangup::handled);
     if (options.shard) begin_test_shard(options);
     const WorkerFiles files(options);
-    // A review must not take the evidence of an earlier run for that of this one.
-    if (std::error_code ignored; !options.replayed)
-        std::filesystem::remove(std::filesystem::path(files.folder()) / tester::evidence_file_name,
-                                ignored);
+    if (!options.replayed) remove_evidence(files.folder());
     TestDisplay display(options, streams);
     if (const std::string risks = isolation_warning(options.setup); !risks.empty())
         display.warn("warning", risks);
@@ -360,7 +320,7 @@ ExitCode test(const TestOptions& options, Streams& streams) {
 ExitCode report_review(const TestOptions& options, const tester::Result& result, Streams& streams) {
     const WorkerFiles files(options, WorkerFiles::Use::review);
     TestDisplay display(options, streams);
-    display.on_first_trial(result.campaign.value().calm, result);
+    if (!result.survey) display.on_first_trial(result.campaign.value().calm, result);
     return TestReport(options, result, files, streams, display).write();
 }
 

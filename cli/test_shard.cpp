@@ -95,6 +95,19 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
     write_file(folder / shard_file_name, write_shard_file(shard));
 }
 
+void write_survey_file(const TestOptions& options, const tester::FlowSurvey& survey,
+                       const std::string& typed) {
+    tester::StoredSurvey stored = {.survey = survey, .typed = typed, .shard = options.shard};
+    if (options.shard) {
+        stored.typed = without_shard_option(typed);
+        stored.options = option_checksums(options);
+        stored.options["the build"] = journal_build();
+        stored.accepted = options.known.text();
+    }
+    write_file(std::filesystem::absolute(results_folder(options)) / tester::survey_file_name,
+               write_survey(stored));
+}
+
 void mark_as_shard(const TestOptions& options, reports::CampaignWords& words) {
     using tester::Gap;
     words.shard = options.shard;

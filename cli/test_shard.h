@@ -25,4 +25,8 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
 /// Makes the shard's own reports say that they are about only a part of the run.
 void mark_as_shard(const TestOptions& options, reports::CampaignWords& words);
 
+/// With flows, this takes the place of the files of a shard, and a review needs it too.
+void write_survey_file(const TestOptions& options, const tester::FlowSurvey& survey,
+                       const std::string& typed);
+
 }  // namespace redeliver::cli

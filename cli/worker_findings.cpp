@@ -197,6 +197,7 @@ reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
     reports::ToldFinding told = reports::in_words(finding);
     told.case_file = std::move(case_file);
     told.page = std::move(page);
+    told.operation = result.setup.operation.label;
     if (finding.breach.message > 0 && !result.setup.has_request())
         told.key = shown_key(result.setup, finding.breach.message);
     for (const std::uint32_t message : finding.others)

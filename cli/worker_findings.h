@@ -27,6 +27,11 @@ public:
     enum class Use : std::uint8_t { test, review };
 
     explicit WorkerFiles(const TestOptions& options, Use use = Use::test);
+    /// For one operation of that run.
+    WorkerFiles(const TestOptions& options, const WorkerFiles& whole)
+        : WorkerFiles(options, whole.use_) {
+        began_ = whole.began_;
+    }
 
     bool are_for_review() const { return use_ == Use::review; }
     const std::string& folder() const { return folder_; }

@@ -9,11 +9,13 @@ add_folder_library(tester
         campaign/effects_command.cpp
         campaign/ending_baselines.cpp
         campaign/ending_evaluator.cpp
+        campaign/ending_flows.cpp
         campaign/ending_follow_ups.cpp
         campaign/ending_gaps.cpp
         campaign/ending_horizon.cpp
         campaign/ending_prepare.cpp
         campaign/ending_recovery.cpp
+        campaign/ending_survey.cpp
         campaign/evaluator.cpp
         campaign/evidence_gaps.cpp
         campaign/findings.cpp
@@ -21,11 +23,13 @@ add_folder_library(tester
         campaign/job_pool.cpp
         campaign/message_evaluator.cpp
         campaign/open_questions.cpp
+        campaign/operation_merge.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
         campaign/process_runner.cpp
         campaign/review.cpp
         campaign/run.cpp
+        campaign/run_context.cpp
         campaign/runner_observations.cpp
         campaign/runner_starts.cpp
         campaign/set_up_command.cpp
@@ -91,6 +95,12 @@ add_folder_library(tester
         evidence/evidence_reader.cpp
         evidence/evidence_writer.cpp
         evidence/secrets.cpp
+        flows/candidates.cpp
+        flows/flow_tap.cpp
+        flows/http_call.cpp
+        flows/other_operation.cpp
+        flows/sender.cpp
+        flows/survey.cpp
         history/calls.cpp
         history/ending.cpp
         history/fault.cpp

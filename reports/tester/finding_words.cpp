@@ -319,7 +319,8 @@ std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings) {
     std::vector<Bug> bugs;
     for (const ToldFinding& told : findings) {
         const auto same = std::ranges::find_if(bugs, [&](const Bug& each) {
-            return !told.cause.name.empty() && each.first->cause == told.cause;
+            return !told.cause.name.empty() && each.first->cause == told.cause &&
+                   each.first->operation == told.operation;
         });
         if (same == bugs.end())
             bugs.push_back({&told});
@@ -409,7 +410,7 @@ std::string repeats_text(const tester::Finding& finding) {
 
 std::string finding_text(const ToldFinding& told) {
     const tester::Finding& finding = *told.finding;
-    std::string text = told.key;
+    std::string text = told.key + told.operation;
     if (finding.extent > 0)
         text += (text.empty() ? "in " : " in ") + counted(finding.extent, "trial");
     text += (text.empty() ? "" : ": ") + told.sentence;

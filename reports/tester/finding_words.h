@@ -26,6 +26,9 @@ struct ToldFinding {
     /// The folder with the files that the trial has written, if there are any.
     std::string files = {};
 
+    /// With flows: `POST /orders/{id}/pay`.
+    std::string operation = {};
+
     std::string sentence = {};
     /// With `{key}` where it names the message: `{key} is processed again`.
     std::string damage = {};
@@ -63,7 +66,7 @@ struct Bug {
     const ToldFinding* first = nullptr;
     std::vector<const ToldFinding*> others = {};
 };
-/// One for each recognised cause and service, and one for each other finding.
+/// One for each recognised cause, service and operation, and one for each other finding.
 std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings);
 
 /// The title of the cause, or else the damage.

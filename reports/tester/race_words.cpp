@@ -93,6 +93,8 @@ std::string rival_text(const tester::PlannedFault& overlap, const tester::Record
                            ? fmt::format("request {}", overlap.at.request + 2)
                        : overlap.rival == Rival::other_key ? "one with another key"
                                                            : "an identical one";
+    if (overlap.rival == Rival::other_operation)
+        text = record.application.value().request_names.at(overlap.other);
     text += " runs";
     if (const auto& service = record.application.value().replicated)
         text += service->empty() ? " in another worker" : " in a second replica of " + *service;

@@ -8,6 +8,7 @@
 
 #include "reports/tester/application_words.h"
 #include "reports/tester/fault_table.h"
+#include "reports/tester/operation_words.h"
 #include "reports/tester/question_words.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
@@ -108,6 +109,16 @@ std::string start_lines(const CampaignWords& words, const Look& look) {
     return text;
 }
 
+std::string undecided_lines(const CampaignResult& result, const Look& look) {
+    std::string text;
+    std::map<std::string, std::size_t> reasons;
+    for (const Tried& each : every_trial(result))
+        if (each.outcome == Tried::Outcome::undecided) ++reasons[each.why];
+    for (const auto& [why, times] : reasons)
+        text += labelled("undecided", fmt::format("{}: {}", counted(times, "trial"), why), look);
+    return text;
+}
+
 std::string trial_tables(const CampaignResult& result, const CampaignWords& words,
                          const Look& look) {
     const auto first_step = [](const Tried& tried) { return tried.fault.at.name(); };
@@ -136,12 +147,7 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
                              (broken > 0 ? fmt::format("; {} of them break", broken) : ""),
                          look);
     }
-    std::map<std::string, std::size_t> reasons;
-    for (const Tried& each : every_trial(result))
-        if (each.outcome == Tried::Outcome::undecided) ++reasons[each.why];
-    for (const auto& [why, times] : reasons)
-        text += labelled("undecided", fmt::format("{}: {}", counted(times, "trial"), why), look);
-    return text;
+    return text + undecided_lines(result, look);
 }
 
 std::string finding_lines(const Bug& bug, const Look& look) {
@@ -149,6 +155,7 @@ std::string finding_lines(const Bug& bug, const Look& look) {
     const tester::Finding& finding = *told.finding;
     std::string lines =
         "\n" + labelled(info_of(finding.breach.promise).breach, heading_text(told), look);
+    if (!told.operation.empty()) lines += whole_line("operation", told.operation);
     if (!told.title.empty()) lines += labelled("damage", damage_text(told), look);
     lines += labelled("when", told.when, look) + whole_lines("", source_lines(told));
     if (!told.why_no_source.empty()) lines += labelled("", "(" + told.why_no_source + ")", look);
@@ -196,9 +203,9 @@ std::string passed_trials(const CampaignResult& result, const CampaignWords& wor
     }
     const std::size_t accepted = count_of(all, Tried::Outcome::known);
     return labelled("faults",
-                    fmt::format("{} of {} tried in {}: {} at {}{}", all.size(), all.size(),
-                                seconds_text(words.seconds), counted(kinds.size(), "kind"),
-                                counted(steps.size(), "step"),
+                    fmt::format("{} of {} tried in {}: {} at {}{}", all.size(),
+                                all.size() + result.untried.size(), seconds_text(words.seconds),
+                                counted(kinds.size(), "kind"), counted(steps.size(), "step"),
                                 accepted > 0 ? fmt::format("; {} accepted", accepted) : ""),
                     look);
 }
@@ -363,9 +370,14 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 
 std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look) {
-    const bool is_short = (words.passes || has_only_questions(result, words)) && !words.is_verbose;
+    // The page of each operation has its tables.
+    const bool is_short =
+        !words.operations.empty() ||
+        ((words.passes || has_only_questions(result, words)) && !words.is_verbose);
     std::string text =
         is_short ? passed_trials(result, words, look) : trial_tables(result, words, look);
+    text += operations_text(words.operations, look);
+    if (!words.operations.empty()) text += undecided_lines(result, look);
     if (words.facts.delay) text += labelled("delay", words.facts.delay->text, look);
     if (words.is_verbose) text += start_lines(words, look);
     const std::size_t most_endings = is_short || has_stopped_early(result, words) ? 0 : 8;

@@ -32,6 +32,18 @@ struct RecordFacts {
 };
 RecordFacts record_facts(const tester::CampaignResult& result);
 
+/// The line of one operation of the flows.
+struct OperationLine {
+    std::string name = {};
+    /// `passed`, `failed`, `inconclusive` or `skipped`, and the same with the details.
+    std::string outcome = {};
+    std::string text = {};
+    std::size_t trials = 0;
+    /// Both are empty if it was not tested.
+    std::string baseline = {};
+    std::string page = {};
+};
+
 struct CampaignWords : tester::Summary {
     RecordFacts facts = {};
     std::optional<tester::Shard> shard = {};
@@ -39,6 +51,7 @@ struct CampaignWords : tester::Summary {
     std::string index_page = {};
     /// Otherwise the terminal gets only what matters, and the page the rest.
     bool is_verbose = true;
+    std::vector<OperationLine> operations = {};
 };
 
 /// A paragraph with a label in the margin.

@@ -73,6 +73,7 @@ Json json_of(const ToldFinding& told) {
         json.add("title", told.title);
     }
     if (!told.cause.service.empty()) json.add("service", told.cause.service);
+    if (!told.operation.empty()) json.add("operation", told.operation);
     if (!told.lesson.empty()) json.add("lesson", told.lesson);
     if (!told.why_no_source.empty()) json.add("why_no_source", told.why_no_source);
     json.add("damage", damage_text(told));
@@ -140,6 +141,12 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
     if (!words.answered.empty())
         json.add("answered", std::vector(words.answered.begin(), words.answered.end()));
     if (!words.ignored.empty()) json.add("ignored", words.ignored);
+    if (!words.operations.empty())
+        json.add("operations", json_list(words.operations, [](const OperationLine& line) {
+                     return Json{{"name", line.name},         {"outcome", line.outcome},
+                                 {"text", line.text},         {"trials", line.trials},
+                                 {"baseline", line.baseline}, {"page", line.page}};
+                 }));
     if (words.shard) json.add("shard", words.shard->text());
     if (result.not_sampled > 0) json.add("not_sampled", result.not_sampled);
     if (!words.service_starts.empty())

@@ -11,6 +11,7 @@
 #include "reports/exports/github_text.h"
 #include "reports/exports/junit_xml.h"
 #include "reports/tester/application_words.h"
+#include "reports/tester/operation_words.h"
 #include "reports/tester/question_words.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
@@ -34,7 +35,10 @@ struct FaultGrid {
     std::map<TableCell, std::size_t> untried = {};
 };
 
-std::vector<FaultGrid> grids_of(const tester::CampaignResult& result) {
+std::vector<FaultGrid> grids_of(const WorkerRun& run) {
+    // Each operation has its own.
+    if (!run.words.operations.empty()) return {};
+    const tester::CampaignResult& result = run.result;
     std::vector<FaultGrid> grids;
     const auto add = [&](TableCell::Table table, std::string_view title, const auto& trials) {
         if (trials.empty()) return;
@@ -159,6 +163,9 @@ std::string finding_card(const WorkerRun& run, const Bug& bug) {
         "<span class=\"sentence\">{2}</span>\n",
         is_confirmed ? "wrong" : "inconclusive", violation_word(told),
         markup_text(heading_text(told)));
+    if (!told.operation.empty())
+        html +=
+            fmt::format("<p><b>Operation</b> <code>{}</code></p>\n", markup_text(told.operation));
     if (!told.title.empty())
         html += fmt::format("<p><b>Damage</b> {}.</p>\n", markup_text(damage_text(told)));
     html += when_html(told);
@@ -279,6 +286,7 @@ JunitCase case_of_finding(const ToldFinding& told) {
                       .outcome = told.finding->is_confirmed() ? Outcome::failure : Outcome::error,
                       .type = std::string(violation_word(told)),
                       .message = fmt::format("{} {}", violation_word(told), finding_text(told))};
+    if (!told.operation.empty()) test.name.insert(0, told.operation + ": ");
     for (const std::string& line : source_lines(told)) test.body.emplace_back("source", line);
     if (!told.replay.empty())
         test.body.insert(test.body.end(), {{"replay", told.replay}, {"page", told.page}});
@@ -286,6 +294,18 @@ JunitCase case_of_finding(const ToldFinding& told) {
     test.body.emplace_back("cause", told.title);
     test.body.emplace_back("advice", fmt::format("(not tested) {}", told.advice));
     return test;
+}
+
+JunitCase case_of_operation(const OperationLine& line) {
+    using Outcome = JunitCase::Outcome;
+    static const std::map<std::string, Outcome> outcomes = {{"failed", Outcome::failure},
+                                                            {"inconclusive", Outcome::error},
+                                                            {"skipped", Outcome::skipped}};
+    if (!outcomes.contains(line.outcome)) return {.name = line.name};
+    return {.name = line.name,
+            .outcome = outcomes.at(line.outcome),
+            .type = line.outcome,
+            .message = line.text};
 }
 
 JunitCase case_of_question(const tester::Question& question) {
@@ -326,6 +346,8 @@ std::string worker_index(const WorkerRun& run) {
         parts.push_back({id, name});
         html += fmt::format("<section id=\"{}\">\n{}</section>\n", id, body);
     };
+    if (!run.words.operations.empty())
+        add("operations", "operations", operations_html(run.words.operations));
     std::string cards;
     for (const Bug& bug : bugs_of(run.findings)) cards += finding_card(run, bug);
     if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
@@ -333,7 +355,7 @@ std::string worker_index(const WorkerRun& run) {
     if (!run.words.facts.changes.empty())
         add("endings", "baseline and endings", endings_html(run.words));
     std::string grids;
-    for (const FaultGrid& grid : grids_of(run.result)) grids += grid_html(run, grid);
+    for (const FaultGrid& grid : grids_of(run)) grids += grid_html(run, grid);
     if (!run.examples.empty())
         grids += fmt::format(
             "<p class=\"cut\">Each link opens the first trial of its cell with that violation.{}"
@@ -381,7 +403,10 @@ std::string worker_junit(const WorkerRun& run) {
                                .type = "inconclusive",
                                .message = why});
     std::vector<JunitSuite> suites = {whole};
-    for (const FaultGrid& grid : grids_of(run.result)) {
+    if (!run.words.operations.empty()) suites.push_back({"Operations", properties, {}});
+    for (const OperationLine& line : run.words.operations)
+        suites.back().cases.push_back(case_of_operation(line));
+    for (const FaultGrid& grid : grids_of(run)) {
         suites.push_back({std::string(grid.title), properties, {}});
         for (const auto& [cell, outcomes] : grid.cells)
             suites.back().cases.push_back(case_of_cell(run, cell, verdict_of_cell(outcomes)));
@@ -391,6 +416,8 @@ std::string worker_junit(const WorkerRun& run) {
 
 std::string worker_summary(const WorkerRun& run) {
     std::string text = fmt::format("## {}\n", markdown_text(run_headline(run)));
+    for (const OperationLine& line : run.words.operations)
+        text += fmt::format("- {}\n", markdown_text(line.name + ": " + line.text));
     for (const auto& [first, others] : bugs_of(run.findings)) {
         const ToldFinding& told = *first;
         text += fmt::format("\n### {}\n\n{}\n\n", markdown_text(titled_word(told)),

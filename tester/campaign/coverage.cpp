@@ -150,6 +150,11 @@ void list_accepted(const CampaignResult& result, const KnownBreaches& known,
 
 }  // namespace
 
+std::string sample_gap_text(std::size_t trials) {
+    return fmt::format("{} trial{} outside this sample (use --all-steps)", trials,
+                       trials > 1 ? "s" : "");
+}
+
 std::string listed(const Names& names) {
     constexpr std::size_t most = 12;
     std::string text;
@@ -179,8 +184,7 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
                         "a trial without faults was undecided: " + result.baseline.problem, true});
     if (result.not_sampled > 0)
         gaps.push_back({.kind = Gap::Kind::faults,
-                        .text = fmt::format("{} trial{} outside this sample (use --all-steps)",
-                                            result.not_sampled, result.not_sampled > 1 ? "s" : ""),
+                        .text = sample_gap_text(result.not_sampled),
                         .limits_result = true});
     gaps.insert(gaps.end(), usage.own_gaps.begin(), usage.own_gaps.end());
     if (usage.commits_by_timer &&

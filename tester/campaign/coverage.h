@@ -64,6 +64,7 @@ struct Usage {
 
 /// The first few, with commas between them.
 std::string listed(const std::set<std::string>& names);
+std::string sample_gap_text(std::size_t trials);
 bool has_step(const Record& points,
               const std::function<bool(const Step&, const StepTraits&)>& test);
 

@@ -16,6 +16,10 @@ namespace redeliver::tester {
 /// in memory would pass for background, so this costs a start.
 void EndingEvaluator::try_request() {
     has_tried_request_ = true;
+    if (setup_.has_flows()) {
+        record_flows();
+        return host_.prepare({Processes::fresh, start_reason::early_request});
+    }
     // Every poll passes for a step, because the background is not known yet.
     const Calibration calibration = context_.calibration;
     const RequestHistory requests = context_.seen.requests;
@@ -34,8 +38,11 @@ void EndingEvaluator::refuse_failed_request(const Record& record) const {
     if (failure.empty()) return;
     const auto log = std::ranges::find(record.logs, request_name, &WorkerLog::worker);
     throw NotTestable(
-        fmt::format("the --request command failed without any fault: {}{}", failure,
-                    pool_.port_hint()),
+        setup_.has_flows() ? fmt::format("{} gets {} without any fault, when it is sent after the "
+                                         "earlier jobs have finished",
+                                         setup_.operation.label, failure)
+                           : fmt::format("the --request command failed without any fault: {}{}",
+                                         failure, pool_.port_hint()),
         log != record.logs.end() && !(*log)->text().empty() ? *log : telling_log(record),
         record.logs);
 }
@@ -151,6 +158,7 @@ Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*message
         if (!host_.must_repeat()) watch_idle();
     }
     if (host_.must_repeat()) return {};
+    if (setup_.has_flows()) record_flows();
     const Record first = run_first_baseline();
     if (host_.must_repeat()) return {};
     start_second_time();
@@ -166,9 +174,21 @@ Reference EndingEvaluator::reference_of(const Record& first, const Record& secon
     return Reference(std::move(evidence));
 }
 
-Record EndingEvaluator::learn_by_data(Record first) {
+/// Processes that have served other operations may remember what the restore has taken back.
+Record EndingEvaluator::run_second_baseline(const Record& first) {
     for (Store* const store : servers_.stores()) store->spread_keys();
-    Record second = run_baseline();
+    if (are_processes_new_) return run_baseline();
+    try {
+        Record second = run_baseline();
+        if (host_.must_repeat() || reference_of(first, second).optional().empty()) return second;
+    } catch (const NotTestable&) {
+        host_.discard_processes();
+    }
+    return run_fresh_baseline();
+}
+
+Record EndingEvaluator::learn_by_data(Record first) {
+    Record second = run_second_baseline(first);
     if (host_.must_repeat()) return {};
     // A row that only one baseline has is not compared, which must not be the doing of the hooks.
     if (!first.stacks.empty() && !reference_of(first, second).optional().empty())
@@ -264,7 +284,7 @@ Record EndingEvaluator::learn_by_key() {
 void EndingEvaluator::before_trial(const TrialPlan& plan) {
     if (!plan.fault) return;
     if (plan.has(Fault::requests_overlap)) {
-        Calls calls = calls_of(plan, setup_.requests.size());
+        Calls calls = calls_of(plan, setup_.request_count());
         calls.push_back(rival_of(plan.fault.value()));
         run_serial_baselines(calls);
     }

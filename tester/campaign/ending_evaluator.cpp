@@ -21,6 +21,8 @@ void EndingEvaluator::copy_baseline(const Evaluator& other) {
     const auto& first = dynamic_cast<const EndingEvaluator&>(other);
     facts_ = first.facts_;
     shared_ = first.shared_;
+    // The last operation may have harmed a service that only this one needs.
+    health_.needs_check = true;
 }
 
 void EndingEvaluator::set_up() {
@@ -94,7 +96,7 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
     if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr, {});
     TrialPlan plan = wanted;
     if (!plan.replicated) plan.replicated = replica_for(plan);
-    if (messages > 0 && setup_.prepare) {
+    if (messages > 0 && setup_.has_preparation()) {
         plan.number = context_.numbers.reserve(needs_other_key(plan) ? 2 : 1);
         std::optional<Record> failed = run_prepare_commands(plan);
         if (failed && plan.is_probe) return *failed;
@@ -104,7 +106,8 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
         }
         if (failed) {
             failed->ending = Record::Ending::undecided;
-            failed->why = "the --prepare command failed";
+            failed->why = setup_.has_flows() ? "the flow failed before this request"
+                                             : "the --prepare command failed";
             return *failed;
         }
     }
@@ -164,6 +167,7 @@ void EndingEvaluator::describe_baseline(Record& record) {
     for (std::uint32_t request = 0; request < setup_.requests.size(); ++request)
         if (setup_.has_key(request) && setup_.compares_data())
             result.keyed_requests.insert(request);
+    if (setup_.operation.has_second_customer) result.keyed_requests.insert(0);
 
     std::set<std::string> active;
     std::chrono::microseconds last_work{0};

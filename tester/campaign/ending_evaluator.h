@@ -31,6 +31,10 @@ public:
     Record learn(const TrialPlan& plan, std::uint32_t messages) override;
     std::optional<Record> take_baseline(Processes which) override;
     void before_trial(const TrialPlan& plan) override;
+    // ending_survey.cpp: the same for all operations of the flows.
+    FlowSurvey survey(const ChooseOperation& choose) override;
+    Record turn_to_operation() override;
+    const std::map<Call, HttpCall>* prepared_calls() const override { return &prepared_calls_; }
     // ending_follow_ups.cpp: the trials that a verdict asks for.
     Record conclude(const TrialPlan& plan, Record record) override;
     void complete(TrialId trial) override { follow_up(trial, Probes::are_too_late); }
@@ -46,18 +50,20 @@ private:
         /// A request goes differently right after another one, as behind a cache or a rate limit.
         bool needs_rest = false;
         /// The steps and the kinds of change of a request that is finished.
-        std::multiset<std::string> goal_steps;
-        std::set<std::string> goal_shapes;
+        std::multiset<std::string> goal_steps = {};
+        std::set<std::string> goal_shapes = {};
         /// A new process leaves files of its own, such as a token, which a restore would take away.
         bool has_files_per_process = false;
         /// A request has failed after such a restore.
         bool needs_own_files = false;
         /// The services that sleep on a long timer.
-        std::set<std::string> scheduled;
+        std::set<std::string> scheduled = {};
         /// See `ApplicationResult::scalable`.
-        std::set<std::string> scalable;
+        std::set<std::string> scalable = {};
         /// What --prepare and its jobs write each time.
-        std::optional<std::set<std::string>> prepared_targets;
+        std::optional<std::set<std::string>> prepared_targets = {};
+        /// One whole run of each flow.
+        std::shared_ptr<const std::vector<FlowRun>> flow_runs = {};
     };
     /// What all jobs add to.
     struct Shared {
@@ -90,6 +96,22 @@ private:
         /// Some trial has ended with wrong data.
         bool has_seen_damage = false;
     };
+    /// What is known about an operation while another one has its turn.
+    struct Parked {
+        Facts facts;
+        std::shared_ptr<Shared> shared;
+        Record first;
+        std::multimap<Processes, Record> baselines = {};
+    };
+    /// One run of --prepare or of a flow. It has failed if its record has a `request_failure`.
+    struct Prepared {
+        Record record;
+        TrialWrites writes;
+        std::shared_ptr<const WorkerLog> log;
+        FlowRun run;
+
+        std::string& failure() { return record.application.value().request_failure; }
+    };
     enum class Probes : std::uint8_t { can_run, are_too_late };
 
     void begin_data();
@@ -107,10 +129,31 @@ private:
 
     // ending_prepare.cpp
     /// Returns its trial if it has failed.
-    std::optional<Record> run_prepare_command(std::uint64_t number);
+    std::optional<Record> run_prepare_command(std::uint64_t number, Call call);
+    Prepared run_script(const std::string& script, std::uint64_t number,
+                        const std::shared_ptr<FlowTap>& tap);
     std::optional<Record> run_prepare_commands(const TrialPlan& plan);
     Record run_prepare_round(TrialWrites& prepared);
     void await_prepared_jobs(TrialWrites& prepared);
+
+    // ending_flows.cpp
+    std::string flow_text(std::uint32_t flow) const;
+    void take_data_back();
+    Prepared run_flow(std::uint32_t flow, std::uint64_t number,
+                      const std::optional<FlowRequest>& until);
+    FlowRun record_flow(std::uint32_t flow);
+    void record_flows();
+    Prepared prepare_operation(std::uint64_t number, Call call);
+    bool has_second_customer();
+    bool shares_row(FlowOperation operation, const FlowRequest& other);
+
+    // ending_survey.cpp
+    void find_operations(std::uint32_t flow, const Parked& common, FlowSurvey& survey);
+    Parked first_baseline_of(const FlowOperation& operation, const Parked& common, bool must_write);
+    void add_overlaps(FlowOperation& operation, FlowSurvey& survey);
+    void finish_baselines(FoundOperation& found, const Parked& common);
+    void take_up(const FlowOperation& operation, const Parked& parked);
+    std::set<std::string> unreached() const;
 
     // ending_horizon.cpp
     void learn_goal(const Record& baseline);
@@ -138,6 +181,7 @@ private:
     std::optional<Record> run_kept_baseline(const Record& first, const Record& second);
     Reference reference_of(const Record& first, const Record& second) const;
     Record learn_by_data(Record first);
+    Record run_second_baseline(const Record& first);
     void check_rest();
     Record run_baseline(const TrialPlan& plan = {});
     Record learn_by_key();
@@ -189,6 +233,9 @@ private:
     std::uint64_t starts_at_begin_ = 0;
     std::set<std::string> refused_while_idle_;
     std::multimap<Processes, Record> spare_baselines_;
+    std::map<Call, HttpCall> prepared_calls_;
+    /// By the labels of the operations.
+    std::map<std::string, Parked> parked_;
 };
 
 }  // namespace redeliver::tester

@@ -25,7 +25,8 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
 
     std::set<std::string> idle;
     for (const Service& service : context_.topology.services)
-        if (!service.is_request && !pool_.called_services().contains(service.name) &&
+        if (!service.is_request && !setup_.has_flows() &&
+            !pool_.called_services().contains(service.name) &&
             std::ranges::count(seen().steps, service.name, &Step::service) == 0)
             idle.insert(service.name);
     gaps.list(Kind::inputs, Weight::limits_result, idle,

@@ -1,4 +1,4 @@
-// Runs the --prepare command, and lets the jobs that it has started finish.
+// Runs the --prepare command or the start of a flow, and lets the jobs that it has started finish.
 
 #include <algorithm>
 
@@ -79,41 +79,55 @@ void EndingEvaluator::await_prepared_jobs(TrialWrites& prepared) {
     });
 }
 
-std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number) {
+EndingEvaluator::Prepared EndingEvaluator::run_script(const std::string& script,
+                                                      std::uint64_t number,
+                                                      const std::shared_ptr<FlowTap>& tap) {
     Worker& command = *std::ranges::find(pool_.workers(), prepare_name, &Worker::service);
     context_.message.begin_anew(number);
-    const std::string key = context_.message.key(number);
-    pool_.start(command, {{"{key}", key}, {"{keys}", key}});
+    Prepared prepared;
+    const std::string& key = prepared.run.key = context_.message.key(number);
+    pool_.start(command, {{"{key}", key}, {"{keys}", key}}, script);
+    context_.gate.tap(command.client, tap);
     command.state = Worker::State::working;
     command.is_ready = true;
-    const std::shared_ptr<const WorkerLog> log = command.log;
-    TrialWrites prepared;
-    Record record;
+    prepared.log = command.log;
+    Record& record = prepared.record;
     for (int i = 0;
          i < most_prepare_rounds && command.child && record.ended.empty() && record.why.empty();
          ++i)
-        record = run_prepare_round(prepared);
-    std::string& failure = record.application.value().request_failure;
-    if (command.child) failure = "it never ends";
-    if (!record.ended.empty()) failure = record.ended.front().name + " exits";
+        record = run_prepare_round(prepared.writes);
+    if (command.child) prepared.failure() = "it never ends";
+    if (!record.ended.empty()) prepared.failure() = record.ended.front().name + " exits";
     pool_.stop(command);
-    if (failure.empty()) {
-        await_prepared_jobs(prepared);
+    return prepared;
+}
+
+std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number, Call call) {
+    Prepared prepared =
+        setup_.prepare ? run_script(*setup_.prepare, number, {}) : prepare_operation(number, call);
+    if (prepared.failure().empty()) {
+        await_prepared_jobs(prepared.writes);
         data_.skip_writes();
         return {};
     }
     if (are_processes_new_ && !context_.calibration.has_baseline && !host_.must_repeat())
         throw NotTestable(
-            fmt::format("the --prepare command failed: {}{}", failure, pool_.port_hint()), log);
+            fmt::format("{} failed: {}{}",
+                        setup_.prepare ? "the --prepare command"
+                                       : flow_text(setup_.operation.requests.at(0).flow),
+                        prepared.failure(), pool_.port_hint()),
+            prepared.log);
     host_.discard_processes();
-    return record;
+    return prepared.record;
 }
 
 /// The trial's own key comes last, so that its files, such as a cookie jar, are the ones that stay.
 std::optional<Record> EndingEvaluator::run_prepare_commands(const TrialPlan& plan) {
     if (needs_other_key(plan))
-        if (std::optional<Record> failed = run_prepare_command(plan.number + 1)) return failed;
-    return run_prepare_command(plan.number);
+        if (std::optional<Record> failed =
+                run_prepare_command(plan.number + 1, {.has_other_key = true}))
+            return failed;
+    return run_prepare_command(plan.number, {});
 }
 
 }  // namespace redeliver::tester

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tester/campaign/coverage.h"
+#include "tester/flows/survey.h"
 #include "tester/trial/trial_context.h"
 
 namespace redeliver::tester {
@@ -37,7 +38,13 @@ public:
     virtual bool must_repeat() const = 0;
     /// The hosts and sockets to which connections were refused since the last call.
     virtual std::set<std::string> take_refused() = 0;
+    /// Changes `Setup::operation`.
+    virtual void aim_at(const FlowOperation& operation) = 0;
 };
+
+/// Whether an operation, with its position among all, is tested in this run.
+using ChooseOperation =
+    std::function<FoundOperation::State(const std::string& label, std::size_t index)>;
 
 /// How trials are judged: by the keys of messages, or by the endings of an application. The members
 /// are in the order of their first call, and each may throw NotTestable.
@@ -57,6 +64,11 @@ public:
     virtual void after_start(const Record& start) = 0;
     /// Runs the first trials without faults, and returns one of them.
     virtual Record learn(const TrialPlan& plan, std::uint32_t messages) = 0;
+    /// With flows, in place of that: finds their operations, and runs the baselines of all.
+    virtual FlowSurvey survey(const ChooseOperation& /*choose*/) { return {}; }
+    /// Takes up the baselines of `Setup::operation`. Returns the one with the call stacks.
+    virtual Record turn_to_operation() { return {}; }
+    virtual const std::map<Call, HttpCall>* prepared_calls() const { return nullptr; }
     /// Another of those trials, so that it need not run again. Each is returned only once.
     virtual std::optional<Record> take_baseline(Processes /*which*/) { return {}; }
     /// Runs the trials without faults that this one will be compared with, unless they have run.

@@ -54,6 +54,7 @@ void list_overlaps(const Evidence& evidence, const Setup& setup, GapList& gaps) 
         if (!is_met) alone.insert(service);
     gaps.list(Gap::Kind::faults, GapWeight::listed, alone,
               "races in services that the second request never reached while the first was held");
+    if (setup.has_flows()) return;
     if (!is_reached.empty() && !(setup.compares_data() && setup.has_keyed_request()))
         gaps.add(Gap::Kind::faults, GapWeight::listed,
                  setup.compares_data()

@@ -48,6 +48,11 @@ Plans plan_overlaps(const Record& baseline) {
         if (application.keyed_requests.contains(each.at.request)) plans.push_back(each);
         each.rival = Rival::next_request;
         if (each.at.request + 1 < application.calls.size()) plans.push_back(each);
+        // An operation that comes before the jobs of another are done may rightly end in a new way.
+        if (baseline.traits.at(each.at).is_job) continue;
+        each.rival = Rival::other_operation;
+        for (each.other = 1; each.other < application.request_names.size(); ++each.other)
+            plans.push_back(each);
     }
     return plans;
 }

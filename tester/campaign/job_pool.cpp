@@ -33,6 +33,7 @@ void JobPool::add_jobs(Lock& lock) {
     is_paused_ = true;
     while (threads_.size() + 1 < std::min<std::size_t>(jobs_, tasks_.size() / least_trials)) {
         ++new_jobs_;
+        ++live_jobs_;
         threads_.emplace_back([this] { run_job(); });
     }
     while (new_jobs_ > 0) wait(lock);
@@ -60,6 +61,20 @@ Record JobPool::run(const TrialPlan& plan) {
     Record record = run_in_first(plan, lock);
     reasons_alone_.insert(record.why);
     return record;
+}
+
+void JobPool::rest() {
+    Lock lock(mutex_);
+    tasks_.clear();
+    while (busy_jobs_ > 0) wait(lock);
+    for (const ProcessRunner::Lessons& each : std::exchange(news_, {})) first_.learn_from(each);
+}
+
+void JobPool::follow_first() {
+    Lock lock(mutex_);
+    ++turn_;
+    new_jobs_ = live_jobs_;
+    while (new_jobs_ > 0) wait(lock);
 }
 
 std::shared_ptr<JobPool::Task> JobPool::take_task() {
@@ -101,7 +116,11 @@ void JobPool::run_job() {
         runner.copy_baseline(first_);
         is_new = false;
         --new_jobs_;
-        while (!is_stopping_) {
+        for (std::size_t turn = turn_; !is_stopping_;) {
+            if (std::exchange(turn, turn_) != turn_) {
+                runner.copy_baseline(first_);
+                --new_jobs_;
+            }
             task = take_task();
             if (!task) {
                 changed_.wait_for(lock, timing::job_poll);
@@ -124,6 +143,7 @@ void JobPool::run_job() {
                 "note", std::string("one job has stopped, and the others go on: ") + error.what());
         const std::scoped_lock lock(mutex_);
         if (is_new) --new_jobs_;
+        --live_jobs_;
         if (!task) return;
         task->is_taken = false;
         --busy_jobs_;

@@ -29,6 +29,10 @@ public:
     /// Announces calls of `run`, and forgets those that were announced before.
     void queue(const std::vector<TrialPlan>& plans);
     Record run(const TrialPlan& plan);
+    /// Returns when no job runs a trial, and the first runner knows all that they have observed.
+    void rest();
+    /// The first runner has turned to another operation. The jobs follow, and keep their processes.
+    void follow_first();
 
 private:
     struct Task {
@@ -60,6 +64,9 @@ private:
     /// The jobs that have yet to copy the baseline, and those that run a trial.
     std::size_t new_jobs_ = 0;
     std::size_t busy_jobs_ = 0;
+    std::size_t live_jobs_ = 0;
+    /// Counts the calls of `follow_first`.
+    std::size_t turn_ = 0;
     bool is_paused_ = false;
     /// What the other jobs have yet to tell the first, and what that knew at its last trial.
     std::vector<ProcessRunner::Lessons> news_;

@@ -29,6 +29,7 @@ bool ParallelRunner::shares_nothing() const {
 }
 
 void ParallelRunner::queue(std::vector<TrialPlan> plans) {
+    is_resting_ = false;
     if (!pool_) stop_jobs();
     if (!pool_ && shares_nothing()) pool_.emplace(alone_, options_, jobs_);
     if (pool_) return pool_->queue(plans);
@@ -198,8 +199,18 @@ void ParallelRunner::stop() {
     alone_.stop();
 }
 
+void ParallelRunner::rest() {
+    pool_ ? pool_->rest() : stop_jobs();
+    is_resting_ = true;
+}
+
+void ParallelRunner::turn_to(const FlowOperation& operation) {
+    alone().turn_to(operation);
+    if (pool_) pool_->follow_first();
+}
+
 ProcessRunner& ParallelRunner::alone() {
-    stop_jobs();
+    if (!is_resting_) stop_jobs();
     return alone_;
 }
 

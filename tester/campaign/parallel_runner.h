@@ -40,6 +40,9 @@ public:
     /// Announces the next calls of `run`, and forgets those that were announced before.
     void queue(std::vector<TrialPlan> plans);
     Record run(const TrialPlan& plan);
+    /// Waits for the jobs. They then keep their processes through `alone` and `turn_to`.
+    void rest();
+    void turn_to(const FlowOperation& operation);
     /// Kills all workers, and throws if one survives.
     void stop();
 
@@ -67,6 +70,7 @@ private:
     ProcessRunner::Options options_;
     std::uint32_t jobs_;
     bool adapts_to_load_ = false;
+    bool is_resting_ = false;
     ProcessRunner alone_;
     std::optional<JobPool> pool_;
     std::vector<TrialPlan> plans_;

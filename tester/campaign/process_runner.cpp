@@ -102,6 +102,7 @@ TrialContext ProcessRunner::context() {
 }
 
 void ProcessRunner::copy_baseline(const ProcessRunner& other) {
+    aim_at(other.options_.setup.operation);
     calibration_ = other.calibration_;
     shortcuts_ = other.shortcuts_;
     recoveries_ = other.recoveries_;
@@ -112,6 +113,26 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     has_checked_clock_ = true;
     late_services_ = other.late_services_;
     evaluator_->copy_baseline(*other.evaluator_);
+}
+
+FlowSurvey ProcessRunner::survey(const ChooseOperation& choose) {
+    evaluator_->set_up();
+    while (true) {
+        must_repeat_ = false;
+        first_stacks_.reset();
+        start_first_time();
+        FlowSurvey found = evaluator_->survey(choose);
+        if (must_repeat_) continue;
+        calibration_.has_baseline = true;
+        return found;
+    }
+}
+
+void ProcessRunner::turn_to(const FlowOperation& operation) {
+    must_repeat_ = false;
+    aim_at(operation);
+    calibration_.has_free_sleep =
+        first_stacks_.emplace(evaluator_->turn_to_operation()).has_free_sleep;
 }
 
 void ProcessRunner::end_baseline() {
@@ -246,11 +267,7 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     numbers_.start_after(existing, message_);
     for (const std::string& input : options_.setup.inputs)
         numbers_.start_after(existing, input_template(input));
-    pool_.log_stacks(options_.logs_first_stacks && !first_stacks_);
-    if (has_checked_clock_)
-        prepare({Processes::fresh, start_reason::clock});
-    else
-        start_and_check_clock();
+    start_first_time();
     Record record = evaluator_->learn(plan, messages);
     if (must_repeat_) return record;
     calibration_.needs_single_messages |= effects_.needs_single_messages();
@@ -305,6 +322,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
             TrialContext parts = context();
             parts.writes = writes;
             parts.haste = haste;
+            parts.prepared_calls = evaluator_->prepared_calls();
             Trial trial(parts, exact, messages);
             if (matches_batches) trial.match_batches();
             Record result = trial.run();

@@ -63,6 +63,10 @@ public:
         return {seen_, calibration_, shortcuts_, refusals(), pool_.why_real_time()};
     }
 
+    /// With flows, these two come before any trial. The second chooses what the next trials test.
+    FlowSurvey survey(const ChooseOperation& choose);
+    void turn_to(const FlowOperation& operation);
+
     /// The first trial must have no fault. It throws unless that trial shows the workers at work.
     Record run(const TrialPlan& plan);
     /// Starts the workers for the next trial, and returns when they wait for a message.
@@ -102,6 +106,7 @@ private:
     void discard_processes() override { can_keep_ = false; }
     bool must_repeat() const override { return must_repeat_; }
     std::set<std::string> take_refused() override;
+    void aim_at(const FlowOperation& operation) override { options_.setup.operation = operation; }
 
     TrialContext context();
     Record confirm(const TrialPlan& plan);
@@ -111,6 +116,7 @@ private:
     void check_with_new_processes(const TrialPlan& plan, std::uint32_t messages, Record& record);
     bool has_stale_connections();
     bool flush_stale_connections();
+    void start_first_time();
     void start_and_check_clock();
     Record run_trial(const TrialPlan& plan, std::uint32_t messages, bool matches_batches);
     Record run_first(const TrialPlan& plan, std::uint32_t messages);

@@ -4,44 +4,19 @@
 #include <array>
 #include <cctype>
 #include <filesystem>
-#include <mutex>
-#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "tester/campaign/parallel_runner.h"
+#include "tester/campaign/operation_merge.h"
 #include "tester/campaign/review.h"
+#include "tester/campaign/run_context.h"
 #include "tester/campaign/time_estimate.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/fault_choice.h"
 
 namespace redeliver::tester {
 namespace {
-
-/// Thrown into a running trial when --seconds and a short grace period have passed.
-struct OutOfTime : std::exception {};
-
-std::uint32_t jobs_for(const Options& options) {
-    if (options.jobs) return *options.jobs;
-    // Where trials share a database or a file, one could repair what another has lost.
-    const Setup& setup = options.setup;
-    const bool shares_servers =
-        setup.is_application() ? setup.is_isolated == false : setup.postgres.has_value();
-    if (shares_servers || setup.effects || !setup.relays.empty() || !setup.allowed_paths.empty())
-        return 1;
-    // Trials mostly wait, but starting their workers takes a core.
-    constexpr std::uint32_t most = 8;
-    if (setup.is_application()) return std::clamp(std::thread::hardware_concurrency(), 1U, most);
-    return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
-}
-
-std::shared_ptr<const ViewPlan> view_for(const Setup& setup) {
-    if (!setup.has_sandbox()) return {};
-    std::vector<std::string> data_folders;
-    if (setup.sqlite) data_folders.push_back(parent_of(canonical_path(*setup.sqlite)));
-    return std::make_shared<ViewPlan>(plan_view(data_folders, setup.allowed_paths));
-}
 
 /// How clients word the error UNKNOWN_TOPIC_OR_PARTITION.
 bool lacks_a_topic(std::string_view log) {
@@ -52,28 +27,16 @@ bool lacks_a_topic(std::string_view log) {
 
 class Run {
 public:
-    Run(const Options& options, const Topology& topology, Listener& listener)
-        : options_(options), topology_(topology), listener_(listener) {}
+    Run(const Options& options, RunContext& context) : options_(options), context_(context) {}
 
     Result finish() && {
         try {
-            runner_.emplace(
-                ProcessRunner::Options{
-                    .topology = topology_,
-                    .setup = options_.setup,
-                    .folder = options_.folder,
-                    .attend = [this](auto what) { attend(what); },
-                    .view = view_for(options_.setup),
-                    .on_notice = [this](auto label, const auto& text) { add_notice(label, text); },
-                    .known = options_.known,
-                    .is_exhaustive = options_.is_exhaustive,
-                    .may_add_replicas =
-                        std::ranges::count(options_.without, Fault::second_replica) == 0,
-                    .logs_first_stacks = options_.setup.is_application() && !options_.replayed,
-                    .start_log = start_log_},
-                jobs_for(options_));
-            if (!options_.jobs) runner_->adapt_to_load();
-            options_.replayed ? replay(*options_.replayed) : try_everything();
+            if (options_.replayed)
+                replay(*options_.replayed);
+            else if (options_.setup.has_flows() && !is_of_operation())
+                test_flows();
+            else
+                try_everything();
         } catch (const NotTestable& error) {
             fail(error);
         } catch (const OutOfTime&) {
@@ -81,8 +44,9 @@ public:
         } catch (const Interrupted&) {
             result_.is_interrupted = true;
         }
-        if (options_.setup.is_application() && !summary_.stopped.empty() && !result_.failure)
-            result_.last_logs = start_log_->last_logs();
+        if (options_.setup.is_application() && !summary_.stopped.empty() && !result_.failure &&
+            !is_of_operation())
+            result_.last_logs = context_.start_log().last_logs();
         return std::move(result_);
     }
 
@@ -91,31 +55,44 @@ private:
         return std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
     }
 
-    bool is_past_deadline(Milliseconds grace = {}) const {
-        return options_.seconds && std::chrono::steady_clock::now() - began_ >=
-                                       std::chrono::seconds(*options_.seconds) + grace;
-    }
+    bool is_of_operation() const { return !options_.setup.operation.requests.empty(); }
 
-    /// Any job calls this, but only the main thread may call the listener.
-    void add_notice(std::string_view label, const std::string& text) {
-        const std::scoped_lock lock(notices_mutex_);
-        if (std::ranges::count(notices_, std::pair(label, text)) == 0)
-            notices_.emplace_back(label, text);
-    }
-
-    void attend(std::string_view waiting_for) {
-        for (const std::scoped_lock lock(notices_mutex_); shown_notices_ < notices_.size();
-             ++shown_notices_)
-            listener_.on_notice(notices_[shown_notices_].first, notices_[shown_notices_].second);
-        listener_.attend(waiting_for);
-        if (is_past_deadline(grace_)) throw OutOfTime();
-        if (!waiting_for.empty()) last_wait_ = waiting_for;
+    void test_flows() {
+        const FlowSurvey& survey = result_.survey.emplace(
+            context_.runner().alone().survey([this](const auto& label, std::size_t index) {
+                return choose_operation(options_, label, index);
+            }));
+        refuse_unknown_operations(options_, survey);
+        listener_.on_survey(survey);
+        result_.operations.resize(survey.operations.size());
+        std::size_t failed = 0;
+        for (std::size_t i = 0; i < survey.operations.size() && !context_.is_past_deadline(); ++i) {
+            if (survey.operations[i].state != FoundOperation::State::chosen) continue;
+            Options own = options_;
+            own.setup.operation = survey.operations[i].operation;
+            own.shard.reset();
+            listener_.on_operation(own.setup.operation);
+            const Result& result = result_.operations[i] = Run(own, context_).finish();
+            result_.is_interrupted = result.is_interrupted;
+            if (result.failure) context_.runner().stop();
+            failed += has_confirmed_finding(result) ? 1U : 0U;
+            if (result.is_interrupted ||
+                (options_.enough_findings > 0 && failed >= options_.enough_findings))
+                break;
+        }
+        context_.runner().stop();
+        merge_operations(result_);
+        if (context_.is_past_deadline() && !result_.campaign.value().is_finished)
+            summary_.stopped = "--seconds ran out";
+        summary_.seconds = seconds();
+        summary_.service_starts = context_.start_log().counts();
     }
 
     void fail(const NotTestable& error) {
         std::string why = summary_.stopped = error.what();
-        if (runner_)
-            for (const std::string& refusal : runner_->alone().refusals()) why += "; " + refusal;
+        if (context_.has_runner())
+            for (const std::string& refusal : context_.runner().alone().refusals())
+                why += "; " + refusal;
         if (options_.setup.is_kafka() && error.log() && lacks_a_topic(error.log()->text()))
             why +=
                 "; if it produces to a topic that it does not ask for by name, create all its "
@@ -127,12 +104,12 @@ private:
                 "for the test";
         const bool lacks_logs = options_.setup.is_application() && error.other_logs().empty();
         result_.failure.emplace(why, error.log(),
-                                lacks_logs ? start_log_->last_logs() : error.other_logs());
+                                lacks_logs ? context_.start_log().last_logs() : error.other_logs());
     }
 
     void replay(const Case& recorded) {
         // The trials without faults show what an idle worker and a finished message look like.
-        const auto run = [this](const TrialPlan& plan) { return runner_->run(plan); };
+        const auto run = [this](const TrialPlan& plan) { return context_.runner().run(plan); };
         const TrialPlan plan = {.fault = recorded.fault,
                                 .then = recorded.then,
                                 .processes = Processes::fresh,
@@ -141,23 +118,26 @@ private:
         Record record = run({.processes = Processes::fresh});
         if (has_single_message(plan)) find_injection_points(run, record);
         if (plan.fault || plan.clock == Clock::runs) record = run(plan);
-        runner_->stop();
-        result_.replay = {plan, record, judge(record, runner_->alone().expected())};
+        context_.runner().stop();
+        result_.replay = {plan, record, judge(record, context_.runner().alone().expected())};
     }
 
     void try_everything() {
+        if (is_of_operation()) context_.runner().turn_to(options_.setup.operation);
         CampaignResult campaign;
         const CampaignPlan plan = campaign_plan(campaign);
         try {
             try_every_fault([this](const TrialPlan& trial) { return run_trial(trial); }, plan,
                             [this](const Record& first) { inspect(first); }, campaign);
+            // The next operation gets the same processes.
+            if (is_of_operation()) context_.runner().rest();
             revise(campaign);
-            runner_->stop();
+            if (!is_of_operation()) context_.runner().stop();
             if (!campaign.is_finished && !plan.has_time()) summary_.stopped = "--seconds ran out";
         } catch (const OutOfTime&) {
             summary_.stopped = "--seconds ran out";
-            if (!campaign.is_planned && !last_wait_.empty())
-                summary_.stopped += " while waiting for " + last_wait_;
+            if (!campaign.is_planned && !context_.last_wait().empty())
+                summary_.stopped += " while waiting for " + context_.last_wait();
         } catch (const Interrupted&) {
             summary_.stopped = "the run was interrupted";
             result_.is_interrupted = true;
@@ -168,7 +148,7 @@ private:
         }
         store_observations(campaign);
         summary_ = summarize(*stored_, plan, campaign);
-        if (const std::optional<Record>& record = runner_->alone().first_stacks())
+        if (const std::optional<Record>& record = context_.runner().alone().first_stacks())
             keep_sources(*record, campaign);
         if (!options_.setup.is_application() && !result_.is_interrupted && !result_.failure)
             find_sources(campaign);
@@ -186,16 +166,16 @@ private:
         for (const Finding& finding : campaign.findings)
             for (const Step& step : finding.shown_steps) needs_single.insert(step.is_inferred);
         // With --seconds, a short time more is worth the lines.
-        grace_ = timing::long_grace;
+        context_.set_grace(timing::long_grace);
         try {
             for (const bool is_single : needs_single) {
-                const Record record = runner_->run({.processes = Processes::fresh,
-                                                    .is_single = is_single,
-                                                    .is_probe = true,
-                                                    .logs_stacks = true});
+                const Record record = context_.runner().run({.processes = Processes::fresh,
+                                                             .is_single = is_single,
+                                                             .is_probe = true,
+                                                             .logs_stacks = true});
                 keep_sources(record, campaign);
             }
-            runner_->stop();
+            context_.runner().stop();
         } catch (const NotTestable& error) {
             summary_.notes.push_back(
                 fmt::format("there are no source lines, because with the hooks that find them, {}",
@@ -218,7 +198,7 @@ private:
                 .has_pairs = options_.faults_at_a_time > 1,
                 .random = options_.random,
                 .seed = options_.seed,
-                .expected = runner_->alone().expected(),
+                .expected = context_.runner().alone().expected(),
                 .workers = std::ranges::max(topology_.services, {}, &Service::replicas).replicas,
                 .needs_all_messages = !options_.setup.inputs.empty(),
                 .is_exhaustive = options_.is_exhaustive,
@@ -234,7 +214,7 @@ private:
     }
 
     std::optional<std::chrono::seconds> estimate(const CampaignResult& campaign) {
-        const ProcessRunner& runner = runner_->alone();
+        const ProcessRunner& runner = context_.runner().alone();
         if (!runner.evidence()) return {};
         std::vector<PlannedFault> ignored;
         return estimate_time(plan_without_listener().shard.select(campaign.whole_plan, ignored),
@@ -242,7 +222,7 @@ private:
                              {.start = runner.start_time(),
                               .services = static_cast<std::size_t>(std::ranges::count(
                                   topology_.services, false, &Service::is_request)),
-                              .jobs = runner_->jobs(),
+                              .jobs = context_.runner().jobs(),
                               .keeps_processes = !options_.is_exhaustive &&
                                                  !runner.evidence()->facts.needs_fresh_processes});
     }
@@ -252,16 +232,16 @@ private:
         CampaignPlan plan = plan_without_listener();
         // A trial is of little use without the time to confirm what it finds.
         plan.has_time = [this] {
-            return !is_past_deadline(
+            return !context_.is_past_deadline(
                 std::min(timing::long_grace - 2 * confirmation_time_, Milliseconds()));
         };
         plan.on_planned = [this, &campaign] { listener_.on_planned(campaign, estimate(campaign)); };
-        plan.on_queued = [this](const auto& trials) { runner_->queue(trials); };
+        plan.on_queued = [this](const auto& trials) { context_.runner().queue(trials); };
         plan.limits_long_outages = [this] {
             const bool is_wanted = std::ranges::count(options_.only, Fault::long_outage) > 0 ||
                                    std::ranges::count(options_.with, Fault::long_outage) > 0;
             return stored_->limits_long_outages =
-                       !runner_->alone().has_worker_clock() && !is_wanted;
+                       !context_.runner().alone().has_worker_clock() && !is_wanted;
         };
         plan.on_trial = [this, &campaign](std::size_t done, std::size_t of) {
             account_time(campaign);
@@ -270,7 +250,7 @@ private:
         plan.on_confirmed = [this](const Finding& finding) {
             listener_.on_confirmed(finding, seconds());
         };
-        plan.is_hasty = [this] { return stored_->is_hasty = runner_->alone().is_hasty(); };
+        plan.is_hasty = [this] { return stored_->is_hasty = context_.runner().alone().is_hasty(); };
         return plan;
     }
 
@@ -286,7 +266,7 @@ private:
     /// A late control may excuse what an early trial was blamed for. The result must not depend on
     /// which came first, so the campaign then goes through the stored trials once more.
     void revise(CampaignResult& campaign) {
-        stored_->evidence = runner_->alone().evidence();
+        stored_->evidence = context_.runner().alone().evidence();
         // Each round may confirm other trials, and one that does not recur needs more controls.
         constexpr int most_rounds = 4;
         for (int i = 0; i < most_rounds && stored_->evidence && has_outdated_verdict(); ++i)
@@ -297,11 +277,11 @@ private:
         const bool was_finished = std::exchange(campaign.is_finished, false);
         // A new trial in its place could hide a rare race.
         for (const auto& [trial, violations] : std::exchange(violations_, {}))
-            runner_->alone().complete(trial);
+            context_.runner().alone().complete(trial);
         StoredTrials trials(*stored_);
         CampaignPlan plan = plan_without_listener();
         plan.can_run = [&](const TrialPlan& trial) {
-            return trials.has(trial) || !is_past_deadline();
+            return trials.has(trial) || !context_.is_past_deadline();
         };
         const auto run = [&](const TrialPlan& trial) {
             if (!trials.has(trial)) return run_trial(trial);
@@ -312,14 +292,14 @@ private:
         CampaignResult revised;
         try_every_fault(
             run, plan, [](const Record&) {}, revised);
-        revised.is_finished &= was_finished || !is_past_deadline();
+        revised.is_finished &= was_finished || !context_.is_past_deadline();
         campaign = std::move(revised);
     }
 
     Record run_trial(const TrialPlan& plan) {
         const bool confirms = plan.confirms && options_.setup.is_application();
-        grace_ = confirms ? timing::long_grace : timing::deadline_grace;
-        Record record = runner_->run(plan);
+        context_.set_grace(confirms ? timing::long_grace : timing::deadline_grace);
+        Record record = context_.runner().run(plan);
         if (confirms)
             confirmation_time_ =
                 std::max(confirmation_time_, std::chrono::ceil<Milliseconds>(record.took));
@@ -333,10 +313,10 @@ private:
     }
 
     void inspect(const Record& first) {
-        result_.broker = runner_->alone().entry_description();
+        result_.broker = context_.runner().alone().entry_description();
         summary_.effects_from = options_.setup.compares_data()
                                     ? "the data of the application"
-                                    : runner_->alone().effects().source();
+                                    : context_.runner().alone().effects().source();
         const auto repeats = [](const auto& each) { return each.second > 1; };
         if (std::ranges::all_of(first.effects, repeats))
             summary_.notes.push_back(fmt::format(
@@ -360,16 +340,17 @@ private:
     void store_observations(const CampaignResult& campaign) {
         summary_.seconds = seconds();
         account_time(campaign);
-        const ProcessRunner& runner = runner_->alone();
+        const ProcessRunner& runner = context_.runner().alone();
         result_.broker = runner.entry_description();
         result_.effect_places = runner.effects().chosen();
         for (std::string& note : runner.notes()) summary_.notes.push_back(std::move(note));
-        if (!runner_->why_serial().empty())
+        if (!context_.runner().why_serial().empty())
             summary_.notes.push_back(
                 "trials ran one at a time, as with --jobs 1, in case the workers of different "
                 "trials disturb each other: " +
-                runner_->why_serial());
-        if (options_.setup.is_application()) summary_.service_starts = start_log_->counts();
+                context_.runner().why_serial());
+        if (options_.setup.is_application() && !is_of_operation())
+            summary_.service_starts = context_.start_log().counts();
         stored_->broker = result_.broker;
         stored_->effect_places = result_.effect_places;
         stored_->usage = runner.usage(campaign.baseline);
@@ -379,8 +360,9 @@ private:
     }
 
     const Options& options_;
-    const Topology& topology_;
-    Listener& listener_;
+    RunContext& context_;
+    const Topology& topology_ = context_.topology();
+    Listener& listener_ = context_.listener();
     Moment began_ = std::chrono::steady_clock::now();
     FaultChoice faults_ = choose_faults(options_, topology_);
     Result result_ = {.setup = options_.setup};
@@ -395,26 +377,24 @@ private:
                                               .faults_left_out = faults_.left_out});
     /// As the campaign has seen them.
     std::map<TrialId, std::vector<Breach>> violations_;
-    Milliseconds grace_ = timing::deadline_grace;
-    std::string last_wait_;
     /// The longest that a confirmation in an application has taken.
     Milliseconds confirmation_time_{0};
-    std::mutex notices_mutex_;
-    std::vector<std::pair<std::string_view, std::string>> notices_;
-    std::size_t shown_notices_ = 0;
-    std::shared_ptr<StartLog> start_log_ = std::make_shared<StartLog>();
-    std::optional<ParallelRunner> runner_;
 };
+
+Result run_once(const Options& options, const Topology& topology, Listener& listener) {
+    RunContext context(options, topology, listener);
+    return Run(options, context).finish();
+}
 
 Result run_on_any_broker(const Options& options, const Topology& topology, Listener& listener) {
     Options again = options;
     try {
-        return Run(options, topology, listener).finish();
+        return run_once(options, topology, listener);
     } catch (const PublishesThroughService&) {
         again.setup.requests = {std::exchange(again.setup.publish, std::nullopt).value()};
         again.setup.is_isolated = options.setup.is_isolated.value_or(false);
         again.setup.messages = 1;
-        Result result = Run(again, topology_of(again), listener).finish();
+        Result result = run_once(again, topology_of(again), listener);
         result.summary.notes.emplace_back(
             "the --publish command goes through the worker, so it is taken for --request");
         return result;
@@ -424,7 +404,7 @@ Result run_on_any_broker(const Options& options, const Topology& topology, Liste
     // The workers must start again, because their variables and placeholders depend on the broker.
     for (char& letter : *again.setup.broker)
         letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-    return Run(again, topology_of(again), listener).finish();
+    return run_once(again, topology_of(again), listener);
 }
 
 bool has_seen_no_effect(const Result& result) {

@@ -9,6 +9,7 @@
 
 #include "tester/campaign/coverage.h"
 #include "tester/campaign/open_questions.h"
+#include "tester/flows/survey.h"
 #include "tester/process/not_testable.h"
 #include "tester/topology/options.h"
 #include "tester/topology/topology.h"
@@ -69,6 +70,11 @@ struct Result {
     /// Only for the campaign of an application.
     std::shared_ptr<const StoredRun> stored = {};
 
+    /// With flows: one result for each operation of the survey, which has no campaign if it was not
+    /// tested. The other members are then their sum.
+    std::optional<FlowSurvey> survey = {};
+    std::vector<Result> operations = {};
+
     bool is_interrupted = false;
     /// Why the workers could not be tested, or not to the end.
     std::optional<NotTestable> failure = {};
@@ -89,6 +95,9 @@ public:
     virtual void attend(std::string_view /*waiting_for*/) {}
     /// The sandbox has just refused a connection or a write, or a start has failed.
     virtual void on_notice(std::string_view /*label*/, const std::string& /*text*/) {}
+    /// With flows: when their operations are known, and before each is tested.
+    virtual void on_survey(const FlowSurvey& /*survey*/) {}
+    virtual void on_operation(const FlowOperation& /*operation*/) {}
     /// After the first trial. The result has its setup, its broker and the source of effects.
     virtual void on_first_trial(const Record& /*first*/, const Result& /*so_far*/) {}
     /// Only an application has an estimate of the time that its single faults take.

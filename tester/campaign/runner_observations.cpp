@@ -157,6 +157,11 @@ std::vector<std::string> ProcessRunner::refusals() const {
             fmt::format("the SRV record {} was not found, because only addresses are served: name "
                         "a host and a port, as with mongodb:// in place of mongodb+srv://",
                         *names.begin()));
+    for (const std::string& server : gate_.failed_handshakes())
+        refusals.insert(
+            fmt::format("a client gave up the TLS handshake that redeliver offers in front of {}: "
+                        "turn that off with --no-tls",
+                        server));
     constexpr std::size_t most_hosts = 5;
     std::size_t count = 0;
     for (const std::string& host : network_.unserved())

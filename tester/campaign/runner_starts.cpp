@@ -10,6 +10,14 @@
 
 namespace redeliver::tester {
 
+void ProcessRunner::start_first_time() {
+    pool_.log_stacks(options_.logs_first_stacks && !first_stacks_);
+    if (has_checked_clock_)
+        prepare({Processes::fresh, start_reason::clock});
+    else
+        start_and_check_clock();
+}
+
 void ProcessRunner::start_and_check_clock() {
     has_checked_clock_ = true;
     try {

@@ -104,42 +104,6 @@ std::string gap_heading(const Gap& gap) {
     return gap.text.substr(0, gap.text.size() - listed(gap.names).size());
 }
 
-/// What one shard has not tested is a gap of the whole. But an option, or a line of --accept, had
-/// no effect only if it had none in every shard.
-std::vector<Gap> merged_gaps(const ShardResults& shards, bool is_planned) {
-    struct Entry {
-        std::string heading;
-        Gap gap;
-        std::size_t shards = 0;
-    };
-    std::vector<Entry> entries;
-    for (const ShardResult& part : shards) {
-        // Its only gap says that no fault was injected, which is not true of the whole.
-        if (is_planned && !part.campaign.is_planned) continue;
-        for (const Gap& gap : part.summary.gaps) {
-            auto entry = std::ranges::find(entries, gap_heading(gap), &Entry::heading);
-            if (entry == entries.end()) entry = entries.insert(entry, {gap_heading(gap), gap});
-            ++entry->shards;
-            entry->gap.prevents_pass |= gap.prevents_pass;
-            entry->gap.limits_result |= gap.limits_result;
-            if (gap.kind == Gap::Kind::option)
-                std::erase_if(entry->gap.names,
-                              [&](const std::string& name) { return !gap.names.contains(name); });
-            else
-                entry->gap.names.insert(gap.names.begin(), gap.names.end());
-        }
-    }
-    std::vector<Gap> gaps;
-    for (auto& [heading, gap, count] : entries) {
-        const bool has_lost_all_names = gap.names.empty() && gap.text != heading;
-        if (gap.kind == Gap::Kind::option && (count < shards.size() || has_lost_all_names))
-            continue;
-        gap.text = heading + listed(gap.names);
-        gaps.push_back(std::move(gap));
-    }
-    return gaps;
-}
-
 /// Each text once. One that only some shards have starts with their names.
 template <class TextsOf>
 std::vector<std::string> texts_by_shard(const ShardResults& shards, const TextsOf& texts_of) {
@@ -216,6 +180,40 @@ void account_for_plans(const ShardResults& shards, MergedShards& merged) {
 }
 
 }  // namespace
+
+std::vector<Gap> merged_gaps(const ShardResults& shards, bool is_planned) {
+    struct Entry {
+        std::string heading;
+        Gap gap;
+        std::size_t shards = 0;
+    };
+    std::vector<Entry> entries;
+    for (const ShardResult& part : shards) {
+        // Its only gap says that no fault was injected, which is not true of the whole.
+        if (is_planned && !part.campaign.is_planned) continue;
+        for (const Gap& gap : part.summary.gaps) {
+            auto entry = std::ranges::find(entries, gap_heading(gap), &Entry::heading);
+            if (entry == entries.end()) entry = entries.insert(entry, {gap_heading(gap), gap});
+            ++entry->shards;
+            entry->gap.prevents_pass |= gap.prevents_pass;
+            entry->gap.limits_result |= gap.limits_result;
+            if (gap.kind == Gap::Kind::option)
+                std::erase_if(entry->gap.names,
+                              [&](const std::string& name) { return !gap.names.contains(name); });
+            else
+                entry->gap.names.insert(gap.names.begin(), gap.names.end());
+        }
+    }
+    std::vector<Gap> gaps;
+    for (auto& [heading, gap, count] : entries) {
+        const bool has_lost_all_names = gap.names.empty() && gap.text != heading;
+        if (gap.kind == Gap::Kind::option && (count < shards.size() || has_lost_all_names))
+            continue;
+        gap.text = heading + listed(gap.names);
+        gaps.push_back(std::move(gap));
+    }
+    return gaps;
+}
 
 MergedShards merge_shards(const std::vector<ShardResult>& shards) {
     MergedShards merged;

@@ -29,6 +29,10 @@ struct MergedShards {
     std::vector<Origin> example_origins;
 };
 
+/// What one shard has not tested is a gap of the whole. But an option, or a line of --accept, had
+/// no effect only if it had none in every shard.
+std::vector<Gap> merged_gaps(const std::vector<ShardResult>& shards, bool is_planned);
+
 /// Takes every shard of one run, once. A gap lists the faults that any shard planned and none
 /// tried. The result passes if every shard has passed, and all faults of at least one shard's
 /// baseline were tried, as a run without shards would have done on that machine.

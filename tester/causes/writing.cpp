@@ -199,36 +199,27 @@ CauseRows writing_causes() {
         {.name = "unconfirmed-publish",
          .title = "{service} does not wait for the broker to confirm {0}",
          .test = unconfirmed_publish,
-         .repairs = {{"Wait for the result of {0} before you answer the request or mark anything "
-                      "as done. If it fails, publish again or fail.",
+         .repairs = {{"Wait for the result of {0} before you answer the request or mark anything as done. If it fails, publish again or fail.",
                       [](const Incident&, const Match& match) {
                           return !match.steps.front()->traits.is_unconfirmed;
                       }},
-                     {"Set acks=all, and wait for the result of {0} before you answer the request "
-                      "or mark anything as done. If it fails, publish again or fail.",
+                     {"Set acks=all, and wait for the result of {0} before you answer the request or mark anything as done. If it fails, publish again or fail.",
                       [](const Incident&, const Match& match) {
                           return match.steps.front()->event->server == "Kafka";
                       }},
-                     {"Turn on publisher confirms, and wait for the confirmation before you answer "
-                      "the request or mark anything as done. Without one, publish again or fail."}},
+                     {"Turn on publisher confirms, and wait for the confirmation before you answer the request or mark anything as done. Without one, publish again or fail."}},
          .lesson = "kafka-acks"},
         {.name = "publish-before-commit",
          .title = "{service} sends {0} before {1} is committed",
          .test = publish_before_commit,
-         .repairs = {{"Even in the baseline, the consumer looks before the commit and finds "
-                      "nothing, so the baseline is the wrong ending. Write the message into an "
-                      "outbox table in the transaction of {1}, and let a relay publish it.",
+         .repairs = {{"Even in the baseline, the consumer looks before the commit and finds nothing, so the baseline is the wrong ending. Write the message into an outbox table in the transaction of {1}, and let a relay publish it.",
                       [](const Incident&, const Match& match) { return match.steps.size() > 2; }},
-                     {"The consumer can get a message about a change that is not there. Write the "
-                      "message into an outbox table in the transaction of {1}, and let a relay "
-                      "publish it. Publishing after the commit, as with on_commit, ends the race, "
-                      "but loses the message in a crash."}},
+                     {"The consumer can get a message about a change that is not there. Write the message into an outbox table in the transaction of {1}, and let a relay publish it. Publishing after the commit, as with on_commit, ends the race, but loses the message in a crash."}},
          .lesson = "publish-first"},
         {.name = "marked-before-publish",
          .title = "{service} marks a row as sent before it has sent it",
          .test = marked_before_publish,
-         .repairs = {{"Send first, and commit {0} only after the receiver has confirmed it. The "
-                      "message can then go out twice, so the receiver must be idempotent."}},
+         .repairs = {{"Send first, and commit {0} only after the send is confirmed. The message can then go out twice, so its consumer must be idempotent."}},
          .lesson = "outbox"},
         {.name = "no-outbox",
          .title = "{service} commits {0}, and then sends {1} without an outbox",
@@ -238,9 +229,7 @@ CauseRows writing_causes() {
                           return match.steps.front()->event->server ==
                                  match.steps.back()->event->server;
                       }},
-                     {"Record what is still to do in an outbox table, in the transaction of {0}. "
-                      "Let a relay send {1}, and mark the row only after that is confirmed. It can "
-                      "then be sent twice, so the receiver must be idempotent."}},
+                     {"Record what is still to do in an outbox table, in the transaction of {0}. Let a relay send {1}, and mark the row only after that is confirmed. It can then be sent twice, so the receiver must be idempotent."}},
          .lesson = "outbox"},
         {.name = "two-transactions",
          .title = "{service} commits {0} and {1} in two transactions",
@@ -252,8 +241,7 @@ CauseRows writing_causes() {
               }},
              {"They use different connections. Send both on the same one, in one transaction.",
               uses_two_connections},
-             {"Put all writes of this change into one transaction, with no commit between "
-              "them."}}}};
+             {"Put all writes of this change into one transaction, with no commit between them."}}}};
 }
 
 }  // namespace redeliver::tester

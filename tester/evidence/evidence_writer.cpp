@@ -234,7 +234,8 @@ std::string gzipped(std::string text) {
 
 std::vector<std::string*> commands_of(Setup& setup) {
     std::vector<std::string*> all = {&setup.message};
-    for (std::vector<std::string>* const list : {&setup.services, &setup.requests, &setup.checks})
+    for (std::vector<std::string>* const list :
+         {&setup.services, &setup.requests, &setup.checks, &setup.flows})
         for (std::string& each : *list) all.push_back(&each);
     for (std::optional<std::string>* const each :
          {&setup.set_up, &setup.prepare, &setup.publish, &setup.effects, &setup.answer})

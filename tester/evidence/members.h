@@ -31,6 +31,7 @@ void members(Of<PlannedFault> /*type*/, auto& io, auto& it) {
     io("former_names", it.former_names);
     io("cause", it.cause);
     io("rival", it.rival);
+    io("other", it.other);
 }
 
 void members(Of<Call> /*type*/, auto& io, auto& it) {
@@ -233,6 +234,7 @@ void members(Of<ApplicationResult> /*type*/, auto& io, auto& it) {
     io("has_replica_exited", it.has_replica_exited);
     io("scalable", it.scalable);
     io("keyed_requests", it.keyed_requests);
+    io("request_names", it.request_names);
     io("data", it.writes);
     io("leftovers", it.leftovers);
 }
@@ -418,7 +420,8 @@ inline constexpr auto words<Purpose> =
                "probe",        "control", "sample",       "repeat",      "fresh",
                "two_replicas", "longer",  "kept_control", "continuation"};
 template <>
-inline constexpr auto words<Rival> = std::array{"same_key", "other_key", "next_request"};
+inline constexpr auto words<Rival> =
+    std::array{"same_key", "other_key", "next_request", "other_operation"};
 template <>
 inline constexpr auto words<Processes> = std::array{"kept", "fresh"};
 template <>

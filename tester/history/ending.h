@@ -177,6 +177,8 @@ struct ApplicationResult : Comparison {
     /// commands that can be sent with another key.
     std::set<std::string> scalable = {};
     std::set<std::uint32_t> keyed_requests = {};
+    /// With flows: the name of each of `FlowOperation::requests`.
+    std::vector<std::string> request_names = {};
 
     /// Null if the user names the effects.
     std::shared_ptr<const TrialWrites> writes = {};

@@ -50,6 +50,7 @@ Calls calls_of(const TrialPlan& plan, std::size_t requests) {
 }
 
 Call rival_of(const PlannedFault& overlap) {
+    if (overlap.rival == Rival::other_operation) return {.request = overlap.other};
     return {.request = overlap.at.request + (overlap.rival == Rival::next_request ? 1 : 0),
             .has_other_key = overlap.rival == Rival::other_key};
 }

@@ -47,10 +47,10 @@ std::string idle_step_of(std::string_view server);
 bool is_request(const Step& step);
 
 /// What runs while a request is held.
-enum class Rival : std::uint8_t { same_key, other_key, next_request };
+enum class Rival : std::uint8_t { same_key, other_key, next_request, other_operation };
 /// As cases and reports name them.
-inline constexpr std::array<std::string_view, 3> rival_names = {"same key", "other key",
-                                                                "next request"};
+inline constexpr std::array<std::string_view, 4> rival_names = {"same key", "other key",
+                                                                "next request", "other operation"};
 
 struct PlannedFault {
     Step at;
@@ -61,6 +61,8 @@ struct PlannedFault {
     std::optional<Fault> cause = {};
     /// For `requests overlap`.
     Rival rival = Rival::same_key;
+    /// For `Rival::other_operation`: its index in `FlowOperation::requests`.
+    std::uint32_t other = 0;
 
     /// The kind whose row is carried out at the step.
     Fault injected() const { return cause.value_or(fault); }

@@ -124,6 +124,27 @@ void refuse_combinations(const Options& options) {
             refuse(!fits_application(fault, setup), fault.name, "it needs several messages");
 }
 
+void check_flows(const Options& options) {
+    const Setup& setup = options.setup;
+    if (!setup.has_flows() && !options.operations.empty())
+        throw std::invalid_argument("--operation: this option needs --flow");
+    for (const std::string& flow : setup.flows)
+        if (trimmed(flow_command(flow)).empty())
+            throw std::invalid_argument(
+                "--flow: found no command, expected one such as 'sh flow.sh'");
+    for (const auto& [is_given, option, why] :
+         {std::tuple(!setup.requests.empty(), "--request", "put that request into a flow"),
+          std::tuple(setup.prepare.has_value(), "--prepare",
+                     "put that command at the start of the flow"),
+          std::tuple(!setup.compares_data(), "an option that names the effects",
+                     "only the data shows which requests write"),
+          std::tuple(setup.is_isolated == false, "--no-isolation",
+                     "only the sandbox shows the flow's requests")})
+        if (is_given && setup.has_flows())
+            throw std::invalid_argument(
+                fmt::format("--flow: this option cannot be combined with {}: {}", option, why));
+}
+
 void check_allowed_paths(const Setup& setup) {
     for (const std::string& path : setup.allowed_paths) {
         const auto refuse_if = [&](bool is_wrong, std::string_view expected) {
@@ -220,6 +241,7 @@ void check_application(Options& options) {
             if (const std::string_view option = option_needed_by(fault, setup); !option.empty())
                 throw std::invalid_argument(
                     fmt::format("{}: this fault needs {}", fault.name, option));
+    check_flows(options);
     if (setup.requests.size() > most_requests)
         throw std::invalid_argument(fmt::format("--request: found {} requests, expected at most {}",
                                                 setup.requests.size(), most_requests));
@@ -260,7 +282,7 @@ std::vector<Service> services_of(const Options& options) {
     for (const std::string& line : setup.services) try {
             Service service = service_of(line);
             if (service.name == request_name || service.name == rival_name ||
-                (setup.prepare && service.name == prepare_name) ||
+                (setup.has_preparation() && service.name == prepare_name) ||
                 std::ranges::count(services, service.name, &Service::name) > 0)
                 throw std::invalid_argument(fmt::format(
                     "found the name '{}', which is taken, expected another", service.name));
@@ -285,12 +307,13 @@ std::vector<Service> services_of(const Options& options) {
         throw std::invalid_argument(
             "--replicas: found 0 for every service, expected one that runs");
     if (setup.has_request())
-        services.push_back({.name = std::string(request_name),
-                            .command = {"/bin/sh", "-c", setup.requests.front()},
-                            .is_request = true});
-    if (setup.prepare)
+        services.push_back(
+            {.name = std::string(request_name),
+             .command = {"/bin/sh", "-c", setup.has_flows() ? "" : setup.requests.front()},
+             .is_request = true});
+    if (setup.has_preparation())
         services.push_back({.name = std::string(prepare_name),
-                            .command = {"/bin/sh", "-c", *setup.prepare},
+                            .command = {"/bin/sh", "-c", setup.prepare.value_or("")},
                             .is_request = true});
     return services;
 }

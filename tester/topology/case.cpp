@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <sstream>
 #include <vector>
 
 #include <fmt/format.h>
@@ -46,6 +47,8 @@ PlannedFault read_fault(Reader in) {
     }
     if (read.fault == Fault::requests_overlap)
         read.rival = static_cast<Rival>(in.choose("rival", 0, rival_names));
+    if (read.rival == Rival::other_operation)
+        in.number("other", read.other, {1, most_requests - 1});
     in.require({"command", "message", "occurrence", "kind"});
     in.finish();
 
@@ -80,7 +83,39 @@ Value fault_value(const PlannedFault& planned) {
     if (planned.fault == Fault::requests_overlap)
         put(fault, "rival",
             text_value(std::string(rival_names.at(static_cast<std::size_t>(planned.rival)))));
+    if (planned.other > 0) put(fault, "other", number_value(planned.other));
     return fault;
+}
+
+/// A request is written as `1 2 POST /orders`: its flow, its occurrence and its name.
+void write_operation(const FlowOperation& operation, Value& document) {
+    if (operation.requests.empty()) return;
+    Value requests = scenarios::json::list_value();
+    for (const FlowRequest& each : operation.requests)
+        requests.children.push_back(
+            text_value(fmt::format("{} {} {}", each.flow + 1, each.occurrence, each.name)));
+    put(document, "operation", text_value(operation.label));
+    put(document, "operation_requests", std::move(requests));
+    const Value yes = {.kind = Value::Kind::boolean, .text = "true"};
+    if (operation.is_idempotent) put(document, "idempotent", yes);
+    if (operation.has_second_customer) put(document, "second_customer", yes);
+}
+
+FlowOperation read_operation(Reader& in, std::size_t flows) {
+    FlowOperation operation = {.label = in.text("operation").value_or("")};
+    for (const std::string& line : in.text_list("operation_requests")) {
+        FlowRequest& request = operation.requests.emplace_back();
+        std::istringstream words(line);
+        if (!std::getline(words >> request.flow >> request.occurrence >> std::ws, request.name) ||
+            --request.flow >= flows || request.occurrence == 0)
+            in.reject("operation_requests",
+                      "found a line that names no request of a flow, allowed is one such as '1 1 "
+                      "POST /orders'");
+    }
+    if (operation.requests.empty()) in.reject("", "key 'operation_requests' is missing or empty");
+    in.boolean("idempotent", operation.is_idempotent);
+    in.boolean("second_customer", operation.has_second_customer);
+    return operation;
 }
 
 bool came_with_kafka(Fault fault) {
@@ -94,13 +129,15 @@ bool came_with_kafka(Fault fault) {
 /// the third generation of faults, several inputs, a chosen key and LATE. Version 8 adds
 /// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
 /// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
-/// several requests, and the fourth generation of faults. Version 12 adds `claims`.
+/// several requests, and the fourth generation of faults. Version 12 adds `claims`, and version 13
+/// flows and `no_tls`.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (setup.has_flows() || setup.refuses_tls) return 13;
     if (!setup.claims.empty()) return 12;
     if (generation > 3 || setup.requests.size() > 1) return 11;
     if (setup.prepare || !setup.checks.empty() || !setup.compared_files.empty()) return 10;
@@ -132,6 +169,7 @@ std::string write_case(const Case& recorded) {
     Value document = scenarios::json::object_value();
     put(document, std::string(version_key), number_value(version_of(recorded)));
     write_options({.setup = recorded.setup}, OptionInfo::Scope::setup, document);
+    write_operation(recorded.setup.operation, document);
     Value answers = scenarios::json::list_value();
     for (const auto& [claim, is_true] : recorded.setup.claims)
         answers.children.push_back(text_value(answer_line(claim, is_true)));
@@ -167,6 +205,8 @@ Case read_case(std::string_view text, const std::string& file) {
     Options options;
     read_options(in, OptionInfo::Scope::setup, options);
     recorded.setup = options.setup;
+    if (options.setup.has_flows())
+        recorded.setup.operation = read_operation(in, options.setup.flows.size());
     for (const std::string& line : in.text_list("claims"))
         if (!read_answer(line, in.place("claims"), recorded.setup.claims))
             in.reject("claims",
@@ -185,7 +225,8 @@ Case read_case(std::string_view text, const std::string& file) {
                 read_fault({file, then->children[i], fmt::format("/then/{}", i)}));
     }
     // A trial sends the requests that its fault names.
-    const auto requests = static_cast<std::uint32_t>(recorded.setup.requests.size());
+    const auto requests = static_cast<std::uint32_t>(
+        std::max(recorded.setup.requests.size(), recorded.setup.operation.requests.size()));
     if (const auto& fault = recorded.fault;
         fault && rival_of(*fault).request >= std::max(requests, 1U))
         in.reject("fault", fmt::format("found a fault that needs request {}, but the case has {}",

@@ -132,6 +132,10 @@ void check_network(Options& options, const ReadFile& read_file) {
     } catch (const std::invalid_argument& error) {
         throw std::invalid_argument(fmt::format("--postgres: {}", error.what()));
     }
+    if (setup.refuses_tls && (setup.has_tls || !setup.ca_files.empty()))
+        throw std::invalid_argument(
+            "--no-tls: this option cannot be combined with --tls, --ca-file or a --postgres URL "
+            "that asks for TLS");
     if (setup.has_tls && bridge::cryptography == nullptr)
         throw std::invalid_argument("--tls: this program was built without OpenSSL");
     for (const std::string& file : setup.ca_files)

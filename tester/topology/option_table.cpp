@@ -146,6 +146,14 @@ const std::vector<OptionInfo>& option_table() {
         {"--tls", "", "tls",
          "accept TLS, with a new CA that the workers trust; applications and --host imply it",
          "true", field(&Setup::has_tls, Type::flag)},
+        {"--no-tls",
+         "",
+         "no_tls",
+         "offer no TLS, for a client that fails the handshake with redeliver",
+         "true",
+         field(&Setup::refuses_tls, Type::flag),
+         Scope::setup,
+         {"--tls"}},
         {"--ca-file", "FILE", "ca_files",
          "a CA file that the workers' settings name; they find the run's CA in it, and the file "
          "stays as it is",
@@ -159,6 +167,14 @@ const std::vector<OptionInfo>& option_table() {
          field(&Setup::services, Type::texts)},
         {"--replicas", "NAME=N", "replicas", "number of processes of a service, by default 1",
          R"(["billing=2"])", field(&Setup::replicas, Type::texts)},
+        {"--flow", "COMMAND", "flows",
+         "a shell command that uses the application over HTTP, such as a script or a test suite; "
+         "each of its requests that writes is tested in turn; {key} becomes a word that is new in "
+         "each run",
+         R"(["checkout: sh checkout.sh {key}"])", field(&Setup::flows, Type::texts)},
+        {"--operation", "NAME", "operations",
+         "test only this operation of the flows; * stands for any text", R"(["POST /orders*"])",
+         field(&Options::operations, Type::texts), Scope::campaign},
         {"--request", "COMMAND", "request",
          "a shell command that gives the application its work, and fails if that is refused; {key} "
          "becomes a word that is new in each trial; several run in their order",

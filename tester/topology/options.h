@@ -42,6 +42,7 @@ struct Options {
     std::optional<std::uint64_t> seconds = {};
     /// 0 tries everything.
     std::uint32_t enough_findings = 0;
+    std::vector<std::string> operations = {};
     std::optional<Shard> shard = {};
     std::optional<std::string> accepted = {};
     std::string folder = "out";

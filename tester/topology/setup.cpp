@@ -2,14 +2,28 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <cctype>
 #include <stdexcept>
 
 namespace redeliver::tester {
 
 bool Setup::has_keyed_request() const {
-    for (std::size_t request = 0; request < requests.size(); ++request)
+    for (std::size_t request = 0; request < request_count(); ++request)
         if (has_key(request)) return true;
     return false;
+}
+
+std::string flow_name(const std::string& flow) {
+    const std::string start = flow.substr(0, flow.find(": "));
+    const auto is_plain = [](unsigned char c) {
+        return std::isalnum(c) != 0 || c == '_' || c == '-';
+    };
+    return !start.empty() && std::ranges::all_of(start, is_plain) ? start : flow;
+}
+
+std::string flow_command(const std::string& flow) {
+    return flow_name(flow) == flow ? flow : flow.substr(flow.find(": ") + 2);
 }
 
 std::string input_name(const std::string& input) { return input.substr(0, input.find(' ')); }

@@ -22,6 +22,29 @@ inline constexpr std::string_view request_name = "request";
 inline constexpr std::string_view rival_name = "other-request";
 inline constexpr std::string_view prepare_name = "prepare";
 
+/// One request of a flow, in terms that hold for each of its runs.
+struct FlowRequest {
+    /// An index of `Setup::flows`.
+    std::uint32_t flow = 0;
+    /// `POST /orders/{id}/pay`, and which of the flow's requests with that name it is, from 1.
+    std::string name = {};
+    std::uint32_t occurrence = 1;
+    friend bool operator==(const FlowRequest&, const FlowRequest&) = default;
+};
+
+/// A request of a flow that writes. It takes the place of the --request commands.
+struct FlowOperation {
+    /// Its name, with a number if another operation has the same.
+    std::string label = {};
+    /// Its own, and then those of the other operations that overlap it.
+    std::vector<FlowRequest> requests = {};
+    /// A caller may send it again.
+    bool is_idempotent = false;
+    /// Its flow can run twice on the same data, and sends another request the second time.
+    bool has_second_customer = false;
+    friend bool operator==(const FlowOperation&, const FlowOperation&) = default;
+};
+
 /// What a command is tested with.
 struct Setup {
     std::uint32_t workers = 2;
@@ -120,9 +143,18 @@ struct Setup {
     std::vector<std::string> allowed_paths = {};
     /// The `UserAnswers` of the accept file. A case needs them to give the same verdict.
     std::map<std::string, bool> claims = {};
+    /// Shell commands that use the application over HTTP, each with or without `NAME: ` before it.
+    std::vector<std::string> flows = {};
+    /// The one of their operations that is under test.
+    FlowOperation operation = {};
+    bool refuses_tls = false;
 
-    bool has_request() const { return !requests.empty(); }
+    bool has_flows() const { return !flows.empty(); }
+    bool has_preparation() const { return prepare || has_flows(); }
+    std::size_t request_count() const { return has_flows() ? 1 : requests.size(); }
+    bool has_request() const { return request_count() > 0; }
     bool has_key(std::size_t request) const {
+        if (has_flows()) return operation.is_idempotent;
         return requests.at(request).find("{key") != std::string::npos;
     }
     bool has_keyed_request() const;
@@ -144,6 +176,10 @@ struct Setup {
     bool has_groups() const { return (is_kafka() || is_application()) && !is_producer; }
     friend bool operator==(const Setup&, const Setup&) = default;
 };
+
+/// The two parts of an entry of `Setup::flows`. A flow without a name is called by its command.
+std::string flow_name(const std::string& flow);
+std::string flow_command(const std::string& flow);
 
 /// The two parts of an entry of `Setup::inputs`. The second throws std::invalid_argument.
 std::string input_name(const std::string& input);

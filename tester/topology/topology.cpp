@@ -29,7 +29,7 @@ bool fits_application(Fault fault, const Setup& setup) {
 std::string_view option_needed_by(Fault fault, const Setup& setup) {
     if (fault == Fault::request_retried || fault == Fault::request_repeated ||
         fault == Fault::requests_overlap)
-        return setup.has_request() ? "" : "--request";
+        return setup.has_request() ? "" : "--request or --flow";
     if (first_row(fault).site != WorkerFault::Site::by_role || setup.is_application()) return {};
     if (fault == Fault::second_replica) return "--service or --procfile";
     return setup.publish && !setup.is_producer ? "" : "--publish, --service or --procfile";

@@ -25,7 +25,8 @@ using scenarios::json::Value;
 /// `smtp` and `relays`, version 8 `env_file` and `allow_paths`, and version 9 `prepare`, `checks`,
 /// `compare_files`, `exhaustive` and accepted endings. Version 10 adds a list for `request`, and
 /// the fourth generation of faults. Version 11 adds `all_steps`, which older files imply.
-constexpr std::uint32_t worker_file_version = 11;
+/// Version 12 adds `flows`, `operations` and `no_tls`.
+constexpr std::uint32_t worker_file_version = 12;
 constexpr std::uint32_t first_version_with_sample = 11;
 /// The first version with each generation of faults.
 constexpr std::array<std::uint32_t, model::newest_fault_generation> generation_versions = {1, 3, 6,

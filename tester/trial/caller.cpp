@@ -11,7 +11,9 @@
 namespace redeliver::tester {
 
 void Caller::begin() {
-    waiting_ = calls_of(trial_.plan, trial_.setup.requests.size());
+    waiting_ = calls_of(trial_.plan, trial_.setup.request_count());
+    for (const FlowRequest& each : trial_.setup.operation.requests)
+        trial_.record.application.value().request_names.push_back(each.name);
     if (needs_other_key(trial_.plan)) ledger_.add_other_key();
     ledger_.at(1).is_published = true;
     send_next();
@@ -88,6 +90,8 @@ void Caller::send(SentCall call, std::string what) {
     std::vector<SentCall>& calls = trial_.record.application.value().calls;
     if (trial_.setup.requests.size() > 1)
         what += fmt::format(" (request {})", call.call.request + 1);
+    if (trial_.setup.has_flows())
+        what += fmt::format(" ({})", trial_.setup.operation.requests.at(call.call.request).name);
     if (call.call.has_other_key) what += " with another key";
     calls.push_back(std::move(call));
     start(calls.size() - 1, std::move(what));
@@ -100,8 +104,11 @@ void Caller::start(std::size_t position, std::string what) {
         std::ranges::find(workers, sent.is_rival() ? rival_name : request_name, &Worker::name);
     sim::ensure(worker != workers.end() && !worker->child, "each call has a free slot");
     const std::string key = trial_.record.keys.at(sent.call.has_other_key ? 1 : 0);
-    trial_.pool.start(*worker, {{"{key}", key}, {"{keys}", key}},
-                      trial_.setup.requests.at(sent.call.request));
+    if (trial_.setup.has_flows())
+        trial_.pool.start(*worker, {}, {}, &trial_.prepared_calls->at(sent.call));
+    else
+        trial_.pool.start(*worker, {{"{key}", key}, {"{keys}", key}},
+                          trial_.setup.requests.at(sent.call.request));
     worker->state = Worker::State::working;
     worker->is_ready = true;
     trial_.record.logs.push_back(worker->log);
@@ -117,9 +124,21 @@ void Caller::start(std::size_t position, std::string what) {
 
 void Caller::note_exit(const Worker& worker, const Child::End& end) {
     ApplicationResult& result = trial_.record.application.value();
-    const std::string failure = end.code != 0 || end.signal != 0 ? text(end) : "";
+    std::string failure = end.code != 0 || end.signal != 0 ? text(end) : "";
     result.http_status = trial_.gate.http_status(worker.client);
     if (const auto running = running_.extract(worker.index)) {
+        if (trial_.setup.has_flows() && !failure.empty()) {
+            const std::uint32_t status = result.http_status;
+            failure = status < 400 || status == no_http_reply ? "no complete reply"
+                                                              : fmt::format("HTTP {}", status);
+            const bool is_resend =
+                retries_ > 0 || result.calls.at(running.mapped()).role == SentCall::Role::repeat;
+            if (is_resend && (status == 401 || status == 403))
+                trial_.give_up(
+                    fmt::format("the request got {} when it was sent again, so its token has "
+                                "expired or is valid only once",
+                                failure));
+        }
         result.calls.at(running.mapped()).failure = failure;
         if (trial_.writes && result.http_status != 0 && result.http_status != no_http_reply)
             trial_.writes->add_answer(

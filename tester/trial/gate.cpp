@@ -122,6 +122,14 @@ void Gate::remove_client(ClientId client) {
     for (const Listener& listener : clients_.at(client).listeners)
         listener.server->client_gone(listener.known_port);
     clients_.erase(client);
+    if (client == tapped_) tap_.reset();
+}
+
+std::set<std::string> Gate::failed_handshakes() const {
+    std::set<std::string> servers;
+    for (const auto& [server, has_worked] : handshakes_)
+        if (!has_worked) servers.emplace(server->name());
+    return servers;
 }
 
 bool Gate::has_connected(ClientId client, const model::Server& server) const {
@@ -281,6 +289,7 @@ void Gate::accept(ClientId client, Listener& listener) {
                                      .server_port = listener.port},
                                     std::move(descriptor),
                                     {authority_.get(), listener.server->tls_start(listener.port)}});
+        sockets_.at(id).route = listener.known_port;
     }
 }
 
@@ -297,6 +306,7 @@ void Gate::read(ConnectionId id, bool has_hung_up) try {
         const std::string bytes =
             socket.tls.receive({block.data(), static_cast<std::size_t>(size)});
         socket.has_left = socket.tls.has_ended();
+        if (socket.tls.is_established()) handshakes_[socket.server] = true;
         if (!bytes.empty()) socket.server->feed(id, bytes);
         if (auto& input = clients_.at(socket.client).input; input && socket.server->inbox())
             input->push_back({std::string(socket.server->name()), id, bytes});
@@ -359,6 +369,7 @@ const model::Request* Gate::request(ConnectionId id) try {
     Socket& socket = sockets_.at(id);
     if (socket.state != State::reading || socket.is_closing) return nullptr;
     const model::Request* const request = socket.server->request(id);
+    if (request && is_tapped(socket) && !tap_->admits(id, socket.route, *request)) return nullptr;
     if (request && (socket.number == 0 || socket.identity != request->identity)) {
         socket.identity = request->identity;
         socket.number = ++last_request_;
@@ -380,6 +391,7 @@ const model::Request* Gate::request(ConnectionId id) try {
 void Gate::execute(ConnectionId id) try {
     Socket& socket = sockets_.at(id);
     socket.request = *socket.server->request(id);
+    if (is_tapped(socket)) tap_->note_sent(id);
     socket.server->execute(id);
     auto reply = socket.server->reply(id);
     socket.state = reply ? State::answered : State::running;
@@ -405,6 +417,8 @@ void Gate::answer(ConnectionId id) {
 void Gate::send(ConnectionId id, const model::Response& reply) {
     Socket& socket = sockets_.at(id);
     socket.tls.send(reply.bytes);
+    if (is_tapped(socket)) tap_->note_reply(id, reply);
+    if (tap_ && reply.changed_data && !socket.server->leads_to_service()) tap_->note_change();
     if (Client& client = clients_.at(socket.client); client.http_connection == id)
         client.http_reply.append(reply.bytes, 0, max_kept_reply_bytes - client.http_reply.size());
     // A service that is down closes the connection before any request can be read.
@@ -460,6 +474,7 @@ void Gate::close(ConnectionId id) {
     // write would stop the client with nobody left to resume it.
     if (sockets_.at(id).signal != 0) stop_signals(sockets_.at(id).descriptor);
     note_signal(sockets_.at(id));
+    if (sockets_.at(id).tls.is_in_handshake()) handshakes_.emplace(sockets_.at(id).server, false);
     sockets_.at(id).server->close(id);
     sockets_.erase(id);
 }

@@ -15,6 +15,7 @@
 #include "bridge/tls_filter.h"
 #include "model/server.h"
 #include "tester/decide/worker_state.h"
+#include "tester/flows/flow_tap.h"
 #include "tester/process/descriptor.h"
 #include "tester/process/network_fence.h"
 #include "tester/process/shared_time.h"
@@ -86,6 +87,16 @@ public:
     /// The start of the last HTTP reply that a service has sent to the client.
     const std::string& http_reply(ClientId client) const { return clients_.at(client).http_reply; }
 
+    /// The tap decides on the client's requests to services, until the client is removed.
+    void tap(ClientId client, std::shared_ptr<FlowTap> tap) {
+        tapped_ = client;
+        tap_ = std::move(tap);
+    }
+    /// Null unless a flow runs.
+    FlowTap* tap() const { return tap_.get(); }
+    /// The servers with which a client has given up a TLS handshake, and none has finished one.
+    std::set<std::string> failed_handshakes() const;
+
     void record_input(ClientId client) { clients_.at(client).input.emplace(); }
     std::vector<Input> take_input(ClientId client) {
         return std::move(clients_.at(client).input.value());
@@ -146,6 +157,8 @@ private:
         bool is_closing = false;
         std::uint64_t identity = 0;
         int signal = 0;
+        /// See `Listener::known_port`.
+        std::uint16_t route = 0;
     };
     struct Listener {
         Descriptor descriptor;
@@ -181,6 +194,9 @@ private:
     void accept(ClientId client, Listener& listener);
     void read(ConnectionId id, bool has_hung_up);
     void note_signal(const Socket& socket);
+    bool is_tapped(const Socket& socket) const {
+        return tap_ && socket.client == tapped_ && socket.server->leads_to_service();
+    }
     void hear_server(ConnectionId id);
     /// May close the connection.
     void send(ConnectionId id, const model::Response& reply);
@@ -192,6 +208,10 @@ private:
     std::map<ClientId, Client> clients_;
     std::map<ConnectionId, Socket> sockets_;
     std::set<std::uint16_t> ports_;
+    ClientId tapped_{};
+    std::shared_ptr<FlowTap> tap_;
+    /// For each server that a client has begun TLS with, whether that has ever worked.
+    std::map<const model::Server*, bool> handshakes_;
     std::uint32_t last_client_ = 0;
     std::uint64_t last_connection_ = 0;
     std::uint64_t last_request_ = 0;

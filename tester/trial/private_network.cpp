@@ -41,7 +41,8 @@ PrivateNetwork::PrivateNetwork(Gate& gate, const Topology& topology, const Serve
     // The --publish command of a producer writes to the database itself.
     if (is_private_) hide_machine(!setup.is_producer || !setup.postgres);
     // Without isolation, the programs may need the real CAs for real servers.
-    if (bridge::cryptography == nullptr || !(is_private_ || setup.has_tls)) return;
+    if (bridge::cryptography == nullptr || setup.refuses_tls || !(is_private_ || setup.has_tls))
+        return;
     std::vector<std::string> names;
     std::vector<std::string> words = {setup.set_up.value_or(""), setup.publish.value_or("")};
     names.reserve(topology.hosts.size());
@@ -186,6 +187,14 @@ std::optional<PrivateNetwork::Route> PrivateNetwork::route_of(std::uint16_t numb
     // The service may listen at another port than in production, such as that in PORT.
     const auto first = std::ranges::find(ports_, host.service, &Route::service);
     return first == ports_.end() ? std::nullopt : std::optional(*first);
+}
+
+std::uint16_t PrivateNetwork::number_of(const Route& route) {
+    const Host host = {
+        .name = host_name_for(route.service), .port = route.port, .service = route.service};
+    auto found = std::ranges::find(routes_, host);
+    if (found == routes_.end()) found = routes_.insert(found, host);
+    return static_cast<std::uint16_t>(found - routes_.begin());
 }
 
 std::optional<std::uint32_t> PrivateNetwork::number_of(const std::string& name) {

@@ -52,6 +52,7 @@ public:
     bool let_bind_first(const std::string& service) { return bind_first_.insert(service).second; }
     /// Where the relay between the services must lead a connection that it knows by this number.
     std::optional<Route> route_of(std::uint16_t number) const;
+    std::uint16_t number_of(const Route& route);
     const std::set<Route>& ports() const { return ports_; }
 
     /// `api.payments.test:443`: what the programs have tried to reach, and nothing serves.

@@ -110,9 +110,25 @@ void Trial::finish() {
 /// Serves whatever is there. Leaves the poll timeout at 0 if more may be there at once.
 void Trial::serve() {
     poll();
-    if (state_.is_over || !take_turn()) return;
+    if (state_.is_over || !(attend_flow() || take_turn())) return;
     state_.poll_timeout = {};
     injector_.end_overdue();
+}
+
+/// Returns whether a flow has come any further.
+bool Trial::attend_flow() {
+    FlowTap* const tap = state_.gate.tap();
+    if (tap == nullptr || !(tap->has_waiting() || tap->is_done()) || !flow_.is_at_rest())
+        return false;
+    state_.progress.moved = state_.now();
+    if (tap->has_waiting()) {
+        tap->release_next();
+    } else {
+        state_.pool.stop(*std::ranges::find(state_.pool.workers(), prepare_name, &Worker::service));
+        // The jobs of its last request get the whole time to settle.
+        state_.memory.restart_waits();
+    }
+    return true;
 }
 
 /// Serves everything but steps, which it collects in `turns`.

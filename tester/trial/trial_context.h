@@ -92,6 +92,8 @@ struct TrialContext {
     bool is_exhaustive = false;
     /// An overlap may give a service a second replica.
     bool may_add_replicas = true;
+    /// With flows: the requests that their last runs have left to send.
+    const std::map<Call, HttpCall>* prepared_calls = nullptr;
     /// Null unless the writes of this trial are compared.
     WriteRecorder* writes = nullptr;
     /// Asked during the horizon of an application, with the trial so far. It may be empty.

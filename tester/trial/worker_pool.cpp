@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/flows/sender.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/process_tree.h"
 
@@ -100,8 +101,8 @@ void WorkerPool::start_service(Worker& worker, std::string_view reason) {
     options_.start_log->add(worker.service, reason, worker.log);
 }
 
-void WorkerPool::start(Worker& worker, Texts placeholders,
-                       const std::optional<std::string>& script) {
+void WorkerPool::start(Worker& worker, Texts placeholders, const std::optional<std::string>& script,
+                       const HttpCall* call) {
     static_cast<ProcessState&>(worker) = {};
     static_cast<WorkerProcess&>(worker) = {};
     worker.log = std::make_shared<WorkerLog>(worker.name);
@@ -111,10 +112,21 @@ void WorkerPool::start(Worker& worker, Texts placeholders,
     placeholders["{name}"] = worker.name;
     std::vector<std::string> words = service.command;
     if (script) words.back() = *script;
+    const std::string key = placeholders.contains("{key}") ? placeholders.at("{key}") : "";
     Child::Command command =
         command_for(std::move(words), worker.client, worker.fence.get(),
                     servers_.at(servers_.index_of(service.broker)), std::move(placeholders));
     command.environment.insert(service.environment.begin(), service.environment.end());
+    if (!key.empty()) command.environment["REDELIVER_KEY"] = key;
+    if (call != nullptr) {
+        std::uint16_t port = 0;
+        Descriptor socket = worker.fence->listen(port);
+        gate_.add_listener(worker.client, *servers_.all().back(), std::move(socket), port,
+                           network_.number_of(PrivateNetwork::Route{call->service, call->port}));
+        worker.recorded_request = std::make_unique<MemoryFile>("request", call->bytes);
+        command.environment[sender_variable] = worker.recorded_request->path();
+        command.words = {"/proc/self/exe", std::string(sender_argument), std::to_string(port)};
+    }
     if (options_.on_line) command.output = Child::Output::terminal;
     network_.admit(worker.client, command, worker.service);
     const Elapsed lead = time_.stands() ? worker.replica * timing::start_interval : Elapsed();
@@ -126,6 +138,12 @@ void WorkerPool::start(Worker& worker, Texts placeholders,
     worker.child = std::make_unique<Child>(command);
     worker.state = Worker::State::starting;
     worker.started = worker.heard = time_.now() + lead;
+}
+
+void WorkerPool::resolve(HttpCall& call) const {
+    const PrivateNetwork::Route route = network_.route_of(call.route).value();
+    call.service = route.service;
+    call.port = route.port;
 }
 
 void WorkerPool::stop(Worker& worker) {

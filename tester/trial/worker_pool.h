@@ -13,6 +13,7 @@
 
 #include "tester/decide/cpu_account.h"
 #include "tester/process/child.h"
+#include "tester/process/memory_file.h"
 #include "tester/process/network_fence.h"
 #include "tester/process/worker_clock.h"
 #include "tester/sources/stack_log.h"
@@ -46,6 +47,8 @@ struct Program {
 struct WorkerProcess : Program {
     std::shared_ptr<WorkerLog> log = {};
     std::string_view start_reason = {};
+    /// Null unless it sends the request of a flow.
+    std::unique_ptr<MemoryFile> recorded_request = {};
     /// Null unless the pool `logs_stacks`.
     std::unique_ptr<StackLog> stack_log = {};
     /// The end of its output, until the line is complete.
@@ -119,9 +122,12 @@ public:
     /// `reason` is a `start_reason`.
     void start_service(Worker& worker, std::string_view reason);
     using Texts = std::map<std::string, std::string>;
-    /// `script` replaces the shell command of the worker's service.
+    /// `script` replaces the shell command of the worker's service. With `call`, the worker only
+    /// sends that.
     void start(Worker& worker, Texts placeholders = {},
-               const std::optional<std::string>& script = {});
+               const std::optional<std::string>& script = {}, const HttpCall* call = nullptr);
+    /// Fills in the service to which a call of this job has gone.
+    void resolve(HttpCall& call) const;
     /// Opens the client's ports, and returns a command whose variables and placeholders name them.
     Child::Command command_for(std::vector<std::string> words, ClientId client, NetworkFence* fence,
                                const model::Server& broker, Texts placeholders);

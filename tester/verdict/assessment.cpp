@@ -109,7 +109,7 @@ private:
     void check_overlap() {
         const PlannedFault& fault = plan_.fault.value();
         if (!record_.was_struck) {
-            const bool follows_other_calls = fault.at.request > 0 || setup_.prepare;
+            const bool follows_other_calls = fault.at.request > 0 || setup_.has_preparation();
             if (fault.rival != Rival::other_key || !follows_other_calls) return;
             record_.was_struck = true;
             comparison() = {};

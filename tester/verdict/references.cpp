@@ -35,7 +35,7 @@ bool only_varies(const Comparison& result) {
 }  // namespace
 
 Calls References::or_baseline(const Calls& calls) const {
-    return calls.empty() ? calls_in_order(setup_.requests.size()) : calls;
+    return calls.empty() ? calls_in_order(setup_.request_count()) : calls;
 }
 
 std::vector<const Observation*> References::baselines_of(const Calls& calls) const {
@@ -72,7 +72,7 @@ std::optional<SerialOrder> References::first_order(const Calls& calls) const {
     if (first_orders_.contains(calls)) return first_orders_.at(calls);
     std::optional<SerialOrder> order = learn_order(calls);
     // --prepare may treat the two keys differently.
-    if (!order && !setup_.prepare && setup_.compares_data())
+    if (!order && !setup_.has_preparation() && setup_.compares_data())
         if (const auto other = learn_order(mirrored(calls))) order = mirrored(*other);
     if (order) first_orders_.emplace(calls, *order);
     return order;
@@ -111,7 +111,8 @@ std::optional<SerialOrder> References::order(const Calls& calls) const {
     };
     const ObservedTrials own = controls_of(calls);
     // What varies in one order, such as the pid of a worker, also varies with the keys exchanged.
-    const ObservedTrials others = setup_.prepare ? ObservedTrials() : controls_of(mirrored(calls));
+    const ObservedTrials others =
+        setup_.has_preparation() ? ObservedTrials() : controls_of(mirrored(calls));
     Pointer& widened = widened_.emplace(calls, order->reference).first->second;
     if (widened->evidence().controls.size() != own.size() + others.size()) {
         Reference::Evidence more = order->reference->evidence();

@@ -41,12 +41,52 @@ def place_order(order: dict[str, int], key: str) -> None:
         database.execute("insert into outbox (order_id) values (%s)", [number])
 
 
+def close_order(number: str, state: str) -> bool:
+    """Ships or cancels an order. Returns False if it is too late for that."""
+    with connect_to_database() as database, database.transaction():
+        # The lock keeps the other kind of request waiting until this one has committed.
+        [(before,)] = database.execute("select state from orders where id = %s for update", [number])
+        if before not in ("open", state):
+            return False
+        database.execute("update orders set state = %s where id = %s", [state, number])
+        if state == "shipped":
+            database.execute("insert into shipments values (%s) on conflict do nothing", [number])
+        return True
+
+
+def value_of(statement: str, *values: str) -> Any:
+    with connect_to_database() as database:
+        [(value,)] = database.execute(statement, values)
+        return value
+
+
 class Api(BaseHTTPRequestHandler):
-    def do_POST(self) -> None:
-        order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        place_order(order, self.headers["Idempotency-Key"])
-        self.send_response(201)
+    def serve(self) -> None:
+        body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
+        status, reply = 200, ""
+        match self.command, *self.path.split("/")[1:]:
+            case "POST", "customers":
+                sign_up = """insert into customers (email, balance) values (%s, 10000)
+                             on conflict (email) do update set email = excluded.email returning id"""
+                reply = value_of(sign_up, body)
+            case "PUT", "customers", number, "address":
+                value_of("update customers set address = %s where id = %s returning id", body, number)
+            case "GET", "customers", number, "last-order":
+                reply = value_of("select max(id) from orders where customer_id = %s", number)
+            case "POST", "orders":
+                place_order(json.loads(body), self.headers["Idempotency-Key"])
+                status = 201
+            case "POST", "orders", number, "ship":
+                status = 200 if close_order(number, "shipped") else 409
+            case "POST", "orders", number, "cancel":
+                status = 200 if close_order(number, "cancelled") else 409
+            case _:
+                status = 404
+        self.send_response(status)
         self.end_headers()
+        self.wfile.write(str(reply).encode())
+
+    do_GET = do_POST = do_PUT = serve  # noqa: N815
 
 
 def relay() -> None:

@@ -144,7 +144,7 @@ function describeReport(report) {
     for (const finding of report.findings) {
         const key = finding.message ? `${finding.message}: ` : "";
         rows.push([finding.what, key + finding.sentence + (finding.confirmed ? "" : " (not confirmed)")]);
-        for (const name of ["title", "page", "replay"]) if (finding[name]) rows.push([name, finding[name]]);
+        for (const name of ["title", "operation", "page", "replay"]) if (finding[name]) rows.push([name, finding[name]]);
     }
     for (const question of report.questions ?? []) {
         rows.push(["QUESTION", question.text], ["risk", question.risk]);

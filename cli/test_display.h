@@ -1,0 +1,113 @@
+#pragma once
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <utility>
+
+#include "cli/interruption.h"
+#include "cli/test.h"
+#include "cli/test_progress.h"
+#include "reports/tester/application_words.h"
+#include "reports/tester/summary.h"
+#include "reports/text/words.h"
+#include "scenarios/json/printable.h"
+#include "tester/campaign/run.h"
+
+namespace redeliver::cli {
+
+/// Shows what happens while the tester runs.
+class TestDisplay final : public tester::Listener {
+public:
+    TestDisplay(const TestOptions& options, Streams& streams)
+        : options_(options), streams_(streams), progress_(streams) {}
+
+    void attend(std::string_view waiting_for) override {
+        if (Interruption::has_come()) throw tester::Interrupted();
+        progress_.show(waiting_for);
+    }
+
+    void on_notice(std::string_view label, const std::string& text) override { warn(label, text); }
+
+    void on_survey(const tester::FlowSurvey& survey) override {
+        if (options_.is_json) return;
+        print("flows",
+              fmt::format("{} in {}, found in {:.0f} s",
+                          reports::counted(survey.operations.size(), "operation"),
+                          reports::counted(options_.setup.flows.size(), "flow"), seconds()));
+    }
+
+    void on_operation(const tester::FlowOperation& operation) override {
+        operation_ = operation.label + ": ";
+    }
+
+    void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
+        setup_ = so_far.setup;
+        if (options_.is_json) return;
+        if (!operation_.empty() && !options_.is_verbose)
+            return print("baseline", operation_ + reports::application_baseline(first));
+        if (so_far.setup.has_flows()) print("operation", so_far.setup.operation.label);
+        if (!so_far.setup.is_redis() && !so_far.setup.has_request()) print("broker", so_far.broker);
+        print(reports::baseline_line(first, so_far.summary, options_.is_verbose, streams_.look));
+    }
+
+    void on_planned(const tester::CampaignResult& campaign,
+                    std::optional<std::chrono::seconds> estimate) override {
+        if (estimate && !options_.is_json && (operation_.empty() || options_.is_verbose))
+            print(reports::plan_line(campaign, *estimate, streams_.look));
+        on_trial(0, campaign.planned);
+        if (!options_.is_json && options_.is_verbose)
+            print(reports::inferred_line(campaign.baseline, streams_.look));
+    }
+
+    void on_trial(std::size_t done, std::size_t of) override {
+        progress_.set_stage(
+            fmt::format("{}{} of {} trials{}", scenarios::printable(operation_), done, of,
+                        done == of && has_first_ ? ", confirming the findings" : ""));
+    }
+
+    /// The user has something to look at while the remaining trials run.
+    void on_confirmed(const tester::Finding& finding, double seconds) override {
+        if (options_.is_json || std::exchange(has_first_, true)) return;
+        const std::uint32_t message = finding.breach.message;
+        const std::string key =
+            message == 0 || setup_.has_request() ? "" : shown_key(setup_, message) + " ";
+        print("first",
+              fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
+                          key, std::ceil(operation_.empty() ? seconds : progress_.seconds()),
+                          operation_ + reports::sentence(finding)));
+    }
+
+    void print(const std::string& lines) {
+        progress_.erase();
+        streams_.out.print(lines);
+        streams_.out.flush();
+    }
+    void print(std::string_view label, const std::string& text) {
+        print(reports::labelled(label, text, streams_.look));
+    }
+    void complain(const std::string& lines) {
+        progress_.erase();
+        streams_.err.print(lines);
+        streams_.err.flush();
+    }
+
+    /// On one line, because it holds paths and options to copy.
+    void warn(std::string_view label, const std::string& text) {
+        complain(fmt::format("{:11}{}\n", label, scenarios::printable(text)));
+    }
+
+    double seconds() const { return progress_.seconds(); }
+
+private:
+    const TestOptions& options_;
+    Streams& streams_;
+    TestProgress progress_;
+    /// With what the run has found out itself.
+    tester::Setup setup_;
+    /// With flows: `POST /orders: `.
+    std::string operation_;
+    bool has_first_ = false;
+};
+
+}  // namespace redeliver::cli

@@ -1,0 +1,226 @@
+// Finds the operations of the flows, and runs their baselines. All of that needs two starts, and
+// comes before any fault, so that no reference is made by a process that a fault has harmed.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "tester/campaign/ending_evaluator.h"
+#include "tester/campaign/evidence_gaps.h"
+#include "tester/flows/candidates.h"
+#include "tester/process/not_testable.h"
+
+namespace redeliver::tester {
+namespace {
+
+using OperationState = FoundOperation::State;
+
+constexpr std::size_t most_candidates = 100;
+constexpr std::size_t most_other_operations = 3;
+
+std::set<std::string> step_names_in(const Record& record) {
+    std::set<std::string> names;
+    for (const Step& step : record.steps) names.insert(step.name());
+    return names;
+}
+
+std::set<std::string> tables_updated_in(const Reference& reference) {
+    std::set<std::string> tables;
+    for (const RowPattern& row : reference.required())
+        if (row.operation != Operation::insert) tables.insert(row.place);
+    return tables;
+}
+
+}  // namespace
+
+void EndingEvaluator::take_up(const FlowOperation& operation, const Parked& parked) {
+    host_.aim_at(operation);
+    facts_ = parked.facts;
+    shared_ = parked.shared;
+    spare_baselines_ = parked.baselines;
+}
+
+EndingEvaluator::Parked EndingEvaluator::first_baseline_of(const FlowOperation& operation,
+                                                           const Parked& common, bool must_write) {
+    take_up(operation, common);
+    shared_ = std::make_shared<Shared>(setup_);
+    shared_->evidence.facts = common.shared->evidence.facts;
+    shared_->evidence.add(*common.shared->evidence.find(Purpose::idle, 0));
+    take_data_back();
+    Record first = run_first_baseline();
+    // A service may drop a request that it has seen, although the data was taken back.
+    if (must_write && !host_.must_repeat() &&
+        first.application.value().writes->writing_steps.empty())
+        first = run_fresh_baseline({.is_slow = true}, idle_watch_length());
+    return {facts_, shared_, first};
+}
+
+void EndingEvaluator::find_operations(std::uint32_t flow, const Parked& common,
+                                      FlowSurvey& survey) {
+    take_data_back();
+    const FlowRun& run = common.facts.flow_runs->at(flow);
+    const std::vector<Candidate> candidates = candidates_of(flow, run, record_flow(flow));
+    if (candidates.size() > most_candidates)
+        throw NotTestable(
+            fmt::format("{} has {} different requests that may write, and the limit is {}: split "
+                        "it into shorter flows",
+                        flow_text(flow), candidates.size(), most_candidates));
+    bool writes = false;
+    for (const Candidate& candidate : candidates) {
+        const std::string& name = candidate.request.name;
+        const HttpCall& call = *candidate.call;
+        if (call.has_failed()) {
+            survey.refused.insert(call.status == 0 ? name
+                                                   : fmt::format("{} ({})", name, call.status));
+            continue;
+        }
+        const auto has_its_name = [&](const FoundOperation& each) {
+            return each.operation.requests.at(0).name == name;
+        };
+        const auto namesakes = std::ranges::count_if(survey.operations, has_its_name);
+        FoundOperation found = {
+            {.label = namesakes == 0 ? name : fmt::format("{} ({})", name, namesakes + 1),
+             .requests = {candidate.request},
+             .is_idempotent = is_idempotent(call, run.key)}};
+        try {
+            Parked parked = first_baseline_of(found.operation, common,
+                                              call.has_changed_data && !call.is_safe());
+            if (host_.must_repeat()) return;
+            if (!why_nothing_is_compared(reference_of(parked.first, parked.first), seen(), setup_)
+                     .empty()) {
+                if (!call.is_safe()) survey.read_only.insert(name);
+                continue;
+            }
+            writes = true;
+            const auto is_same = [&](const FoundOperation& each) {
+                const auto other = parked_.find(each.operation.label);
+                return has_its_name(each) && other != parked_.end() &&
+                       step_names_in(other->second.first) == step_names_in(parked.first) &&
+                       (each.operation.is_idempotent || !found.operation.is_idempotent);
+            };
+            if (std::ranges::any_of(survey.operations, is_same)) continue;
+            parked_.emplace(found.operation.label, std::move(parked));
+        } catch (const NotTestable& error) {
+            writes = true;
+            found.state = OperationState::untestable;
+            found.why = error.what();
+            host_.prepare({Processes::fresh, start_reason::not_kept, idle_watch_length()});
+        }
+        survey.operations.push_back(std::move(found));
+    }
+    if (writes || host_.must_repeat()) return;
+    throw NotTestable(fmt::format(
+        "{} writes nothing that redeliver compares, so it has no operation to test{}",
+        flow_text(flow),
+        survey.refused.empty() ? "" : "; these requests fail: " + listed(survey.refused)));
+}
+
+void EndingEvaluator::add_overlaps(FlowOperation& operation, FlowSurvey& survey) {
+    const auto tables_of = [&](const FlowOperation& each) {
+        const Record& first = parked_.at(each.label).first;
+        return tables_updated_in(reference_of(first, first));
+    };
+    take_up(operation, parked_.at(operation.label));
+    operation.has_second_customer = has_second_customer();
+    const std::set<std::string> tables = tables_of(operation);
+    std::vector<const FlowOperation*> others;
+    for (const FoundOperation& each : survey.operations)
+        if (&each.operation != &operation && parked_.contains(each.operation.label) &&
+            std::ranges::find_first_of(tables, tables_of(each.operation)) != tables.end())
+            others.push_back(&each.operation);
+    // Every request may update the same session, so those with a similar path come first.
+    const std::vector<std::string> path = segments_of(operation.label);
+    std::ranges::stable_sort(others, std::greater(), [&](const FlowOperation* each) {
+        const std::vector<std::string> its_path = segments_of(each->label);
+        return std::ranges::mismatch(path, its_path).in1;
+    });
+    for (std::size_t i = 0; i < others.size() && !host_.must_repeat(); ++i) {
+        const FlowRequest& other = others[i]->requests.at(0);
+        const bool has_room =
+            operation.requests.size() <= most_other_operations && i < 2 * most_other_operations;
+        if (has_room && shares_row(operation, other))
+            operation.requests.push_back(other);
+        else
+            survey.apart.insert(fmt::format("{} during {}", others[i]->label, operation.label));
+    }
+}
+
+void EndingEvaluator::finish_baselines(FoundOperation& found, const Parked& common) try {
+    Parked& parked = parked_.at(found.operation.label);
+    parked.facts.has_files_per_process = common.facts.has_files_per_process;
+    take_up(found.operation, parked);
+    shared_->evidence.add(*common.shared->evidence.find(Purpose::idle, 0, 1));
+    health_ = {};
+    take_data_back();
+    const Record second = learn_by_data(parked.first);
+    // The campaign asks for this one first.
+    spare_baselines_.emplace_hint(spare_baselines_.lower_bound(Processes::fresh), Processes::fresh,
+                                  second);
+    parked.facts = facts_;
+    parked.baselines = spare_baselines_;
+} catch (const NotTestable& error) {
+    found.state = OperationState::untestable;
+    found.why = error.what();
+    host_.prepare({Processes::fresh, start_reason::not_kept});
+}
+
+std::set<std::string> EndingEvaluator::unreached() const {
+    std::set<std::string> services = pool_.called_services();
+    std::string requests;
+    for (const auto& [label, parked] : parked_)
+        for (const Event& event : parked.first.events) {
+            if (event.connection != 0) services.insert(event.service);
+            if (event.kind == Event::Kind::delivered || event.server == "Redis")
+                requests += fmt::format(" {} {} ", event.what, event.reply);
+        }
+    std::set<std::string> names;
+    for (const Service& service : context_.topology.services)
+        if (!service.is_request && !services.contains(service.name))
+            names.insert("the service " + service.name);
+    for (const auto& [input, is_in_entry] : context_.seen.inputs)
+        if (requests.find(" " + input + " ") == std::string::npos)
+            names.insert(fmt::format("'{}'", input));
+    return names;
+}
+
+FlowSurvey EndingEvaluator::survey(const ChooseOperation& choose) {
+    host_.aim_at({});
+    facts_ = {.seed = facts_.seed};
+    shared_ = std::make_shared<Shared>(setup_);
+    parked_.clear();
+    if (!watch_idle()) {
+        try_request();
+        if (!host_.must_repeat()) watch_idle();
+    }
+    if (!host_.must_repeat()) record_flows();
+    Parked common = {facts_, shared_, {}};
+    FlowSurvey survey;
+    for (std::uint32_t flow = 0; flow < setup_.flows.size() && !host_.must_repeat(); ++flow)
+        find_operations(flow, common, survey);
+    survey.unreached = unreached();
+    for (std::size_t i = 0; i < survey.operations.size() && !host_.must_repeat(); ++i) {
+        FoundOperation& found = survey.operations[i];
+        if (const OperationState state = choose(found.operation.label, i);
+            state != OperationState::chosen)
+            found.state = state;
+        if (found.state == OperationState::chosen) add_overlaps(found.operation, survey);
+    }
+    if (host_.must_repeat()) return {};
+    take_up({}, common);
+    start_second_time();
+    common.facts = facts_;
+    for (FoundOperation& found : survey.operations)
+        if (found.state == OperationState::chosen && !host_.must_repeat())
+            finish_baselines(found, common);
+    return survey;
+}
+
+Record EndingEvaluator::turn_to_operation() {
+    const Parked parked = std::move(parked_.extract(setup_.operation.label).mapped());
+    take_up(setup_.operation, parked);
+    // The last operation may have harmed a service that only this one needs.
+    health_.needs_check = true;
+    return parked.first;
+}
+
+}  // namespace redeliver::tester
