@@ -15,6 +15,10 @@ include(pcre2)
 if(NOT TARGET pcre2::pcre2)
     message(FATAL_ERROR "PCRE2 is missing; Debian calls it libpcre2-dev")
 endif()
+include(yaml)
+if(NOT TARGET yaml::yaml)
+    message(FATAL_ERROR "LibYAML is missing; Debian calls it libyaml-dev")
+endif()
 
 # For TLS and SCRAM in the program. A project that has this one as a part can do without.
 if(PROJECT_IS_TOP_LEVEL)

@@ -94,6 +94,7 @@ install(EXPORT redeliverTargets NAMESPACE redeliver:: DESTINATION ${package_fold
 install(FILES
         ${PROJECT_SOURCE_DIR}/cmake/compression.cmake
         ${PROJECT_SOURCE_DIR}/cmake/pcre2.cmake
+        ${PROJECT_SOURCE_DIR}/cmake/yaml.cmake
         ${PROJECT_BINARY_DIR}/redeliverConfig.cmake
         ${PROJECT_BINARY_DIR}/redeliverConfigVersion.cmake
     DESTINATION ${package_folder})

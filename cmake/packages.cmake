@@ -27,7 +27,7 @@ foreach(library IN LISTS libraries ITEMS openssl)
 endforeach()
 target_link_libraries(redeliver_static PRIVATE
     -Wl,--start-group ${archives} -Wl,--end-group -l:libboost_context.a -l:libz.a
-    -l:libsnappy.a -l:liblz4.a -l:libzstd.a -l:libpcre2-8.a -l:libssl.a -l:libcrypto.a redeliver_allocator)
+    -l:libsnappy.a -l:liblz4.a -l:libzstd.a -l:libpcre2-8.a -l:libyaml.a -l:libssl.a -l:libcrypto.a redeliver_allocator)
 target_compile_definitions(redeliver_static PRIVATE REDELIVER_HAS_OPENSSL)
 
 # The layers in which trials spend their time are compiled twice: to count which way their branches go, and

@@ -94,7 +94,7 @@ pack_dev_deb() {
 Section: libdevel
 Depends: libstdc++-12-dev, $(same_release libboost-dev), $(same_release libboost-context-dev),
  $(same_release libfmt-dev), $(same_release nlohmann-json3-dev),
- libxxhash-dev, zlib1g-dev, libsnappy-dev, liblz4-dev, libzstd-dev, libpcre2-dev
+ libxxhash-dev, zlib1g-dev, libsnappy-dev, liblz4-dev, libzstd-dev, libpcre2-dev, libyaml-dev
 Recommends: g++, cmake, make, libgtest-dev
 Suggests: redeliver (= $version)
 Description: libraries and headers to simulate your own system with redeliver

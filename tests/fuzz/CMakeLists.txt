@@ -55,4 +55,4 @@ target_sources(fuzz PRIVATE binlog_target.cpp ${instrumented})
 # The release libraries have the parsers too. The linker takes the first definition, which is ours.
 target_link_options(fuzz PRIVATE -fsanitize=fuzzer,address,undefined
     LINKER:--allow-multiple-definition)
-target_link_libraries(fuzz PRIVATE $<LINK_GROUP:RESCAN,${release_libraries}> boost_context fmt lz4 pcre2-8 snappy z zstd)
+target_link_libraries(fuzz PRIVATE $<LINK_GROUP:RESCAN,${release_libraries}> boost_context fmt lz4 pcre2-8 snappy yaml z zstd)

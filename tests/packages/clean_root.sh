@@ -62,7 +62,7 @@ use_package() { as_user env PATH="$1:/usr/bin" /use.sh "$version" "${@:2}"; }
 check_notices() {
     local name
     for name in libc6-dev libstdc++ libgcc libboost1 libboost-context libfmt nlohmann-json libcli11 libxxhash \
-        libjemalloc zlib1g libsnappy liblz4 libzstd libpcre2 libssl; do
+        libjemalloc zlib1g libsnappy liblz4 libzstd libpcre2 libyaml libssl; do
         grep --quiet "^Packages:.* $name" "$1" || fail "$1 has no notice for $name"
     done
     for name in 'Apache Kafka' /usr/share/common-licenses/{LGPL-2.1,GPL-3,Apache-2.0}; do
