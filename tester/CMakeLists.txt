@@ -51,6 +51,20 @@ add_folder_library(tester
         checks/answers.cpp
         checks/checks.cpp
         checks/known.cpp
+        compose/addresses.cpp
+        compose/command.cpp
+        compose/container.cpp
+        compose/databases.cpp
+        compose/dockerfile.cpp
+        compose/document.cpp
+        compose/draft.cpp
+        compose/files.cpp
+        compose/images.cpp
+        compose/merge.cpp
+        compose/project.cpp
+        compose/sheet.cpp
+        compose/text.cpp
+        compose/variables.cpp
         decide/application.cpp
         decide/calibration.cpp
         decide/conclude.cpp
@@ -251,7 +265,7 @@ add_folder_library(tester
         writes/redis_writes.cpp
         writes/server_writes.cpp
     USES bridge json redis http kafka_wire sqs_wire rabbitmq_wire
-        Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB)
+        Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB yaml::yaml)
 
 # Makes the bytes of a file the result of the function `name`.
 function(embed_bytes name file dependency)

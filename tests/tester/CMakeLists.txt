@@ -4,6 +4,7 @@ add_layer_tests(tester
         campaign_test.cpp
         child_test.cpp
         checks_test.cpp
+        compose_test.cpp
         conclude_test.cpp
         database_address_test.cpp
         decide_test.cpp

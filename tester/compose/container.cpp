@@ -1,0 +1,194 @@
+#include "tester/compose/container.h"
+
+#include <fmt/format.h>
+
+namespace redeliver::tester::compose {
+namespace {
+
+struct ContainerReader {
+    const Node& service;
+    const Node& services;
+    const Path& folder;
+    Variables& variables;
+    Container& container;
+
+    Text text_of(const Node& node) const {
+        return variables.interpolate(node.scalar(), node.place);
+    }
+    std::string value_of(const Node& node) const { return text_of(node).value(); }
+
+    void read_names() const {
+        std::vector<std::string>& names = container.host_names;
+        names = {service.key, value_of(service["container_name"]), value_of(service["hostname"])};
+        for (const Node& network : service["networks"].members())
+            for (const Node& alias : network["aliases"].items()) names.push_back(value_of(alias));
+        for (const Node& other : services.members())
+            for (const Node& link : other["links"].items())
+                if (link.scalar().starts_with(service.key + ":"))
+                    names.push_back(value_of(link).substr(service.key.size() + 1));
+        std::erase(names, "");
+    }
+
+    /// Several services often share the image that one of them builds.
+    const Node& build_node() const {
+        if (service["build"].is_null() && !service["image"].is_null())
+            for (const Node& other : services.members())
+                if (other["image"].text == service["image"].text && !other["build"].is_null())
+                    return other["build"];
+        return service["build"];
+    }
+
+    void read_image() const {
+        container.image = text_of(service["image"]);
+        const Node& node = build_node();
+        if (node.is_null()) {
+            container.known = find_image(container.image.value());
+            return;
+        }
+        Build& build = container.build.emplace();
+        // The URL of a repository may hold a token.
+        const bool is_local = is_folder(normal(folder / value_of(node["context"])));
+        build.context = normal(
+            folder / (is_local ? value_of(node["context"]) : text_of(node["context"]).shown()));
+        build.dockerfile =
+            normal(build.context /
+                   (node["dockerfile"].is_null() ? "Dockerfile" : value_of(node["dockerfile"])));
+        build.target = value_of(node["target"]);
+        for (const auto& [name, value] : variables_of(node["args"]))
+            build.arguments[name] = value.value();
+        if (is_file(build.dockerfile))
+            container.stage = read_dockerfile(build);
+        else
+            container.checks.push_back(fmt::format("{} is missing.", build.dockerfile.string()));
+        container.known = find_image(container.stage.base_image);
+    }
+
+    std::vector<Text> command_of(const Node& node) const {
+        if (node.is_map()) node.reject("a string or a list");
+        if (node.kind == Node::Kind::text) {
+            const auto words = text_of(node).split();
+            if (!words) node.reject("a command in which each quote is closed");
+            return *words;
+        }
+        std::vector<Text> words;
+        for (const Node& item : node.items()) words.push_back(text_of(item));
+        return words;
+    }
+
+    void read_process() const {
+        Stage& stage = container.stage;
+        if (!service["entrypoint"].is_null()) {
+            stage.entrypoint = command_of(service["entrypoint"]);
+            stage.command.clear();
+        }
+        if (!service["command"].is_null()) stage.command = command_of(service["command"]);
+        stage.workdir = normal(stage.workdir / value_of(service["working_dir"]));
+        const std::string restart = value_of(service["restart"]);
+        container.restarts =
+            restart == "always" || restart == "unless-stopped" || restart.starts_with("on-failure");
+        for (const Node* const count : {&service["scale"], &service["deploy"]["replicas"]}) {
+            if (count->is_null()) continue;
+            const auto number = small_number(value_of(*count));
+            if (!number) count->reject("a number from 0 to 65535");
+            container.replicas = *number;
+        }
+    }
+
+    /// A name without a value takes that of the shell or `.env`, if there is one.
+    std::map<std::string, Text> variables_of(const Node& map) const {
+        std::map<std::string, Text> all;
+        for (const Node& member : map.members()) {
+            if (member.key.empty() || member.key.starts_with('-') ||
+                member.key.find('=') != std::string::npos)
+                member.reject(
+                    "a variable whose name is not empty, has no '=', and starts with no '-'");
+            if (!member.is_null())
+                all[member.key] = text_of(member);
+            else if (variables.find(member.key) != nullptr)
+                all[member.key] = variables.interpolate("${" + member.key + "}", member.place);
+        }
+        return all;
+    }
+
+    void read_environment() const {
+        container.environment = variables_of(service["environment"]);
+        for (const Node& item : service["env_file"].items()) {
+            const Path file = normal(folder / value_of(item.is_map() ? item["path"] : item));
+            if (is_file(file))
+                container.env_files.push_back(variables.read_env_file(file));
+            else if (!item.is_map() || value_of(item["required"]) != "false")
+                container.checks.push_back(
+                    fmt::format("{} is missing. Create it, and draft again.", file.string()));
+        }
+    }
+
+    /// Takes the first port of a range. An unset variable gives 0.
+    static std::uint16_t port_of(const std::string& text, const Node& node) {
+        if (text.empty()) return 0;
+        const auto port = small_number(text.substr(0, text.find_first_of("-/")));
+        if (!port) node.reject("ports up to 65535, as in 80, 8080:80 or 127.0.0.1:8080:80/tcp");
+        return *port;
+    }
+
+    void read_ports() const {
+        for (const char* const key : {"ports", "expose"})
+            for (const Node& item : service[key].items()) {
+                const std::string text =
+                    item.is_map()
+                        ? fmt::format("::{}:{}/{}", value_of(item["published"]),
+                                      value_of(item["target"]), value_of(item["protocol"]))
+                        : "::" + value_of(item);
+                const std::string outside = text.substr(0, text.rfind(':'));
+                const Port port = {port_of(text.substr(outside.size() + 1), item),
+                                   port_of(outside.substr(outside.rfind(':') + 1), item)};
+                if (port.inside != 0 && !text.ends_with("/udp")) container.ports.push_back(port);
+            }
+        for (const std::string& text : container.stage.exposed)
+            if (const auto port = small_number(text.substr(0, text.find("/tcp"))))
+                container.ports.push_back({*port});
+    }
+
+    void read_volumes() const {
+        for (const Node& item : service["volumes"].items()) {
+            const std::vector<std::string> parts =
+                item.is_map() ? std::vector{value_of(item["source"]), value_of(item["target"])}
+                              : fields_of(value_of(item), ":");
+            if (parts.size() < 2) continue;
+            const bool is_bind = item.is_map() ? value_of(item["type"]) == "bind"
+                                               : parts[0].find_first_of("./") == 0;
+            if (is_bind)
+                container.stage.mounts.push_back({normal(folder / parts[0]), normal(parts[1])});
+        }
+    }
+
+    void note_unread_keys() const {
+        if (!service["extends"]["file"].is_null())
+            container.checks.push_back(fmt::format("Add what it extends in {}, which was not read.",
+                                                   service["extends"]["file"].scalar()));
+        for (const char* const key : {"secrets", "configs"})
+            if (!service[key].is_null())
+                container.checks.push_back(fmt::format("Its {} are not mounted.", key));
+    }
+};
+
+}  // namespace
+
+Container read_container(const Node& service, const Node& services, const Path& folder,
+                         Variables& variables) {
+    if (service["image"].is_null() && service["build"].is_null() && service["extends"].is_null())
+        service.reject("a service with the key 'image' or 'build'");
+    Container container = {.name = service.key};
+    const ContainerReader reader = {service, services, folder, variables, container};
+    reader.read_names();
+    reader.read_image();
+    reader.read_process();
+    reader.read_environment();
+    reader.read_ports();
+    reader.read_volumes();
+    reader.note_unread_keys();
+    for (const Node& other : service["depends_on"].members())
+        container.depends_on.push_back(other.key);
+    return container;
+}
+
+}  // namespace redeliver::tester::compose

@@ -1,0 +1,239 @@
+#include "tester/compose/dockerfile.h"
+
+#include <algorithm>
+#include <cctype>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include "scenarios/json/parse.h"
+#include "scenarios/json/printable.h"
+
+namespace redeliver::tester::compose {
+namespace {
+
+struct Instruction {
+    scenarios::Place place;
+    std::string name;  ///< In capitals.
+    std::string rest;
+};
+
+std::string in_capitals(std::string text) {
+    for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    return text;
+}
+
+std::string without_blanks(const std::string& text) {
+    const std::size_t first = text.find_first_not_of(" \t");
+    return first == std::string::npos
+               ? ""
+               : text.substr(first, text.find_last_not_of(" \t") + 1 - first);
+}
+
+/// `EOF` for `RUN cat <<-"EOF"`, and empty without a here-document.
+std::string heredoc_end(const Instruction& instruction) {
+    if (instruction.name != "RUN" && instruction.name != "COPY") return {};
+    for (const std::string& word : fields_of(instruction.rest, " \t"))
+        if (word.starts_with("<<") && !word.starts_with("<<<"))
+            if (const auto names = fields_of(word, "<>-'\""); !names.empty()) return names.front();
+    return {};
+}
+
+std::vector<Instruction> instructions_of(const Path& file) {
+    std::vector<Instruction> instructions;
+    std::istringstream lines(read_text(file));
+    std::string joined;
+    std::string skips_until;
+    std::uint32_t number = 0;
+    for (std::string line; std::getline(lines, line);) {
+        ++number;
+        const std::string bare = without_blanks(line);
+        if (!skips_until.empty()) {
+            if (bare == skips_until) skips_until.clear();
+        } else if (bare.empty() || bare.starts_with('#')) {
+            continue;
+        } else if (bare.ends_with('\\')) {
+            joined += line.substr(0, line.rfind('\\'));
+        } else {
+            const std::string whole = without_blanks(std::exchange(joined, {}) + line);
+            const std::string name = whole.substr(0, whole.find_first_of(" \t"));
+            instructions.push_back(
+                {{file, number}, in_capitals(name), without_blanks(whole.substr(name.size()))});
+            skips_until = heredoc_end(instructions.back());
+        }
+    }
+    return instructions;
+}
+
+/// Docker takes anything but a JSON list for the shell form.
+std::optional<std::vector<Text>> exec_form(const std::string& text) try {
+    if (!text.starts_with('[')) return {};
+    const scenarios::json::Value list = scenarios::json::parse(text, "");
+    std::vector<Text> words;
+    words.reserve(list.children.size());
+    for (const auto& item : list.children) words.emplace_back(item.text);
+    return words;
+} catch (const scenarios::BadInput&) {
+    return {};
+}
+
+std::vector<Text> process_of(const Instruction& instruction) {
+    return exec_form(instruction.rest)
+        .value_or(std::vector{Text("sh"), Text("-c"), Text(instruction.rest)});
+}
+
+/// In a Dockerfile, `\$` and a `$` in single quotes start no variable. This doubles them.
+std::string with_literal_dollars(std::string_view text) {
+    std::string result;
+    char quote = 0;
+    bool is_escaped = false;
+    for (const char c : text) {
+        result += c;
+        if (c == '$' && (is_escaped || quote == '\'')) result += c;
+        if (!is_escaped && c == quote)
+            quote = 0;
+        else if (!is_escaped && quote == 0 && (c == '\'' || c == '"'))
+            quote = c;
+        is_escaped = !is_escaped && c == '\\' && quote != '\'';
+    }
+    return result;
+}
+
+class StageReader {
+public:
+    explicit StageReader(const Build& build) : build_(build) {}
+
+    Stage read() {
+        const std::string target = in_capitals(build_.target);
+        for (const Instruction& instruction : instructions_of(build_.dockerfile)) {
+            if (instruction.name == "FROM" && !target.empty() && name_ == target) break;
+            apply(instruction);
+        }
+        if (!target.empty() && name_ != target)
+            throw scenarios::BadInput(
+                {build_.dockerfile},
+                fmt::format("found no stage '{}', expected the target that the compose file names",
+                            scenarios::printable(build_.target, 60)));
+        return stage_;
+    }
+
+private:
+    void apply(const Instruction& instruction) {
+        const std::string& name = instruction.name;
+        if (name == "FROM") start_stage(operands_of(instruction));
+        if (name == "ARG") add_arguments(operands_of(instruction));
+        if (name == "ENV") add_environment(instruction);
+        if (name == "COPY" || name == "ADD") add_copies(instruction);
+        if (name == "WORKDIR")
+            stage_.workdir =
+                normal(stage_.workdir / fmt::to_string(fmt::join(operands_of(instruction), " ")));
+        if (name == "EXPOSE")
+            for (const std::string& port : operands_of(instruction)) stage_.exposed.push_back(port);
+        if (name == "CMD") {
+            stage_.command = process_of(instruction);
+            has_own_command_ = true;
+        }
+        if (name == "ENTRYPOINT") {
+            stage_.entrypoint = process_of(instruction);
+            if (!has_own_command_) stage_.command.clear();
+        }
+    }
+
+    /// Empty for a form that only Docker expands, such as `${VERSION%.*}`.
+    std::vector<Text> words_of(const Instruction& instruction) const try {
+        if (auto words = exec_form(instruction.rest)) return *words;
+        Values known = stage_.environment;
+        known.insert(arguments_.begin(), arguments_.end());
+        const Text text =
+            Variables(known).interpolate(with_literal_dollars(instruction.rest), instruction.place);
+        if (text.value().size() > most_file_bytes) return {};
+        return text.split().value_or(std::vector<Text>());
+    } catch (const scenarios::BadInput&) {
+        return {};
+    }
+
+    std::vector<std::string> operands_of(const Instruction& instruction) const {
+        std::vector<std::string> operands;
+        for (const Text& word : words_of(instruction))
+            if (!word.value().starts_with("--")) operands.push_back(word.value());
+        return operands;
+    }
+
+    void start_stage(const std::vector<std::string>& words) {
+        if (!name_.empty()) earlier_[name_] = stage_;
+        const std::string image = words.empty() ? "" : words.front();
+        const auto parent = earlier_.find(in_capitals(image));
+        stage_ = parent == earlier_.end() ? Stage{image} : parent->second;
+        name_ = words.size() == 3 ? in_capitals(words.back()) : "";
+        has_own_command_ = false;
+    }
+
+    void add_arguments(const std::vector<std::string>& words) {
+        for (const std::string& word : words) {
+            const std::string name = word.substr(0, word.find('='));
+            if (build_.arguments.contains(name))
+                arguments_[name] = build_.arguments.at(name);
+            else if (name != word)
+                arguments_[name] = word.substr(name.size() + 1);
+        }
+    }
+
+    void add_environment(const Instruction& instruction) {
+        std::vector<Text> words = words_of(instruction);
+        // The old form, `ENV NAME some words`, sets one variable.
+        if (words.size() > 1 && words.front().value().find('=') == std::string::npos) {
+            for (std::size_t at = 1; at < words.size(); ++at)
+                words.front().append(at == 1 ? "=" : " ").append(words[at]);
+            words.resize(1);
+        }
+        for (const Text& word : words) {
+            const std::string text = word.value();
+            const std::size_t equals = text.find('=');
+            if (equals == std::string::npos) continue;
+            stage_.environment[text.substr(0, equals)] = text.substr(equals + 1);
+            if (uses_argument(word)) stage_.from_arguments.insert(text.substr(0, equals));
+        }
+    }
+
+    bool uses_argument(const Text& word) const {
+        const auto is_used = [&](const std::string& name) {
+            return word.shown().find("${" + name) != std::string::npos;
+        };
+        return std::ranges::any_of(build_.arguments, is_used, &Values::value_type::first) ||
+               std::ranges::any_of(stage_.from_arguments, is_used);
+    }
+
+    void add_copies(const Instruction& instruction) {
+        std::vector<std::string> sources = operands_of(instruction);
+        if (sources.size() < 2 || instruction.rest.find("--from=") != std::string::npos) return;
+        const Path target = normal(stage_.workdir / sources.back());
+        const bool is_into_folder =
+            sources.back().ends_with('/') || target == stage_.workdir || target.extension() == ".d";
+        sources.pop_back();
+        for (const std::string& source : sources) {
+            const Path pattern = normal(build_.context / Path(source).relative_path());
+            if (is_folder(pattern)) stage_.mounts.push_back({pattern, target});
+            for (const Path& file : entries_of(pattern.parent_path()))
+                if (is_file(file) &&
+                    ::fnmatch(pattern.filename().c_str(), file.filename().c_str(), 0) == 0)
+                    stage_.mounts.push_back(
+                        {file, is_into_folder ? target / file.filename() : target});
+        }
+    }
+
+    const Build& build_;
+    Stage stage_;
+    std::string name_;
+    bool has_own_command_ = false;
+    Values arguments_;
+    std::map<std::string, Stage> earlier_;
+};
+
+}  // namespace
+
+Stage read_dockerfile(const Build& build) { return StageReader(build).read(); }
+
+}  // namespace redeliver::tester::compose

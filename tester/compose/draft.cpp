@@ -1,0 +1,308 @@
+#include "tester/compose/draft.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "tester/compose/addresses.h"
+#include "tester/compose/databases.h"
+#include "tester/compose/sheet.h"
+#include "tester/topology/application.h"
+#include "tester/topology/setup.h"
+
+namespace redeliver::tester::compose {
+namespace {
+
+// The limits of --service and --host.
+constexpr std::ptrdiff_t most_drafted_services = 20;
+constexpr std::ptrdiff_t most_drafted_hosts = 100;
+constexpr std::size_t longest_drafted_name = 36;
+
+/// Such as a second Kafka container that only creates topics.
+bool is_client_job(const Container& container, const Project& project) {
+    if (container.runs_once) return true;
+    const Stage& stage = container.stage;
+    const std::vector<Text>& words = stage.entrypoint.empty() ? stage.command : stage.entrypoint;
+    if (words.empty() || !words.front().value().ends_with("sh") || !container.ports.empty())
+        return false;
+    return std::ranges::any_of(project.containers, [&](const Container& other) {
+        return other.known == container.known &&
+               std::ranges::count(container.depends_on, other.name) > 0;
+    });
+}
+
+/// If not, the images that we do not know are probably the application's.
+bool builds_a_service(const Project& project) {
+    return std::ranges::any_of(
+        project.containers, [](const Container& each) { return each.build && each.is_service(); });
+}
+
+class Drafter {
+public:
+    Drafter(const Project& project, const scenarios::json::Value& typed)
+        : project_(project),
+          typed_(typed),
+          checks_(project.checks),
+          set_up_(database_set_up(project)) {}
+
+    Draft draft() {
+        add_typed_lists();
+        for (const Container& container : project_.containers) add(container);
+        if (active_in("services") == 0)
+            entries("services")
+                .push_back(
+                    {json_string(fmt::format("app: {}", missing_command)),
+                     {project_.inactive.empty()
+                          ? "The compose file has only servers. Write such a line for each service."
+                          : "No service of yours is active. Set COMPOSE_PROFILES, and draft "
+                            "again."}});
+        for (const auto& [server, names] : servers_)
+            if (names.size() > 1 && server != "kafka")
+                checks_.push_back(fmt::format(
+                    "{} are one server in the test, so equal names in them mean the same data.",
+                    fmt::join(names, ", ")));
+        add_env_file();
+        add_typed_values();
+        add_set_up();
+        if (entries("flows").empty() && entries("request").empty())
+            entries("flows") = {{R"(["sh flow.sh"])",
+                                 {"Name the scripts that use the application over HTTP. They reach "
+                                  "the published ports on localhost."},
+                                 true}};
+        return {heading() + object_text(members_), lacking_};
+    }
+
+private:
+    Member& member(const std::string& key) {
+        const auto found = std::ranges::find(members_, key, &Member::key);
+        return found == members_.end() ? members_.emplace_back(Member{key}) : *found;
+    }
+
+    std::vector<Entry>& entries(const std::string& key) { return member(key).entries; }
+
+    std::ptrdiff_t active_in(const std::string& key) {
+        return std::ranges::count(entries(key), false, &Entry::is_commented_out);
+    }
+
+    void add(const Container& container) {
+        switch (container.known == nullptr ? Image::Role::runtime : container.known->role) {
+        case Image::Role::server: add_server(container); break;
+        case Image::Role::runtime: add_service(container); break;
+        case Image::Role::tool: tools_.push_back(container.name); break;
+        case Image::Role::lacking:
+            lacking_.push_back(fmt::format("{} ({})", container.known->name, container.name));
+            break;
+        case Image::Role::proxy:
+            checks_.push_back(fmt::format(
+                "The web server {} is left out. Send your requests to the services behind it.",
+                container.name));
+        }
+    }
+
+    void add_server(const Container& container) {
+        if (is_client_job(container, project_)) {
+            checks_.push_back(fmt::format(
+                R"({} is left out. If it creates topics or data, use "topics" or "set_up".)",
+                container.name));
+            return;
+        }
+        const std::string server(container.known->name);
+        servers_[server].push_back(container.name);
+        for (const std::string& check : container.checks)
+            checks_.push_back(fmt::format("{}: {}", container.name, check));
+        if (server == "postgres" || server == "mysql" || server == "mongodb")
+            entries(server) = {{json_string("empty")}};
+        if (server == "mongodb" && project_.variable(container, "MONGO_INITDB_ROOT_USERNAME"))
+            entries(server).front().checks = {
+                "MongoDB checks passwords. Write out the login in the mongodb:// URL, or set "
+                "REDELIVER_SCRAM_PASSWORD if there is no URL."};
+        if (server == "smtp") entries("smtp") = {{"true"}};
+        if (server == "sqs")
+            entries("broker") = {{json_string("sqs"),
+                                  {"Of AWS, the test has only SQS. List your queues in 'queues', "
+                                   "unless the services create them."}}};
+        for (const Mount& mount : container.stage.mounts)
+            if (server == "rabbitmq" && mount.inside.extension() == ".json")
+                entries("definitions") = {
+                    {json_string(mount.local),
+                     {"Use this line if RabbitMQ loads its queues from this file."},
+                     true}};
+        add_hosts(server_addresses(container, project_), server, false);
+    }
+
+    /// A name that --service accepts, and that --host does not take for a server.
+    std::string free_name(const std::string& wanted) {
+        std::string stem = wanted.substr(0, longest_drafted_name);
+        for (char& c : stem)
+            if (std::isalnum(static_cast<unsigned char>(c)) == 0 && c != '_') c = '-';
+        std::string name = stem;
+        for (int number = 2; is_server_name(name) || !names_.insert(name).second; ++number)
+            name = fmt::format("{}_{}", stem, number);
+        return name;
+    }
+
+    /// Empty for a service that runs.
+    std::string reason_to_leave_out(const Container& container) {
+        if (!container.build && container.known == nullptr && builds_a_service(project_))
+            return fmt::format(
+                "redeliver cannot run the image '{}'. If you have its program, use this line and "
+                "its hosts.",
+                container.image.shown());
+        if (container.replicas == 0) return "It has 0 replicas.";
+        if (std::ranges::count(container.stage.command, "flower", &Text::value) > 0)
+            return "The test needs no dashboard.";
+        if (!container.runs_once && active_in("services") >= most_drafted_services)
+            return fmt::format("A test has at most {} services.", most_drafted_services);
+        return {};
+    }
+
+    void add_service(const Container& container) {
+        if (typed_services_.contains(container.name))
+            return add_hosts(service_addresses(container, container.name, project_), container.name,
+                             false);
+        Command command = command_of(container, project_);
+        const std::string reason = reason_to_leave_out(container);
+        const bool is_left_out = !reason.empty();
+        if (container.runs_once && is_left_out) {
+            set_up_.push_back(
+                {"", {fmt::format("Add what {} does before the services start.", container.name)}});
+            return;
+        }
+        if (container.runs_once) {
+            set_up_.push_back(
+                {"(" + command.text + ")",
+                 {fmt::format("{}: {}", container.name, fmt::join(command.checks, " "))}});
+            return;
+        }
+        const std::string name = free_name(container.name);
+        if (name != container.name)
+            command.checks.push_back(
+                fmt::format("Its name in the compose file is '{}'.", container.name));
+        for (const std::string& check : port_checks(container, project_))
+            command.checks.push_back(check);
+        if (is_left_out) command.checks.insert(command.checks.begin(), reason);
+        entries("services")
+            .push_back({json_string(fmt::format("{}: {}", name, command.text)),
+                        {fmt::to_string(fmt::join(command.checks, " "))},
+                        is_left_out});
+        add_hosts(service_addresses(container, name, project_), name, is_left_out);
+        if (is_left_out) return;
+        if (container.restarts)
+            entries("restarts") = {
+                {"true",
+                 {"This restarts every service that exits, also one without a restart policy."}}};
+        if (container.replicas > 1) {
+            // The last entry for a service wins, and that must be the typed one.
+            std::vector<Entry>& replicas = entries("replicas");
+            replicas.insert(
+                replicas.begin(),
+                Entry{json_string(fmt::format(
+                    "{}={}", name, std::min<std::uint32_t>(container.replicas, most_workers)))});
+        }
+    }
+
+    void add_hosts(const std::vector<std::string>& addresses, const std::string& target,
+                   bool is_left_out) {
+        for (const std::string& address : addresses) {
+            if (!addresses_.insert(address).second) continue;
+            Entry entry = {json_string(fmt::format("{}={}", address, target)), {}, is_left_out};
+            if (active_in("hosts") >= most_drafted_hosts) {
+                entry.checks = {fmt::format("A test has at most {} hosts.", most_drafted_hosts)};
+                entry.is_commented_out = true;
+            }
+            entries("hosts").push_back(entry);
+        }
+    }
+
+    void add_env_file() {
+        if (!project_.env_file) return;
+        Entry entry = {json_string(project_.env_file->path)};
+        if (project_.env_file->needs_compose)
+            entry.checks = {"In this file, redeliver expands ${NAME}, but neither $NAME nor $$."};
+        entries("env_file") = {entry};
+    }
+
+    void add_set_up() {
+        Entry entry;
+        std::vector<std::string> commands;
+        for (const Command& command : set_up_) {
+            if (!command.text.empty()) commands.push_back(command.text);
+            entry.checks.insert(entry.checks.end(), command.checks.begin(), command.checks.end());
+        }
+        if (project_.has_server("postgres") || project_.has_server("mysql"))
+            entry.checks.emplace_back(
+                "Add your migrations, unless this command or a service creates the tables.");
+        entry.is_commented_out = commands.empty();
+        entry.json = json_string(commands.empty() ? "python3 manage.py migrate"
+                                                  : fmt::to_string(fmt::join(commands, " && ")));
+        if (!commands.empty() || !entry.checks.empty()) entries("set_up") = {entry};
+    }
+
+    void add_typed_lists() {
+        for (const auto& option : typed_.children)
+            for (const auto& item : option.children) {
+                member(option.key).is_list = true;
+                entries(option.key).push_back({json_string(item.text)});
+                if (option.key == "hosts")
+                    addresses_.insert(item.text.substr(0, item.text.find('=')));
+                if (option.key == "services")
+                    typed_services_.insert(item.text.substr(0, item.text.find(':')));
+            }
+    }
+
+    void add_typed_values() {
+        using Kind = scenarios::json::Value::Kind;
+        for (const auto& option : typed_.children) {
+            if (option.key == "set_up")  // The line break ends a comment.
+                set_up_.push_back({"(" + option.text + "\n)"});
+            else if (option.kind != Kind::list)
+                entries(option.key) = {
+                    {option.kind == Kind::text ? json_string(option.text) : option.text}};
+        }
+    }
+
+    std::string heading() const {
+        std::string text =
+            "// Options for `redeliver test`, drafted from a compose file. Its paths start at the "
+            "folder where\n"
+            "// you drafted it. redeliver runs no containers: each service is a process on this "
+            "machine.\n";
+        const auto add_list = [&](std::string_view title, const std::vector<std::string>& names) {
+            if (!names.empty())
+                text += comment_lines(fmt::format("{}: {}.", title, fmt::join(names, ", ")));
+        };
+        add_list("Left out, because a test does not need them", tools_);
+        add_list("Left out, because COMPOSE_PROFILES names none of their profiles",
+                 project_.inactive);
+        add_list("CHECK: redeliver lacks these servers, so add each that you need as a service",
+                 lacking_);
+        for (const std::string& check : checks_) text += comment_lines("CHECK: " + check);
+        return text;
+    }
+
+    const Project& project_;
+    const scenarios::json::Value& typed_;
+    std::vector<std::string> checks_;
+    std::vector<Command> set_up_;
+    std::vector<Member> members_ = {{"worker_file"},
+                                    {"flows"},
+                                    {"services", {}, true},
+                                    {"replicas", {}, true},
+                                    {"hosts", {}, true}};
+    std::set<std::string> names_ = {"", "http", std::string(request_name), std::string(rival_name),
+                                    std::string(prepare_name)};
+    std::set<std::string> typed_services_;
+    std::set<std::string> addresses_;
+    std::map<std::string, std::vector<std::string>> servers_;
+    std::vector<std::string> tools_;
+    std::vector<std::string> lacking_;
+};
+
+}  // namespace
+
+Draft draft_of(const Project& project, const scenarios::json::Value& typed) {
+    return Drafter(project, typed).draft();
+}
+
+}  // namespace redeliver::tester::compose

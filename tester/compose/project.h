@@ -1,0 +1,71 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tester/compose/dockerfile.h"
+#include "tester/compose/images.h"
+#include "tester/compose/variables.h"
+
+namespace redeliver::tester::compose {
+
+struct Port {
+    std::uint16_t inside;
+    std::uint16_t published = 0;  ///< 0 if the file names none.
+};
+
+/// A service of a compose file. Its local paths are relative to the current folder.
+struct Container {
+    std::string name;
+    /// All its host names, starting with `name`.
+    std::vector<std::string> host_names = {};
+    Text image = {};
+    /// The row of its image, or of the image that its Dockerfile starts from.
+    const Image* known = nullptr;
+    std::optional<Build> build = {};
+    /// The Dockerfile's stage, with the compose file's command, folder and volumes applied.
+    Stage stage = {};
+    std::map<std::string, Text> environment = {};
+    std::vector<EnvFile> env_files = {};
+    std::vector<Port> ports = {};
+    std::vector<std::string> depends_on = {};
+    std::uint16_t replicas = 1;
+    bool restarts = false;
+    /// Whether another service waits for it to complete, as for a migration.
+    bool runs_once = false;
+    /// Sentences about what could not be read.
+    std::vector<std::string> checks = {};
+
+    bool has_role(Image::Role role) const { return known != nullptr && known->role == role; }
+    bool is_service() const { return known == nullptr || has_role(Image::Role::runtime); }
+    bool is_server(std::string_view server) const {
+        return has_role(Image::Role::server) && known->name == server;
+    }
+};
+
+struct Project {
+    Path folder;
+    /// Each comes after those that it depends on.
+    std::vector<Container> containers = {};
+    /// The services whose profiles are not active.
+    std::vector<std::string> inactive = {};
+    /// The one file that the worker file can name as its `env_file`.
+    std::optional<EnvFile> env_file = {};
+    std::vector<std::string> checks = {};
+
+    bool has_server(std::string_view server) const;
+    /// A variable of a container, from whichever source wins.
+    std::optional<Text> variable(const Container& container, const std::string& name) const;
+};
+
+/// Nothing unless all of the text is a number up to 65535.
+std::optional<std::uint16_t> small_number(std::string_view text);
+
+/// `shell` is the user's environment. Throws scenarios::BadInput.
+Project read_project(const std::vector<std::string>& files, const Values& shell);
+
+}  // namespace redeliver::tester::compose

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace redeliver::tester::compose {
+
+/// A string that remembers which of its parts came from variables. Their values may be secret, so a
+/// draft refers to the variables, and the shell of each service expands them.
+class Text {
+public:
+    Text() = default;
+    explicit Text(std::string_view literal) { append(literal); }
+    /// `expression` is for the shell, such as `${TOKEN:-none}`, and `value` is its result today.
+    static Text reference(std::string expression, std::string value);
+
+    Text& append(std::string_view literal);
+    Text& append(const Text& other);
+
+    bool is_literal() const;
+    /// With today's values of the variables.
+    std::string value() const;
+    /// With the references in place of their values, for messages.
+    std::string shown() const;
+    /// One word for a POSIX shell, in which only the references are expanded.
+    std::string word() const;
+    /// The same, to stand inside double quotes.
+    std::string escaped() const;
+    /// Splits a command at blanks, with a shell's quotes and backslashes. Nothing if a quote is
+    /// open.
+    std::optional<std::vector<Text>> split() const;
+
+private:
+    struct Piece {
+        std::string value;
+        std::string expression = {};  ///< Empty for literal text.
+    };
+
+    std::vector<Piece> pieces_;
+    /// As in `celery worker ${FLAGS}`, the value is no word or several.
+    bool is_word_list_ = false;
+};
+
+}  // namespace redeliver::tester::compose

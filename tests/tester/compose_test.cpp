@@ -1,0 +1,231 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+
+#include <fmt/format.h>
+
+#include "scenarios/json/parse.h"
+#include "tester/compose/draft.h"
+#include "tester/process/private_folder.h"
+#include "tester/topology/worker_file.h"
+
+namespace redeliver::tester::compose {
+namespace compose_test {
+
+using testing::ElementsAre;
+using testing::EndsWith;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+class Compose : public testing::Test {
+protected:
+    void write(const std::string& name, const std::string& content) const {
+        create_directories(Path(folder / name).parent_path());
+        folder.write(name, content);
+    }
+
+    /// Every draft must load.
+    tester::Setup draft(const std::string& yaml, const Values& shell = {}) {
+        write("compose.yaml", yaml);
+        text = draft_of(read_project(default_files(folder.path()), shell),
+                        scenarios::json::parse(R"({"worker_file": 11})", ""))
+                   .text;
+        Options options = read_worker_file(text, "worker.json");
+        check_for_file(options, read_text);
+        return options.setup;
+    }
+
+    std::string error_of(const std::string& yaml) try {
+        draft(yaml);
+        return "no error";
+    } catch (const scenarios::BadInput& error) {
+        return std::string(error.what()).substr(folder.path().size() + 1);
+    }
+
+    std::string output_of(const std::string& service, const std::string& variables = "") const {
+        write("run.sh", service.substr(service.find(':') + 1));
+        const std::string command =
+            fmt::format("cd {} && env -i PATH=/usr/bin:/bin {} sh run.sh >printed",
+                        Text(folder.path()).word(), variables);
+        // NOLINTNEXTLINE(bugprone-command-processor): a real shell must judge the quoting.
+        EXPECT_EQ(std::system(command.c_str()), 0) << service;
+        return read_text(folder / "printed");
+    }
+
+    PrivateFolder folder;
+    std::string text;
+};
+
+TEST_F(Compose, ExpandsVariablesAsComposeDoesAndTheShellAgrees) {
+    const Values expected = {{"$A ${A}x", "a ax"},
+                             {"$$A $ $1", "$A $ $1"},
+                             {"${E:-b}|${E-b}|${U-b}", "b||b"},
+                             {"${E:+b}|${E+b}|${U+b}", "|b|"},
+                             {"${U:-${E:-$A}}", "a"},
+                             {"${A:-${U:?no}}${E?no}", "a"},
+                             {R"(${U:-{"it's": `x` \ {port}}})", R"({"it's": `x` \ {port}})"},
+                             {"${PORT:-3000}", "3000"}};
+    for (const auto& [written, value] : expected) {
+        const Text result = Variables(Values{{"A", "a"}, {"E", ""}}).interpolate(written, {});
+        EXPECT_EQ(result.value(), value);
+        EXPECT_EQ(output_of("a: printf %s " + result.word(), "A=a E= PORT=5000"), value);
+    }
+}
+
+TEST_F(Compose, TurnsServersIntoOptionsAndHosts) {
+    write("init/2.sql", "");
+    write("init/1.sql", "");
+    const auto setup = draft(R"(services:
+  migrate: {build: ., command: ./migrate, depends_on: [db]}
+  db:
+    image: registry.test:5000/library/postgres:16
+    environment: [POSTGRES_USER=ann, POSTGRES_DB=shop]
+    ports: ["127.0.0.1:5433:5432/tcp"]
+    volumes: ["./init:/docker-entrypoint-initdb.d:ro"]
+  log: {image: apache/kafka, environment: {KAFKA_ADVERTISED_LISTENERS: "IN://log:19092"}}
+  mail: {image: axllent/mailpit, ports: ["8025:8025"]}
+  bus: {image: nats}
+  api.v1:
+    build: .
+    ports: [{target: 80, published: 8080}]
+    depends_on: {migrate: {condition: service_completed_successfully}}
+)");
+    EXPECT_EQ(setup.postgres, "empty");
+    EXPECT_THAT(setup.hosts, ElementsAre("db:5432=postgres", "localhost:5433=postgres",
+                                         "log:19092=kafka", "log:9092=kafka", "mail:1025=smtp",
+                                         "localhost:8080=api-v1", "api.v1:80=api-v1"));
+    EXPECT_THAT(*setup.set_up,
+                testing::ContainsRegex(
+                    "^createuser -s -- ann && createdb -O ann -- shop .*/1.sql.*/2.sql.*migrate"));
+    EXPECT_THAT(setup.services, ElementsAre(EndsWith("WRITE_THE_COMMAND_HERE")));
+    EXPECT_THAT(text, HasSubstr("NATS"));
+}
+
+TEST_F(Compose, LeavesThePortsFreeOnWhichServicesListen) {
+    const auto setup = draft(R"(services:
+  a: {build: ., ports: ["8000:8000"]}
+  b: {build: ., ports: ["8001:8000"]}
+)");
+    EXPECT_THAT(setup.hosts, ElementsAre("localhost:8001=b"));
+    EXPECT_THAT(text, HasSubstr("a:8000,"));
+}
+
+TEST_F(Compose, MergesAnchorsExtensionsAndTheOverrideFile) {
+    write("compose.override.yml",
+          "services: {b: {environment: {C: 3, D: !reset null}, command: [new]}}");
+    const std::string yaml =
+        "\xEF\xBB\xBFx-env: &env {A: 0, B: no, D: 4}\r\nservices:\r\n"
+        "  a: {build: ., command: [old], environment: {A: 1, <<: [*env]}}\r\n"
+        "  b: {extends: a, environment: [B=2]}\r\n"
+        "  c: {build: ., profiles: [debug]}\r\n";
+    EXPECT_THAT(draft(yaml).services,
+                ElementsAre(EndsWith("A=1 B=no D=4 old"), EndsWith("A=1 B=2 C=3 new")));
+    EXPECT_EQ(draft(yaml, {{"COMPOSE_PROFILES", "x,debug"}}).services.size(), 3U);
+}
+
+TEST_F(Compose, TakesTheProcessFromTheDockerfilesStage) {
+    write("api/src/main.py", "");
+    write("api/Dockerfile", R"(FROM python AS base
+ENV A="x y" \
+    # a comment
+    PATH=/venv/bin:$PATH
+WORKDIR /app
+COPY src .
+CMD ["base"]
+from base
+env B $A z
+ENTRYPOINT ["python", "/app/main.py"]
+RUN <<END
+CMD wrong
+END
+)");
+    EXPECT_THAT(draft(R"(services:
+  a: {build: api, image: mine}
+  b: {image: mine, command: -v "a b"}
+  c: {build: {context: api, target: base}}
+)")
+                    .services,
+                ElementsAre(EndsWith("/api/src && env -u PORT A='x y' B='x y z' python ./main.py"),
+                            EndsWith("./main.py -v 'a b'"), EndsWith("A='x y' base")));
+}
+
+TEST_F(Compose, RefersToSecretsWithoutCopyingThem) {
+    write(".env", "KEY=hidden1\n");
+    write("a.env", "OWN='hidden 2'\n");
+    write("Dockerfile", "FROM python\nARG KEY\nENV BUILT=$KEY\n");
+    const auto setup = draft(R"(services:
+  a:
+    build: {context: ., args: [KEY]}
+    env_file: a.env
+    environment: [TOKEN, "URL=x:${KEY}"]
+    command: printenv URL OWN TOKEN
+)",
+                             {{"TOKEN", "hidden3"}});
+    EXPECT_THAT(text, Not(HasSubstr("hidden")));
+    EXPECT_EQ(setup.env_file, folder / ".env");
+    EXPECT_EQ(output_of(setup.services.at(0), "KEY=k TOKEN=t"), "x:k\nhidden 2\nt\n");
+}
+
+TEST_F(Compose, LetsAShellReadOnlyPlainEnvFiles) {
+    for (const char* const line :
+         {"A=b c", "A=$(b)", "A=\"`b`\"", "A=b&c", "A=b\r\n", "b", "A='"}) {
+        write("a.env", line);
+        EXPECT_FALSE(Variables(Values()).read_env_file(folder / "a.env").suits_shell) << line;
+    }
+}
+
+TEST_F(Compose, KeepsTextAsText) {
+    const auto setup = draft(R"(services:
+  "two\nlines": {image: "other\n}"}
+  request: {build: ., environment: {a.b: "it's $$(x); {name}\n#"}, command: printenv a.b}
+)");
+    ASSERT_THAT(setup.services, ElementsAre(StartsWith("request_2: ")));
+    EXPECT_THAT(text, Not(HasSubstr("{name}")));
+    EXPECT_EQ(output_of(setup.services[0]), "it's $(x); {name}\n#\n");
+}
+
+TEST_F(Compose, CommentsOutWhatExceedsTheLimitsOfATest) {
+    std::string yaml = "services:\n";
+    for (int n = 0; n < 30; ++n)
+        yaml +=
+            fmt::format("  s{0}: {{image: mine, hostname: h{0}, expose: [1, 2, 3, 4, 5, 6]}}\n", n);
+    const auto setup = draft(yaml);
+    EXPECT_EQ(setup.services.size(), 20U);
+    EXPECT_EQ(setup.hosts.size(), 100U);
+}
+
+TEST_F(Compose, NamesTheLineOfBadInput) {
+    const Values errors = {{"ports: [http]", "ports: found 'http', expected ports up to 65535"},
+                           {"ports: 80", "ports: found '80', expected a list"},
+                           {"command: a 'b", "command: found 'a 'b'"},
+                           {"command: ${A", "found a '${'"},
+                           {"command: ${A:?set it}", "found no value for A"},
+                           {"build: b", "found the key 'build' twice"},
+                           {"x: &x [*x]", "found the alias *x"},
+                           {"extends: a", "service: found 'a', expected at most 16"},
+                           {"x: a: b", "mapping values are not allowed"},
+                           {"x: \xff", "found the byte \\xff"},
+                           {"x: " + std::string(100, '['), "found values nested deeper"}};
+    for (const auto& [line, error] : errors)
+        EXPECT_THAT(error_of("services:\n  a:\n    build: .\n    " + line),
+                    StartsWith("compose.yaml:4: " + error));
+    EXPECT_THAT(error_of(""), StartsWith("compose.yaml:1: found no service"));
+}
+
+TEST_F(Compose, LimitsSizeAndExpansion) {
+    EXPECT_THAT(error_of(std::string(most_file_bytes + 1, '#')), HasSubstr("1 MiB"));
+    std::string aliases = "a0: &a0 x\n";
+    std::string variables = "A=x\n";
+    for (int n = 1; n < 40; ++n) {
+        aliases += fmt::format("a{0}: &a{0} [*a{1}, *a{1}]\n", n, n - 1);
+        variables += "A=$A$A\n";
+    }
+    EXPECT_THAT(error_of(aliases), HasSubstr("100,000 values"));
+    write(".env", variables);
+    EXPECT_THAT(error_of("services: {a: {build: .}}"), HasSubstr("16 MiB"));
+}
+
+}  // namespace compose_test
+}  // namespace redeliver::tester::compose
