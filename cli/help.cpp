@@ -72,6 +72,8 @@ Examples:
   redeliver init stories/payments.json
   redeliver init worker
       write worker.json for a worker in any language; run it with: redeliver test worker.json
+  redeliver init worker --compose deploy/compose.yaml
+      draft the test of an application; a compose file in this folder needs no option
   redeliver init worker ci/billing.json --effects 'cat charged.txt' -- python3 worker.py
       save these options of 'redeliver test' in the file)";
 

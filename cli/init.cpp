@@ -9,6 +9,7 @@
 #include "reports/text/words.h"
 #include "scenarios/catalog/starter.h"
 #include "scenarios/json/limits.h"
+#include "scenarios/json/printable.h"
 #include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
@@ -56,7 +57,10 @@ ExitCode init(const InitOptions& options, Streams& streams) {
 
 ExitCode init_worker(const InitWorkerOptions& options, Streams& streams) {
     refuse_file(options.file);
-    write_file(std::filesystem::absolute(options.file), worker_file_text(options.test));
+    write_file(std::filesystem::absolute(options.file),
+               options.draft ? *options.draft : worker_file_text(options.test));
+    for (const std::string& note : options.notes)
+        streams.out.print(scenarios::printable(note) + "\n");
     tell_written(options.file, "redeliver test", streams);
     return ExitCode::as_expected;
 }

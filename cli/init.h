@@ -1,6 +1,8 @@
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/exit_code.h"
 #include "cli/run.h"
@@ -21,6 +23,10 @@ struct InitWorkerOptions {
     std::string file = "worker.json";
     /// What is to stand in it.
     TestOptions test;
+    /// The text of the file, if it was drafted from a compose file.
+    std::optional<std::string> draft = {};
+    /// Lines to print about the draft.
+    std::vector<std::string> notes = {};
 };
 
 /// `redeliver init worker`: the command line of `redeliver test` as a file, for CI.

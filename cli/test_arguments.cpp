@@ -6,9 +6,11 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "cli/compose_draft.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
+#include "tester/compose/files.h"
 #include "tester/history/fault.h"
 #include "tester/topology/case.h"
 #include "tester/topology/worker_file.h"
@@ -57,6 +59,11 @@ TestArguments::TestArguments(Syntax command) {
     for (const tester::OptionInfo& row : tester::option_table())
         if (row.scope == tester::OptionInfo::Scope::campaign)
             added.at("--case").excludes(added.at(row.flag));
+    command
+        .option("--compose", "FILE", compose_files_,
+                "only for 'redeliver init worker': draft the services and servers from this "
+                "compose file (repeatable)")
+        .in_group(option_groups.at("--procfile"));
     command.teach(help::after_test);
 }
 
@@ -83,6 +90,8 @@ TestOptions TestArguments::options() const try {
                     std::ranges::count(tester::fault_names(), name) > 0)
                     throw UsageError(fmt::format("{}: found '{}' in several words; write {}", flag,
                                                  name, tester::replaced(name, " ", "-")));
+        if (const auto advice = tester::compose::advice_if_compose(files_.front()))
+            throw UsageError("test: " + *advice);
         // The user has probably forgotten the dashes.
         if (files_.size() > 1 || !is_json_file(files_.front()))
             throw UsageError(
@@ -97,6 +106,7 @@ TestOptions TestArguments::options() const try {
         options.setup = options.replayed->setup;
     }
     add_typed(options);
+    advise_on_compose(compose_files_, options);
     prepare_for_run(options, read_file, typed().contains("--patience"));
     return options;
 } catch (const std::invalid_argument& error) {
@@ -115,10 +125,10 @@ InitWorkerOptions TestArguments::init_options() const try {
         throw UsageError(
             "init worker: all shards share the file, so pass --shard to redeliver test");
     tester::Setup& setup = options.test.setup;
-    if (worker_.empty() && !setup.procfile && setup.services.empty() &&
+    if (worker_.empty() && !setup.procfile && setup.services.empty() && compose_files_.empty() &&
         std::filesystem::exists("Procfile"))
         setup.procfile = "Procfile";
-    check_for_file(options.test, read_file);
+    if (!draft_from_compose(compose_files_, options)) check_for_file(options.test, read_file);
     return options;
 } catch (const std::invalid_argument& error) {
     throw UsageError(error.what());

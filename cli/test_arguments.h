@@ -40,6 +40,7 @@ private:
     void add_typed(TestOptions& options) const;
 
     std::vector<std::string> files_;
+    std::vector<std::string> compose_files_;
     std::vector<std::string> worker_;
     std::map<std::string_view, Slot> slots_;
 };

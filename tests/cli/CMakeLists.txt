@@ -2,6 +2,7 @@ add_layer_tests(cli
     SOURCES
         files_test.cpp
         help_test.cpp
+        compose_draft_test.cpp
         init_test.cpp
         numbers_test.cpp
         output_test.cpp

@@ -1,0 +1,107 @@
+#include "cli/compose_draft.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "cli/files.h"
+#include "scenarios/json/parse.h"
+#include "tester/compose/draft.h"
+#include "tester/topology/worker_file.h"
+
+namespace redeliver::cli {
+namespace {
+
+namespace compose = tester::compose;
+
+bool names_a_program(const TestOptions& options) {
+    return !options.command.empty() || options.setup.procfile || !options.setup.services.empty();
+}
+
+compose::Values shell_variables() {
+    compose::Values values;
+    for (const char* const* each = environ; *each != nullptr; ++each) {
+        const std::string_view text = *each;
+        if (const std::size_t equals = text.find('='); equals != std::string_view::npos)
+            values.emplace(text.substr(0, equals), text.substr(equals + 1));
+    }
+    return values;
+}
+
+/// The typed options as the members of a worker file.
+scenarios::json::Value typed_members(TestOptions options) {
+    // The file of a single worker would have examples as its command and message.
+    const bool has_services = !options.setup.services.empty();
+    if (!has_services) options.setup.services = {"app: true"};
+    scenarios::json::Value file = scenarios::json::parse(worker_file_text(options), "the options");
+    if (!has_services)
+        std::erase_if(file.children, [](const auto& member) { return member.key == "services"; });
+    return file;
+}
+
+void add_compose_draft(const std::vector<std::string>& files, InitWorkerOptions& options) {
+    const compose::Draft draft =
+        draft_of(compose::read_project(files, shell_variables()), typed_members(options.test));
+    TestOptions drafted = tester::read_worker_file(draft.text, options.file);
+    check_for_file(drafted, read_file);
+    options.draft = draft.text;
+    options.notes = {fmt::format("drafted     from {}; read each CHECK comment before you run it",
+                                 fmt::join(files, " and "))};
+    if (!draft.lacking.empty())
+        options.notes.push_back(fmt::format("lacking     {}", fmt::join(draft.lacking, ", ")));
+}
+
+/// A Procfile has no line without a command. A pipe must not be read twice.
+bool is_compose_file(const std::string& file) {
+    if (!compose::is_file(file)) return false;
+    const std::vector<std::string> lines = compose::fields_of(read_file(file), "\r\n");
+    return std::ranges::any_of(lines, [](std::string_view line) {
+        if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
+        return line.substr(0, line.find_last_not_of(' ') + 1) == "services:";
+    });
+}
+
+void refuse_compose_as_procfile(const TestOptions& options) {
+    if (const auto& file = options.setup.procfile; file && is_compose_file(*file))
+        throw UsageError("--procfile: found a compose file; " + compose::advice_for(*file));
+}
+
+}  // namespace
+
+bool draft_from_compose(const std::vector<std::string>& named, InitWorkerOptions& options) {
+    refuse_compose_as_procfile(options.test);
+    if (!named.empty()) {
+        add_compose_draft(named, options);
+        return true;
+    }
+    const std::vector<std::string> found = compose::default_files();
+    if (found.empty() || names_a_program(options.test)) return false;
+    const auto note = [&](const std::exception& error) {
+        options.notes = {fmt::format("note        nothing was drafted from {}: {}", found.front(),
+                                     error.what())};
+    };
+    try {
+        add_compose_draft(found, options);
+    } catch (const scenarios::BadInput& error) {
+        note(error);
+    } catch (const std::invalid_argument& error) {
+        note(error);
+    }
+    return options.draft.has_value();
+}
+
+void advise_on_compose(const std::vector<std::string>& named, const TestOptions& options) {
+    if (!named.empty()) throw UsageError("--compose: " + compose::advice_for(named.front()));
+    refuse_compose_as_procfile(options);
+    if (names_a_program(options) || options.case_file) return;
+    const std::string start = "test: a worker file or a command after -- is required";
+    if (compose::is_file("worker.json"))
+        throw UsageError(start + ", such as: redeliver test worker.json");
+    if (compose::is_file("Procfile"))
+        throw UsageError(start + "; draft a file from your Procfile with: redeliver init worker");
+    if (const auto found = compose::default_files(); !found.empty())
+        throw UsageError(fmt::format("{}; {}", start, compose::advice_for(found.front())));
+}
+
+}  // namespace redeliver::cli
