@@ -20,7 +20,7 @@ jobs:
       - name: Allow the namespaces of redeliver's sandbox
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Test the application
-        # For an API with a database, add: --postgres empty --request 'curl -sf -d @order.json localhost:5000/orders'
+        # For an API with a database, add: --postgres empty --flow 'sh flow.sh {key}'
         run: redeliver test --out found --seconds 600 --procfile Procfile
       - name: Show the findings
         if: always() && hashFiles('found/summary.md') != ''

@@ -206,8 +206,8 @@ std::string why_no_source(const tester::Finding& finding) {
     const std::string& service = finding.shown_steps.front().service;
     if (!*finding.has_stacks)
         return fmt::format(
-            "no source lines, because {} gave no call stacks: redeliver reads only those of "
-            "Python, Node, Ruby and the JVM",
+            "no source lines, because {} gave no call stacks: redeliver reads only those of Python "
+            "3.9+, Node 18.18+, Ruby and the JVM",
             service.empty() ? "the worker" : service);
     return "no source lines, because the call stacks do not show which line sent these steps";
 }

@@ -287,6 +287,9 @@ void EndingEvaluator::before_trial(const TrialPlan& plan) {
         Calls calls = calls_of(plan, setup_.request_count());
         calls.push_back(rival_of(plan.fault.value()));
         run_serial_baselines(calls);
+        // No mirror gives the other order, and asking for it after a trial would cost a start.
+        if (plan.fault->rival == Rival::other_operation && !host_.must_repeat())
+            run_serial_baselines({calls.rbegin(), calls.rend()});
     }
     // Only a new process has the steps that fill its caches.
     const auto has_step = [&](std::uint32_t index) {

@@ -65,8 +65,11 @@ ProcessRunner::ProcessRunner(Options options)
     if (options_.setup.is_application() || sandbox_)
         options_.attend = [this, attend = options_.attend](std::string_view waiting_for) {
             if (sandbox_) report_refusals();
-            const std::string starting = starting_text();
-            attend(starting.empty() ? waiting_for : starting);
+            std::string text = starting_text();
+            const std::string& operation = options_.setup.operation.label;
+            if (text.empty() && !operation.empty() && !calibration_.has_baseline)
+                text = "the baseline of " + operation;
+            attend(text.empty() ? waiting_for : text);
         };
     for (model::Server* const broker : servers_.brokers()) {
         if (broker->has_own_clock()) continue;

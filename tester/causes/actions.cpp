@@ -37,6 +37,10 @@ std::vector<Action> executed_steps(const Record& record, std::uint32_t message) 
     std::size_t faults = 0;
     std::size_t begun = 0;
     for (const Event& event : record.events) {
+        // The step that waits for a lock has begun, and has no event yet.
+        if (event.kind == Event::Kind::resumed && record.application &&
+            record.application->has_lock_wait)
+            ++begun;
         if (event.connection == 0 || (event.message != message && !event.fault)) continue;
         const std::string name = Step{.command = event.what, .service = event.service}.name();
         std::size_t position = record.steps.size();

@@ -156,13 +156,20 @@ MaybeMatch swallowed_error(const Incident& it) {
     return !it.fault()->traits.is_job && it.done().empty() ? match_of({it.fault()}) : MaybeMatch();
 }
 
+/// A library's clean-up looks like a fetch too, so only the work shows another attempt.
+bool is_attempted_again(const Incident& it) {
+    return it.record().fault_positions.size() > 1 ||
+           first_of(it.later_attempts(), [](const Action& each) { return each.traits.is_work; }) !=
+               nullptr;
+}
+
 MaybeMatch no_retry(const Incident& it) {
     if (is_never_retried(it))
         if (const Action* const reject = first_of(after_error(it), Action::Kind::reject))
             return match_of({it.fault(), reject});
     if (!it.record().application)
         return match_if(it.breaks(Promise::none_lost) && it.plan().fault && is_left_in_broker(it) &&
-                            (it.is_error() || it.has_stopped()) && !it.is_redelivered() &&
+                            (it.is_error() || it.has_stopped()) && !is_attempted_again(it) &&
                             first_of(it.attempt(), Action::Kind::fetch) != nullptr,
                         it);
     if (!is_never_retried(it) || first_of(it.attempt(), Action::Kind::fetch) == nullptr) return {};
@@ -241,9 +248,11 @@ bool has_raised_in_celery(const Incident& it, const Match& /*match*/) {
 }
 
 constexpr std::string_view retry_in_celery =
-    "Celery does not run a task again that has raised. Give the task autoretry_for and retry_backoff, and do not catch the error.{caution}";
+    "Celery does not run a task again that has raised. Give the task autoretry_for and "
+    "retry_backoff, and do not catch the error.{caution}";
 constexpr std::string_view retry_in_rq =
-    "Enqueue the job with retry=Retry(max=3), because RQ does not run a failed or abandoned job again.{caution}";
+    "Enqueue the job with retry=Retry(max=3), because RQ does not run a failed or abandoned job "
+    "again.{caution}";
 
 }  // namespace
 
@@ -257,17 +266,22 @@ CauseRows consuming_causes() {
                      it.breaks(Promise::none_lost) && it.has_fault({"forgotten", "empty restart"}),
                      it);
              },
-         .repairs = {{"Turn on persistence and wait for replicas, or keep each message in an outbox and publish it again until it is done."}},
+         .repairs = {{"Turn on persistence and wait for replicas, or keep each message in an "
+                      "outbox and publish it again until it is done."}},
          .lesson = "kafka-acks"},
         {.name = "temporary-queue",
-         .title = "{service} reads from an exclusive or auto-delete queue, which is deleted with its connection",
+         .title = "{service} reads from an exclusive or auto-delete queue, which is deleted with "
+                  "its connection",
          .test = temporary_queue,
          .repairs =
-             {{"Declare the queue of {0} with a fixed name, as durable, and neither exclusive nor auto-delete. All replicas then share it, and its messages wait for a restart."}}},
+             {{"Declare the queue of {0} with a fixed name, as durable, and neither exclusive nor "
+               "auto-delete. All replicas then share it, and its messages wait for a restart."}}},
         {.name = "anonymous-group",
          .title = "{service} joins a new consumer group at each start",
          .test = anonymous_group,
-         .repairs = {{"Give all replicas the same fixed group.id, and set auto.offset.reset to earliest for its first start. A new group has no offsets, so it starts where auto.offset.reset says."}},
+         .repairs = {{"Give all replicas the same fixed group.id, and set auto.offset.reset to "
+                      "earliest for its first start. A new group has no offsets, so it starts "
+                      "where auto.offset.reset says."}},
          .lesson = "kafka-commit"},
         {.name = "offset-reset",
          .title = "{service} starts at the end of a partition that has no valid offset",
@@ -278,7 +292,8 @@ CauseRows consuming_causes() {
                                      first_of(it.attempt(), Action::Kind::ack) == nullptr,
                                  it);
              },
-         .repairs = {{"Set auto.offset.reset to earliest.{caution} Alert on a lag that comes near the topic's retention."}},
+         .repairs = {{"Set auto.offset.reset to earliest.{caution} Alert on a lag that comes near "
+                      "the topic's retention."}},
          .lesson = "kafka-commit"},
         {.name = "dropped-poison",
          .title = "{service} drops a record that it cannot process",
@@ -287,7 +302,8 @@ CauseRows consuming_causes() {
                  return match_if(it.breaks(Promise::none_lost) && it.breach().is_about_poison, it);
              },
          .repairs =
-             {{"Produce the record to a dead-letter topic, and wait for the acknowledgement before you commit its offset. If you drop such records on purpose, use --accept."}},
+             {{"Produce the record to a dead-letter topic, and wait for the acknowledgement before "
+               "you commit its offset. If you drop such records on purpose, use --accept."}},
          .lesson = "kafka-poison"},
         {.name = "lost-with-child",
          .title = "{service} gives up a job when the child process that runs it dies",
@@ -297,7 +313,8 @@ CauseRows consuming_causes() {
                                      !it.is_redelivered(),
                                  it);
              },
-         .repairs = {{"Set task_reject_on_worker_lost=True, which needs task_acks_late=True, so that Celery gives back the task of a child that dies.",
+         .repairs = {{"Set task_reject_on_worker_lost=True, which needs task_acks_late=True, so "
+                      "that Celery gives back the task of a child that dies.",
                       [](const Incident& it, const Match&) { return it.uses("Celery"); }},
                      {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
                      {"Have the pool give a job back when the process that runs it dies."}}},
@@ -305,78 +322,103 @@ CauseRows consuming_causes() {
          .title = "{service} moves past a Kafka record that it has not finished",
          .test = skipped_record,
          .repairs =
-             {{"Kafka does not deliver the record again by itself, and the next commit covers it. Retry it in place, seek back to it, or forward it to a retry topic. Commit an offset only when all records before it are done.{caution}"}},
+             {{"Kafka does not deliver the record again by itself, and the next commit covers it. "
+               "Retry it in place, seek back to it, or forward it to a retry topic. Commit an "
+               "offset only when all records before it are done.{caution}"}},
          .lesson = "kafka-commit"},
         {.name = "ack-before-work",
          .title = "{service} acknowledges a message before its work is done",
          .test = ack_before_work,
          .repairs = {{retry_in_celery, has_raised_in_celery},
-                     {"Set task_acks_late=True, so that Celery acknowledges a task after its work.{caution}",
+                     {"Set task_acks_late=True, so that Celery acknowledges a task after its "
+                      "work.{caution}",
                       [](const Incident& it, const Match&) { return it.uses("Celery"); }},
                      {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
-                     {"Commit an offset only when that record and all before it are done, and everything produced for them is acknowledged. With auto-commit, store the offset only after the work.{caution}",
+                     {"Commit an offset only when that record and all before it are done, and "
+                      "everything produced for them is acknowledged. With auto-commit, store the "
+                      "offset only after the work.{caution}",
                       is_on_kafka},
                      {"Send {0} only after {1} has succeeded and is committed.{caution}"}},
          .lesson = "ack-first"},
         {.name = "ack-on-fetch",
          .title = "{service} takes a message out of the broker as soon as it fetches it",
          .test = ack_on_fetch,
-         .repairs = {{"Turn off auto-ack, and acknowledge after the work is committed. After an error that can pass, reject the message with requeue.{caution}",
+         .repairs = {{"Turn off auto-ack, and acknowledge after the work is committed. After an "
+                      "error that can pass, reject the message with requeue.{caution}",
                       [](const Incident&, const Match& match) {
                           return match.steps.front()->event->server == "RabbitMQ";
                       }},
-                     {"Fetch in a way that keeps the message in the broker until you acknowledge it, such as a stream with a consumer group. If a library sends {0}, that takes another broker or mode, or you store this loss with --accept."}},
+                     {"Fetch in a way that keeps the message in the broker until you acknowledge "
+                      "it, such as a stream with a consumer group. If a library sends {0}, that "
+                      "takes another broker or mode, or you store this loss with --accept."}},
          .lesson = "ack-first"},
         {.name = "swallowed-error",
          .title = "{service} goes on after an error at {0}, as if it had succeeded",
          .test = swallowed_error,
-         .repairs =
-             {{retry_in_celery, has_raised_in_celery},
-              {"Check the result of {0}. After an error, retry it, or roll back and fail the request.",
-               [](const Incident& it, const Match&) { return !it.fault()->traits.is_job; }},
-              {"Check the result of {0}. After an error, stop the job without acknowledging it or marking it as done, and have it retried.{caution}"}}},
+         .repairs = {{retry_in_celery, has_raised_in_celery},
+                     {"Check the result of {0}. After an error, retry it, or roll back and fail "
+                      "the request.",
+                      [](const Incident& it, const Match&) { return !it.fault()->traits.is_job; }},
+                     {"Check the result of {0}. After an error, stop the job without acknowledging "
+                      "it or marking it as done, and have it retried.{caution}"}}},
         {.name = "no-retry",
          .title = "{service} gives up a job after one failure",
          .test = no_retry,
          .repairs = {{retry_in_celery, has_raised_in_celery},
                      {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
-                     {"Add the job with attempts and backoff, because BullMQ does not retry a job that has thrown.{caution}",
+                     {"Add the job with attempts and backoff, because BullMQ does not retry a job "
+                      "that has thrown.{caution}",
                       [](const Incident& it, const Match&) { return it.uses("BullMQ"); }},
-                     {"{1} does not requeue the message. Requeue it after an error that can pass, and give up only after several attempts, into a dead-letter queue.{caution}",
+                     {"{1} does not requeue the message. Requeue it after an error that can pass, "
+                      "and give up only after several attempts, into a dead-letter queue.{caution}",
                       [](const Incident&, const Match& match) { return match.steps.size() > 1; }},
-                     {"Retry after an error that can pass, and give up only after several attempts.{caution} If giving up is intended, store this with --accept."}},
+                     {"Retry after an error that can pass, and give up only after several "
+                      "attempts.{caution} If giving up is intended, store this with --accept."}},
          .lesson = "dead-letter"},
         {.name = "no-takeover",
          .title = "nobody takes over a job that {service} has begun and not finished",
          .test = no_takeover,
          .repairs =
-             {{"The job comes again, but {0} finds it marked as begun, so it is skipped. Skip only jobs that are finished, or let the mark expire like a lease.{caution}",
+             {{"The job comes again, but {0} finds it marked as begun, so it is skipped. Skip only "
+               "jobs that are finished, or let the mark expire like a lease.{caution}",
                [](const Incident& it, const Match&) { return skipping_mark(it) != nullptr; }},
-              {"Give the claim in {0} a lease, and let workers claim a job again when its lease has expired.{caution}",
+              {"Give the claim in {0} a lease, and let workers claim a job again when its lease "
+               "has expired.{caution}",
                [](const Incident&, const Match& match) { return !match.steps.empty(); }},
-              {"The job stays in the list to which it was moved. Note when each job was taken, and regularly move those that are too old back to the queue. If your code or library has such a recovery, it has missed this job.{caution}",
+              {"The job stays in the list to which it was moved. Note when each job was taken, and "
+               "regularly move those that are too old back to the queue. If your code or library "
+               "has such a recovery, it has missed this job.{caution}",
                [](const Incident& it, const Match&) {
                    return is_one_of(it.attempt().front()->verb(),
                                     {"BLMOVE", "LMOVE", "BRPOPLPUSH", "RPOPLPUSH"});
                }},
-              {"Some worker must regularly claim the messages that have been idle for too long, including those of other workers, as XAUTOCLAIM does on a stream. If your code or library has such a recovery, it has missed this message."}},
+              {"Some worker must regularly claim the messages that have been idle for too long, "
+               "including those of other workers, as XAUTOCLAIM does on a stream. If your code or "
+               "library has such a recovery, it has missed this message."}},
          .lesson = "idle-threshold"},
         {.name = "unsettled-message",
          .title = "{service} neither acknowledges nor rejects a message that it does not finish",
          .test = unsettled_message,
-         .repairs = {{"The message comes again, and gets no {0}. Acknowledge a duplicate that you skip. If the attempt fails again, replace the connection that the first error has broken.",
+         .repairs = {{"The message comes again, and gets no {0}. Acknowledge a duplicate that you "
+                      "skip. If the attempt fails again, replace the connection that the first "
+                      "error has broken.",
                       [](const Incident& it, const Match&) { return it.is_redelivered(); }},
-                     {"Retry a record that has failed, or forward it to a retry topic and commit it. A running consumer never gets it again by itself.",
+                     {"Retry a record that has failed, or forward it to a retry topic and commit "
+                      "it. A running consumer never gets it again by itself.",
                       is_on_kafka},
-                     {"After an error that can pass, reject the message with requeue, so that it comes again.{caution}"}},
+                     {"After an error that can pass, reject the message with requeue, so that it "
+                      "comes again.{caution}"}},
          .lesson = "dead-letter"},
         {.name = "short-timeout",
          .title = "a message is delivered again while {service} still holds it",
          .test = short_timeout,
          .repairs =
-             {{"With Redis or SQS, raise visibility_timeout in broker_transport_options above the longest countdown and the longest task. Make the task idempotent as well.",
+             {{"With Redis or SQS, raise visibility_timeout in broker_transport_options above the "
+               "longest countdown and the longest task. Make the task idempotent as well.",
                [](const Incident& it, const Match&) { return it.uses("Celery"); }},
-              {"Set the idle threshold or visibility timeout above the longest time that a worker holds a message, including the wait behind the rest of its batch. Or renew the claim while the work runs."}},
+              {"Set the idle threshold or visibility timeout above the longest time that a worker "
+               "holds a message, including the wait behind the rest of its batch. Or renew the "
+               "claim while the work runs."}},
          .lesson = "idle-threshold"},
         {.name = "late-redelivery",
          .title = "a message that {service} has left waits too long for its next delivery",
@@ -384,7 +426,8 @@ CauseRows consuming_causes() {
              [](const Incident& it) {
                  return match_if(it.breaks(Promise::none_late) && it.is_redelivered(), it);
              },
-         .repairs = {{"Give back what you will not process, also on SIGTERM. Keep the broker's timeout and your retry delays below the limit."}},
+         .repairs = {{"Give back what you will not process, also on SIGTERM. Keep the broker's "
+                      "timeout and your retry delays below the limit."}},
          .lesson = "idle-threshold"}};
 }
 

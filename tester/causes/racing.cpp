@@ -24,13 +24,8 @@ const Action* rival_write(const Incident& it, const Action& action) {
 /// The reads of the held attempt whose results are out of date when it goes on, the latest first.
 Actions stale_reads(const Incident& it) {
     Actions reads = those_of(it.attempt(), [&](const Action& each) {
-        if (!each.is(Action::Kind::read) || each.index > it.fault()->index) return false;
-        if (rival_write(it, each) != nullptr) return true;
-        // The other one has read the same, and waits for the lock of the held one's write.
-        return first_of(it.trial(), [&](const Action& other) {
-                   return it.is_during_hold(other) && other.is_like(each) &&
-                          other.event->reply == each.event->reply && it.damage_at(each) != nullptr;
-               }) != nullptr;
+        return each.is(Action::Kind::read) && each.index < it.fault()->index &&
+               rival_write(it, each) != nullptr;
     });
     std::ranges::reverse(reads);
     return reads;
@@ -38,6 +33,25 @@ Actions stale_reads(const Incident& it) {
 
 bool is_committed_after_hold(const Incident& it, const Action& action) {
     return action.commit > it.fault()->index;
+}
+
+/// The other request reads a row that the held one has changed and not yet committed. Its own write
+/// then waits for the lock, and comes last.
+MaybeMatch stale_read_of_rival(const Incident& it) {
+    if (!is_overlap(it)) return {};
+    for (const Action* const held : it.done()) {
+        if (held->index > it.fault()->index || !is_committed_after_hold(it, *held)) continue;
+        const Action* const read = first_of(it.trial(), [&](const Action& each) {
+            return each.is(Action::Kind::read) && it.is_during_hold(each) &&
+                   each.shares_target(*held);
+        });
+        const Action* const write = first_of(it.trial(), [&](const Action& each) {
+            return read != nullptr && each.shares_target(*read) && each.commit > held->commit &&
+                   each.event->connection == read->event->connection;
+        });
+        if (write != nullptr) return match_of({read, write});
+    }
+    return {};
 }
 
 bool has_other_values(const Incident& it, const Action& action) {
@@ -91,13 +105,17 @@ MaybeMatch older_event_wins(const Incident& it) {
 
 MaybeMatch lost_update(const Incident& it) {
     if (!is_overlap(it) || it.breaks(Promise::none_twice) || key_after_work(it)) return {};
+    const auto overwrites = [&](const Action& write) {
+        return has_other_values(it, write) && !is_relative_update(it, write) &&
+               (write.verb() != "INSERT" || contains_text(write.statement(), "update"));
+    };
     for (const Action* const read : stale_reads(it))
         for (const Action* const write : it.done())
             if (write->shares_target(*read) && is_committed_after_hold(it, *write) &&
-                has_other_values(it, *write) && !is_relative_update(it, *write) &&
-                (write->verb() != "INSERT" || contains_text(write->statement(), "update")))
+                overwrites(*write))
                 return match_of({read, write});
-    return {};
+    MaybeMatch found = stale_read_of_rival(it);
+    return found && overwrites(*found->steps.back()) ? found : MaybeMatch();
 }
 
 MaybeMatch check_then_act(const Incident& it) {
@@ -123,7 +141,7 @@ MaybeMatch check_then_act(const Incident& it) {
         if (act != nullptr && !found && it.damage_at(*act) != nullptr)
             found = match_of({read, act});
     }
-    return found;
+    return found ? found : stale_read_of_rival(it);
 }
 
 MaybeMatch deadlock(const Incident& it) {

@@ -161,6 +161,8 @@ void PrivateNetwork::open_listeners(Member& member) {
     }
     for (const Host& host : hosts) {
         const bool is_local = host.name == local_host;
+        // The service may have yet to bind that port itself.
+        if (is_local && !host.service.empty() && host.service == member.service) continue;
         if ((!is_local && !member.outside) || !member.served.emplace(host.name, host.port).second)
             continue;
         Descriptor socket = is_local

@@ -85,7 +85,8 @@ def worker_case_schema(case: str, worker_file: str) -> str:
     """A worker case has the options that shape a trial, and names kinds of fault without hyphens."""
     schema = json.loads(case)
     options = json.loads(worker_file)["properties"]
-    own = {key: schema["properties"][key] for key in ("claims", "clock", "fault", "then", "breach")}
+    of_flows = ("operation", "operation_requests", "idempotent", "second_customer")
+    own = {key: schema["properties"][key] for key in (*of_flows, "claims", "clock", "fault", "then", "breach")}
     shared = {key: member for key, member in options.items() if member.pop("inCases", False)}
     schema["properties"] = {"worker_case": schema["properties"]["worker_case"]} | shared | own
     names = options["only"]["items"]["enum"]

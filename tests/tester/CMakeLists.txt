@@ -16,6 +16,7 @@ add_layer_tests(tester
         effect_plan_test.cpp
         evidence_test.cpp
         fault_choice_test.cpp
+        flows_test.cpp
         shared_work_test.cpp
         http_status_test.cpp
         http_stub_test.cpp

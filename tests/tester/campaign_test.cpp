@@ -550,7 +550,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
             EXPECT_THAT([&] { read_case(text, "case.json"); },
                         ThrowsMessage<scenarios::BadInput>(HasSubstr(word)));
     };
-    refusal(with("\"worker_case\": 1", "\"worker_case\": 13"), {"case.json:2", "version 13"});
+    refusal(with("\"worker_case\": 1", "\"worker_case\": 14"), {"case.json:2", "version 14"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
     refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "\"pausd\"", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});

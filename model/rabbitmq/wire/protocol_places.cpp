@@ -98,11 +98,15 @@ const std::vector<Place>& RabbitmqProtocol::places() {
             continue;
         // A service that gets a new queue at each start never reads the old one again. What is in
         // there is lost, unless its work was done.
+        const auto expires = queue.settings.expires;
         const auto replaces_it = [&](const auto& other) {
+            // A client may also choose the random name itself, and let the queue expire.
+            const bool is_successor = expires && other.second.settings.expires == expires &&
+                                      other.first.size() == name.size();
             return !other.second.consumers.empty() &&
-                   server_.work_queues().name_of(other.first) == name;
+                   (is_successor || server_.work_queues().name_of(other.first) == name);
         };
-        if (own_name.starts_with("amq.") && queue.consumers.empty() &&
+        if ((own_name.starts_with("amq.") || expires) && queue.consumers.empty() &&
             std::ranges::any_of(server_.node().queues(), replaces_it))
             continue;
         const bool is_read = std::ranges::count(server_.work_queues().read(), name) > 0;

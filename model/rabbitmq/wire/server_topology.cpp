@@ -111,7 +111,7 @@ void Server::declare_queue(Connection& connection, Channel& channel, const Comma
         guessed_queues_.erase(name);
         node_.declare_queue(name, settings);
         if (settings.expires && work_queues_.carries_work(node_.queues().at(name)))
-            note("redeliver ignores x-expires of the queue " + quote(name));
+            note("redeliver deletes no queue because of x-expires");
     }
     const Queue& queue = node_.queues().at(name);
     channel.last_queue = name;

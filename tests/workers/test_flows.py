@@ -1,0 +1,76 @@
+"""Each writing request of a flow is tested. verdicts.sh runs this."""
+
+import json
+
+from test_applications import only, service
+from test_questions import WithReview
+
+POST = "curl -sf -X POST localhost:5000"
+OPEN, PAY, CANCEL = (f"POST /orders/{{id}}{end}" for end in ("", "/paid", "/cancelled"))
+
+
+def flow(*paths):
+    calls = [f'{POST}/orders/{{key}}{path} -H "Authorization: $token"' for path in paths]
+    return ("--flow", " && ".join([f"token=$({POST}/login)", *calls]))
+
+
+def api(*arguments):
+    return (*service("api", "flow_service.py", *arguments), "--jobs", "1")
+
+
+def outcomes(output):
+    return {each["name"]: each["outcome"] for each in json.loads(output[output.index("{\n") :])["operations"]}
+
+
+BOTH = (*flow("", "/paid"), *flow("", "/cancelled"), *only("requests-overlap"), "--json")
+WRONG = {OPEN: "passed", PAY: "passed", CANCEL: "failed"}
+
+
+class Essentials(WithReview):
+    def test_operations_of_two_flows_race(self):
+        output = self.gives(1, [f"while {PAY} runs"], *api("wrong"), *BOTH)
+        self.assertEqual(outcomes(output), WRONG)
+        self.assertEqual(outcomes(self.command(1, "review", "--json")), WRONG)
+        self.assertIn(f'name="{CANCEL}: different', (self.folder / "out/junit.xml").read_text())
+        [case] = self.folder.glob("out/operation-3-*/different*.json")
+        self.gives(1, [f"starts ({PAY})"], "--case", str(case))
+
+    def test_flows_that_cannot_be_tested(self):
+        self.gives(64, ["'pay' failed", "POST /x, got HTTP 401"], *api(), "--flow", f"pay: {POST}/x")
+        self.gives(64, ["writes nothing"], *api(), "--flow", f"{POST}/ping")
+        self.gives(64, ["cannot be combined with --request"], *api(), *flow(""), "--request", "true")
+
+
+class Flows(WithReview):
+    def test_right_api_passes_with_two_starts_for_all_baselines(self):
+        idle = ("--service", "idle: sleep 9999999")
+        output = self.gives(
+            0, ["no flow has reached: the service idle"], *api(), *idle, *flow("", "/paid"), "--json"
+        )
+        self.assertEqual(outcomes(output), {OPEN: "passed", PAY: "passed"})
+        starts = json.loads(output[output.index("{\n") :])["service_starts"]
+        self.assertEqual(sum(each["count"] for each in starts if each["service"] == "idle"), 2)
+
+    def test_shards_split_the_operations(self):
+        self.gives(1, [], *api("wrong"), *BOTH, "--shard", "1/2")
+        self.command(64, "merge", "out")
+        output = self.gives(0, [], *api("wrong"), *BOTH, "--shard", "2/2")
+        self.assertEqual(outcomes(output), {OPEN: "skipped", PAY: "passed", CANCEL: "skipped"})
+        self.assertEqual(outcomes(self.command(1, "merge", "out", "--json")), WRONG)
+
+    def test_refused_resend_is_undecided(self):
+        self.gives(2, ["HTTP 401 when it was sent again"], *api("once"), *flow(""), *only("request-retried"))
+
+    def test_limits(self):
+        self.gives(64, ["more than 1000 requests"], *api(), "--flow", "curl -s 'localhost:5000/[1-1100]'")
+        self.gives(64, ["sends no HTTP/1 request"], *api(), "--flow", "true")
+        self.gives(64, [f"expected one of: {OPEN}"], *api(), *flow(""), "--operation", "PUT *")
+
+
+class Shop(WithReview):
+    most_seconds = 1200
+
+    def test_repaired_shop_passes_as_a_whole(self):
+        self.enter_shop("repaired")
+        options = ("--procfile", "Procfile", "--postgres", "empty", "--flow", "sh ../flow.sh {key}", "--json")
+        self.assertEqual(list(outcomes(self.gives(0, [], *options)).values()), ["passed"] * 5)
