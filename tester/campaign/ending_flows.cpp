@@ -52,6 +52,9 @@ EndingEvaluator::Prepared EndingEvaluator::run_flow(std::uint32_t flow, std::uin
         throw NotTestable(fmt::format(
             "{} sends more than {} requests, which is the limit: split it into shorter flows",
             flow_text(flow), most_flow_requests));
+    // What the flow itself cannot reach, such as the updates of a browser, says nothing about a
+    // baseline.
+    host_.take_refused();
     prepared.run.calls = tap->calls();
     for (HttpCall& call : prepared.run.calls) pool_.resolve(call);
     if (until && !tap->has_arrived() && prepared.failure().empty())

@@ -58,8 +58,13 @@ MaybeMatch publish_before_commit(const Incident& it) {
     // A relay rightly marks its row afterwards, and a consumer does its part again.
     const bool comes_again =
         it.job().front()->is_poll() || it.job().front()->is(Action::Kind::fetch);
+    // The message is about what was committed before it, if anything was.
+    const bool follows_commit = first_of(it.job(), [&](const Action& each) {
+                                    return !each.rows.empty() && each.commit < usual->index;
+                                }) != nullptr;
     const Action* const write = first_of(it.job(), [&](const Action& each) {
-        const bool is_mark = each.index > usual->index && (comes_again || each.verb() != "INSERT");
+        const bool is_mark =
+            each.index > usual->index && (comes_again || follows_commit || each.verb() != "INSERT");
         return each.is(Action::Kind::write) && each.commit > usual->index && !is_mark &&
                !each.is_poll() && !each.rows.empty();
     });
@@ -71,6 +76,13 @@ MaybeMatch publish_before_commit(const Incident& it) {
                                                              each.shares_target(*write);
                                                   }) != nullptr;
     return is_rolled_back || is_read_early ? match_of({usual, write}) : MaybeMatch();
+}
+
+/// A message that no service reads, and that is not compared, explains no damage.
+bool is_unheard(const Incident& it, const Action& action) {
+    const auto is_job = [](const Action& each) { return each.traits.is_job; };
+    return action.is(Action::Kind::publish) && it.damage_at(action) == nullptr &&
+           first_of(it.baseline(), is_job) == nullptr;
 }
 
 /// The last write that the attempt has committed, and the first effect that it lacks for good.
@@ -85,11 +97,13 @@ MaybeMatch gap_in(const Incident& it) {
         const auto is_made_later = [&](const Action& other) {
             return other.is_effect() && other.is_like(each) && !it.is_during_hold(other);
         };
-        return (!each.is(Action::Kind::write) || !each.rows.empty()) &&
+        return (!each.is(Action::Kind::write) || !each.rows.empty()) && !is_unheard(it, each) &&
                first_of(it.later_attempts(), is_made_later) == nullptr;
     });
-    const Action* const last = it.done().back();
-    if (next == nullptr || !last->is(Action::Kind::write)) return {};
+    const Actions heard =
+        those_of(it.done(), [&](const Action& each) { return !is_unheard(it, each); });
+    if (next == nullptr || heard.empty() || !heard.back()->is(Action::Kind::write)) return {};
+    const Action* const last = heard.back();
     // The first statement of a transaction is mostly its main one.
     return match_of(
         {first_of(it.done(), [&](const Action& each) { return each.commit == last->commit; }),
@@ -199,27 +213,36 @@ CauseRows writing_causes() {
         {.name = "unconfirmed-publish",
          .title = "{service} does not wait for the broker to confirm {0}",
          .test = unconfirmed_publish,
-         .repairs = {{"Wait for the result of {0} before you answer the request or mark anything as done. If it fails, publish again or fail.",
+         .repairs = {{"Wait for the result of {0} before you answer the request or mark anything "
+                      "as done. If it fails, publish again or fail.",
                       [](const Incident&, const Match& match) {
                           return !match.steps.front()->traits.is_unconfirmed;
                       }},
-                     {"Set acks=all, and wait for the result of {0} before you answer the request or mark anything as done. If it fails, publish again or fail.",
+                     {"Set acks=all, and wait for the result of {0} before you answer the request "
+                      "or mark anything as done. If it fails, publish again or fail.",
                       [](const Incident&, const Match& match) {
                           return match.steps.front()->event->server == "Kafka";
                       }},
-                     {"Turn on publisher confirms, and wait for the confirmation before you answer the request or mark anything as done. Without one, publish again or fail."}},
+                     {"Turn on publisher confirms, and wait for the confirmation before you answer "
+                      "the request or mark anything as done. Without one, publish again or fail."}},
          .lesson = "kafka-acks"},
         {.name = "publish-before-commit",
          .title = "{service} sends {0} before {1} is committed",
          .test = publish_before_commit,
-         .repairs = {{"Even in the baseline, the consumer looks before the commit and finds nothing, so the baseline is the wrong ending. Write the message into an outbox table in the transaction of {1}, and let a relay publish it.",
+         .repairs = {{"Even in the baseline, the consumer looks before the commit and finds "
+                      "nothing, so the baseline is the wrong ending. Write the message into an "
+                      "outbox table in the transaction of {1}, and let a relay publish it.",
                       [](const Incident&, const Match& match) { return match.steps.size() > 2; }},
-                     {"The consumer can get a message about a change that is not there. Write the message into an outbox table in the transaction of {1}, and let a relay publish it. Publishing after the commit, as with on_commit, ends the race, but loses the message in a crash."}},
+                     {"The consumer can get a message about a change that is not there. Write the "
+                      "message into an outbox table in the transaction of {1}, and let a relay "
+                      "publish it. Publishing after the commit, as with on_commit, ends the race, "
+                      "but loses the message in a crash."}},
          .lesson = "publish-first"},
         {.name = "marked-before-publish",
          .title = "{service} marks a row as sent before it has sent it",
          .test = marked_before_publish,
-         .repairs = {{"Send first, and commit {0} only after the send is confirmed. The message can then go out twice, so its consumer must be idempotent."}},
+         .repairs = {{"Send first, and commit {0} only after the send is confirmed. The message "
+                      "can then go out twice, so its consumer must be idempotent."}},
          .lesson = "outbox"},
         {.name = "no-outbox",
          .title = "{service} commits {0}, and then sends {1} without an outbox",
@@ -229,7 +252,9 @@ CauseRows writing_causes() {
                           return match.steps.front()->event->server ==
                                  match.steps.back()->event->server;
                       }},
-                     {"Record what is still to do in an outbox table, in the transaction of {0}. Let a relay send {1}, and mark the row only after that is confirmed. It can then be sent twice, so the receiver must be idempotent."}},
+                     {"Record what is still to do in an outbox table, in the transaction of {0}. "
+                      "Let a relay send {1}, and mark the row only after that is confirmed. It can "
+                      "then be sent twice, so the receiver must be idempotent."}},
          .lesson = "outbox"},
         {.name = "two-transactions",
          .title = "{service} commits {0} and {1} in two transactions",
@@ -241,7 +266,8 @@ CauseRows writing_causes() {
               }},
              {"They use different connections. Send both on the same one, in one transaction.",
               uses_two_connections},
-             {"Put all writes of this change into one transaction, with no commit between them."}}}};
+             {"Put all writes of this change into one transaction, with no commit between "
+              "them."}}}};
 }
 
 }  // namespace redeliver::tester
