@@ -72,7 +72,7 @@ fs::path evidence_path(const ReviewOptions& options) {
         if (fs::is_regular_file(file, error) && file.extension() != ".json") return file;
     throw UsageError(
         fmt::format("review: found no {} in '{}', expected the output folder of redeliver test for "
-                    "an application",
+                    "an application, or that of one shard",
                     tester::evidence_file_name, source.string()));
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -31,10 +32,15 @@ public:
 
     void on_survey(const tester::FlowSurvey& survey) override {
         if (options_.is_json) return;
+        const auto refused =
+            std::ranges::count(survey.operations, tester::FoundOperation::State::refused,
+                               &tester::FoundOperation::state);
         print("flows",
-              fmt::format("{} in {}, found in {:.0f} s",
-                          reports::counted(survey.operations.size(), "operation"),
-                          reports::counted(options_.setup.flows.size(), "flow"), seconds()));
+              fmt::format(
+                  "{} in {}, found in {:.0f} s",
+                  reports::counted(survey.operations.size() - static_cast<std::size_t>(refused),
+                                   "operation"),
+                  reports::counted(options_.setup.flows.size(), "flow"), seconds()));
     }
 
     void on_operation(const tester::FlowOperation& operation) override {

@@ -17,6 +17,7 @@ OperationLine operation_line(const tester::FoundOperation& found, const tester::
     const std::string& name = found.operation.label;
     if (found.state == State::left_out) return {name, "skipped", "left out"};
     if (found.state == State::in_other_shard) return {name, "skipped", "in another shard"};
+    if (found.state == State::refused) return {name, "skipped", "not tested: " + found.why};
     if (!result.campaign) {
         const std::string why = found.why + result.summary.stopped;
         return {name, "inconclusive",

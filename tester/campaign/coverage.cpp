@@ -86,7 +86,7 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
         if (!plan_singles(result.baseline.points, {fault}, plan.expected).empty())
             optional.push_back(replaced(std::string(fault.name), " ", "-"));
     if (!optional.empty())
-        add(fmt::format("faults that need more than the usual settings (use --with KIND): {}",
+        add(fmt::format("faults that need more than the default settings (use --with KIND): {}",
                         fmt::join(optional, ", ")));
 }
 

@@ -76,8 +76,9 @@ FlowRun EndingEvaluator::record_flow(std::uint32_t flow) {
         return record_flow(flow);
     }
     if (whole.failure().empty())
-        throw NotTestable(fmt::format("{} sends no HTTP/1 request to a service{}", flow_text(flow),
-                                      pool_.port_hint()),
+        throw NotTestable(fmt::format("{} sends no HTTP/1 request to a service: it must use the "
+                                      "network, and not a test client in its own process{}",
+                                      flow_text(flow), pool_.port_hint()),
                           whole.log);
     const std::string last =
         calls.empty()

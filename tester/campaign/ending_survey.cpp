@@ -24,6 +24,28 @@ std::set<std::string> step_names_in(const Record& record) {
     return names;
 }
 
+/// A route that never succeeds is more likely a mistake in the flow than a negative test.
+void list_refused(FlowSurvey& survey) {
+    std::erase_if(survey.refused, [&](const std::string& text) {
+        const std::string name = text.substr(0, text.rfind(" ("));
+        const auto has_it = [&](const FoundOperation& each) {
+            return each.operation.label == name;
+        };
+        if (survey.read_only.contains(name) || std::ranges::any_of(survey.operations, has_it))
+            return false;
+        survey.operations.push_back({{.label = name},
+                                     OperationState::refused,
+                                     "it fails in its flow" + text.substr(name.size())});
+        return true;
+    });
+}
+
+/// A queue for replies has another random name at each start.
+bool is_named_in(const std::string& requests, const std::string& queue) {
+    if (ids_in(queue).empty()) return requests.find(" " + queue + " ") != std::string::npos;
+    return masked(requests).find(" " + masked(queue) + " ") != std::string::npos;
+}
+
 std::set<std::string> tables_updated_in(const Reference& reference) {
     std::set<std::string> tables;
     for (const RowPattern& row : reference.required())
@@ -70,8 +92,8 @@ void EndingEvaluator::find_operations(std::uint32_t flow, const Parked& common,
         const std::string& name = candidate.request.name;
         const HttpCall& call = *candidate.call;
         if (call.has_failed()) {
-            survey.refused.insert(call.status == 0 ? name
-                                                   : fmt::format("{} ({})", name, call.status));
+            survey.refused.insert(fmt::format(
+                "{} ({})", name, call.status == 0 ? "no reply" : std::to_string(call.status)));
             continue;
         }
         const auto has_its_name = [&](const FoundOperation& each) {
@@ -178,8 +200,7 @@ std::set<std::string> EndingEvaluator::unreached() const {
         if (!service.is_request && !services.contains(service.name))
             names.insert("the service " + service.name);
     for (const auto& [input, is_in_entry] : context_.seen.inputs)
-        if (requests.find(" " + input + " ") == std::string::npos)
-            names.insert(fmt::format("'{}'", input));
+        if (!is_named_in(requests, input)) names.insert(fmt::format("'{}'", input));
     return names;
 }
 
@@ -205,6 +226,7 @@ FlowSurvey EndingEvaluator::survey(const ChooseOperation& choose) {
             found.state = state;
         if (found.state == OperationState::chosen) add_overlaps(found.operation, survey);
     }
+    list_refused(survey);
     if (host_.must_repeat()) return {};
     take_up({}, common);
     start_second_time();

@@ -77,6 +77,8 @@ std::vector<Gap> survey_gaps(const Result& whole, CampaignResult& campaign) {
               "operations that you have left out");
     gaps.list(Kind::inputs, Weight::limits_result, survey.unreached,
               "queues, topics and consumers that no flow has reached");
+    gaps.list(Kind::inputs, Weight::limits_result, untested[State::refused],
+              "requests that never succeed in a flow");
     gaps.list(Kind::inputs, Weight::listed, survey.refused, "requests that fail in their flow");
     gaps.list(Kind::inputs, Weight::listed, survey.read_only,
               "requests that write nothing that is compared");
@@ -107,7 +109,8 @@ FoundOperation::State choose_operation(const Options& options, const std::string
 void refuse_unknown_operations(const Options& options, const FlowSurvey& survey) {
     std::vector<std::string> labels;
     labels.reserve(survey.operations.size());
-    for (const FoundOperation& each : survey.operations) labels.push_back(each.operation.label);
+    for (const FoundOperation& each : survey.operations)
+        if (each.state != FoundOperation::State::refused) labels.push_back(each.operation.label);
     for (const std::string& pattern : options.operations)
         if (std::ranges::none_of(
                 labels, [&](const std::string& label) { return is_ignored({pattern}, label); }))

@@ -26,8 +26,12 @@ bool takes_work(const Incident& it, const Match& /*match*/) {
 
 /// A service that only serves requests has no consumer loop that could have ended.
 bool keeps_connection(const Incident& it, const Match& match) {
-    const auto is_its_job = [&](const Action& each) { return each.step.service == match.service && each.traits.is_job && (each.is(Action::Kind::fetch) || each.is_poll()); };
-    return takes_work(it, match) || (it.record().application && first_of(it.baseline(), is_its_job) == nullptr);
+    const auto is_its_job = [&](const Action& each) {
+        return each.step.service == match.service && each.traits.is_job &&
+               (each.is(Action::Kind::fetch) || each.is_poll());
+    };
+    return takes_work(it, match) ||
+           (it.record().application && first_of(it.baseline(), is_its_job) == nullptr);
 }
 
 /// A service that still reaches the server in the last request lacks something else.
@@ -93,38 +97,52 @@ CauseRows living_causes() {
          .title = "{service} does not recover from a broken connection",
          .test = no_reconnect,
          .repairs =
-             {{"Add cancelOnError(error -> false) to the StreamReadRequest. By default, the first exception cancels the subscription.",
+             {{"Add cancelOnError(error -> false) to the StreamReadRequest. By default, the first "
+               "exception cancels the subscription.",
                [](const Incident& it, const Match&) { return it.uses("Spring Data Redis"); }},
-              {"Create the queue or the consumer group again when the broker reports that it is missing, and not only at start-up.",
+              {"Create the queue or the consumer group again when the broker reports that it is "
+               "missing, and not only at start-up.",
                [](const Incident& it, const Match&) { return it.has_fault({"empty restart"}); }},
-              {"The client must notice a connection that has gone silent, by heartbeats, a read timeout or TCP keepalive, and then reconnect. If those are on, try the library's latest version.",
+              {"The client must notice a connection that has gone silent, by heartbeats, a read "
+               "timeout or TCP keepalive, and then reconnect. If those are on, try the library's "
+               "latest version.",
                [](const Incident& it, const Match&) {
                    return it.has_fault({"silent connection"});
                }},
-              {"It keeps using the broken connection. Open a new one after an error, or exit so that a supervisor restarts the process.", keeps_connection},
-              {"Retry the whole recovery after an error at any of its requests, and not only the connection. If a library does the recovery, try its latest version.",
+              {"It keeps using the broken connection. Open a new one after an error, or exit so "
+               "that a supervisor restarts the process.",
+               keeps_connection},
+              {"Retry the whole recovery after an error at any of its requests, and not only the "
+               "connection. If a library does the recovery, try its latest version.",
                [](const Incident& it, const Match&) {
                    return it.has_fault({"break during recovery"});
                }},
-              {"The connection stays open when the broker closes a channel or cancels a consumer. Watch for both, and consume again or exit.",
+              {"The connection stays open when the broker closes a channel or cancels a consumer. "
+               "Watch for both, and consume again or exit.",
                [](const Incident& it, const Match&) {
                    return it.has_fault({"timed out", "cancelled"});
                }},
-              {"Catch connection errors around the consumer loop, reconnect, and subscribe again. Or exit, so that a supervisor restarts the process. If a library runs the loop, try its latest version."}}},
+              {"Catch connection errors around the consumer loop, reconnect, and subscribe again. "
+               "Or exit, so that a supervisor restarts the process. If a library runs the loop, "
+               "try its latest version."}}},
         {.name = "uncaught-error",
          .title = "an error stops {service}",
          .test = uncaught_error,
-         .repairs = {{"Catch errors for each message inside the consumer loop. Move a message that always fails to a dead-letter queue.",
+         .repairs = {{"Catch errors for each message inside the consumer loop. Move a message that "
+                      "always fails to a dead-letter queue.",
                       [](const Incident& it, const Match&) { return !it.plan().fault; }},
-                     {"Catch errors for each message inside the consumer loop, and have the message retried.",
+                     {"Catch errors for each message inside the consumer loop, and have the "
+                      "message retried.",
                       [](const Incident& it, const Match&) {
                           return it.breaks(Promise::none_deaf);
                       }},
-                     {"Catch the error, reconnect, and retry with a backoff. If a supervisor restarts the process in production, pass --restart."}}},
+                     {"Catch the error, reconnect, and retry with a backoff. If a supervisor "
+                      "restarts the process in production, pass --restart."}}},
         {.name = "exit-during-job",
          .title = "{service} exits on SIGTERM in the middle of a job",
          .test = exit_during_job,
-         .repairs = {{"On SIGTERM, stop taking jobs, and finish those in progress before you exit. A crash gives no such warning, so test kills too."}},
+         .repairs = {{"On SIGTERM, stop taking jobs, and finish those in progress before you exit. "
+                      "A crash gives no such warning, so test kills too."}},
          .is_secondary = true},
         {.name = "missed-heartbeats",
          .title = "the work of {service} blocks its heartbeats",
@@ -134,15 +152,18 @@ CauseRows living_causes() {
                                  it);
              },
          .repairs =
-             {{"Keep the connection's heartbeats going while the work runs, for example by working in another thread. Or set a heartbeat timeout that is longer than the work."}}},
+             {{"Keep the connection's heartbeats going while the work runs, for example by working "
+               "in another thread. Or set a heartbeat timeout that is longer than the work."}}},
         {.name = "endless-retries",
          .title = "{service} never gives up a job that always fails",
          .test = endless_retries,
-         .repairs = {{"Retry a record in place only briefly. Then forward it to a retry topic or a dead-letter topic, and commit it.",
+         .repairs = {{"Retry a record in place only briefly. Then forward it to a retry topic or a "
+                      "dead-letter topic, and commit it.",
                       [](const Incident& it, const Match&) {
                           return it.record().broker == "Kafka";
                       }},
-                     {"Limit the number of attempts. After the last one, mark the job as failed, or move the message to a dead-letter queue and acknowledge it."}},
+                     {"Limit the number of attempts. After the last one, mark the job as failed, "
+                      "or move the message to a dead-letter queue and acknowledge it."}},
          .lesson = "dead-letter"}};
 }
 

@@ -103,10 +103,23 @@ MaybeMatch older_event_wins(const Incident& it) {
     return {};
 }
 
+/// Two different operations may each write a constant, such as `shipped` and `cancelled`. Only a
+/// number that this write sets shows that it was computed from the read.
+bool sets_wrong_number(const Incident& it, const Action& write) {
+    for (const RowDifference& row : it.damage_at(write)->details)
+        for (const auto& [column, value] : row.baseline)
+            if ((value.starts_with("old+") || value.starts_with("old-")) &&
+                contains_text(write.event->request, column))
+                return true;
+    return false;
+}
+
 MaybeMatch lost_update(const Incident& it) {
     if (!is_overlap(it) || it.breaks(Promise::none_twice) || key_after_work(it)) return {};
     const auto overwrites = [&](const Action& write) {
         return has_other_values(it, write) && !is_relative_update(it, write) &&
+               (it.plan().fault.value().rival != Rival::other_operation ||
+                sets_wrong_number(it, write)) &&
                (write.verb() != "INSERT" || contains_text(write.statement(), "update"));
     };
     for (const Action* const read : stale_reads(it))

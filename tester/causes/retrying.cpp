@@ -98,15 +98,21 @@ bool repeats_on(const Match& match, std::string_view server) {
 /// What helps depends on the effect, and not on why it runs again.
 std::vector<Repair> with_repairs_by_effect(std::string_view in_database) {
     return {
-        {"No mail server drops a copy. Record that the mail was sent, and skip it then. A crash just before that record still sends it twice, which you can store with --accept.",
+        {"No mail server drops a copy. Record that the mail was sent, and skip it then. A crash "
+         "just before that record still sends it twice, which you can store with --accept.",
          [](const Incident&, const Match& match) { return repeats_on(match, "SMTP"); }},
-        {"Send an Idempotency-Key header with {0} that is the same at every attempt, such as the id of the message or the order. If the receiver drops copies by an id in the body, store this with --accept.",
+        {"Send an Idempotency-Key header with {0} that is the same at every attempt, such as the "
+         "id of the message or the order. If the receiver drops copies by an id in the body, store "
+         "this with --accept.",
          [](const Incident&, const Match& match) { return repeats_on(match, "HTTP"); }},
-        {"{1} finds the duplicate and changes nothing, but {0} still runs. Skip the work unless {1} has added a row, in the same transaction.",
+        {"{1} finds the duplicate and changes nothing, but {0} still runs. Skip the work unless "
+         "{1} has added a row, in the same transaction.",
          [](const Incident&, const Match& match) { return match.steps.size() > 1; }},
-        {"Record the id of the message or request together with {0}, in one script, and skip the work if the id is there. Or use a command that is safe to repeat, such as SET.",
+        {"Record the id of the message or request together with {0}, in one script, and skip the "
+         "work if the id is there. Or use a command that is safe to repeat, such as SET.",
          [](const Incident&, const Match& match) { return repeats_on(match, "Redis"); }},
-        {"A sender cannot avoid a second {0}, except in a Kafka transaction with its offsets. Give both copies the same id, and let the consumers drop one.",
+        {"A sender cannot avoid a second {0}, except in a Kafka transaction with its offsets. Give "
+         "both copies the same id, and let the consumers drop one.",
          [](const Incident&, const Match& match) {
              return !match.steps.empty() && match.steps.front()->is(Action::Kind::publish);
          }},
@@ -164,6 +170,8 @@ const Action* skipping_mark(const Incident& incident) {
     const bool is_missing = incident.lacks_work() || incident.breach().is_stranded;
     if (!is_missing || done.size() != 1 || !done.front()->is(Action::Kind::write)) return nullptr;
     const Action* const mark = done.front();
+    // What a request changes or deletes is its work, even if a retry then finds nothing to do.
+    if (!mark->traits.is_job && is_one_of(mark->verb(), {"UPDATE", "DELETE"})) return nullptr;
     if (mark->verb() == "INSERT" && !mark->rows.empty() &&
         (mark->rows.front()->after.value_or(Row()).size() > most_cells || !mark->traits.is_job))
         return nullptr;
@@ -182,52 +190,65 @@ CauseRows retrying_causes() {
         {.name = "changing-key",
          .title = "{service} sends {0} with a different idempotency key at each attempt",
          .test = changing_key,
-         .repairs = {{"Choose the message's id once, store it with the work, and send it with every attempt. Consumers need it to drop the copy.",
+         .repairs = {{"Choose the message's id once, store it with the work, and send it with "
+                      "every attempt. Consumers need it to drop the copy.",
                       [](const Incident&, const Match& match) {
                           return match.steps.front()->is(Action::Kind::publish);
                       }},
-                     {"Send the same Idempotency-Key at every attempt. Take it from the message or the row, with no attempt number, time or new random value in it."}},
+                     {"Send the same Idempotency-Key at every attempt. Take it from the message or "
+                      "the row, with no attempt number, time or new random value in it."}},
          .lesson = "fresh-key"},
         {.name = "key-after-work",
          .title = "{service} stores its key with {1} only after {0} is committed",
          .test = key_after_work,
-         .repairs = {{"Keep the key in the database of {0}, under a unique constraint. Insert it in the transaction of the work, and skip the work if it is there.",
+         .repairs = {{"Keep the key in the database of {0}, under a unique constraint. Insert it "
+                      "in the transaction of the work, and skip the work if it is there.",
                       is_in_two_servers},
                      {"Check the key, store it and do the work in one script.",
                       [](const Incident&, const Match& match) {
                           return repeats_on(match, "Redis");
                       }},
-                     {"Put {1} and {0} into one transaction, with no commit between them. If the key conflicts with its unique constraint, skip the work or roll it back."}},
+                     {"Put {1} and {0} into one transaction, with no commit between them. If the "
+                      "key conflicts with its unique constraint, skip the work or roll it back."}},
          .lesson = "unique-key"},
         {.name = "key-before-work",
-         .title = "{service} stores its key with {0} before the work, so the next attempt skips that work",
+         .title = "{service} stores its key with {0} before the work, so the next attempt skips "
+                  "that work",
          .test = key_before_work,
          .repairs = {{"Write the mark only after {1} has succeeded.{caution}",
                       [](const Incident&, const Match& match) {
                           return match.steps.size() > 1 &&
                                  !match.steps.back()->is(Action::Kind::write);
                       }},
-                     {"Write this mark only after the work is committed, or drop it. A duplicate is then stopped only by a unique key in the transaction of {1}.",
+                     {"Write this mark only after the work is committed, or drop it. A duplicate "
+                      "is then stopped only by a unique key in the transaction of {1}.",
                       is_in_two_servers},
-                     {"Write the mark in the same transaction as {1}, so that both are stored or neither is."}},
+                     {"Write the mark in the same transaction as {1}, so that both are stored or "
+                      "neither is."}},
          .lesson = "mark-first"},
         {.name = "not-idempotent",
          .title = "{service} is not idempotent: it repeats {0} for the same message",
          .test = job_not_idempotent,
          .repairs =
-             with_repairs_by_effect("Take an id that every copy of the message has, and insert it under a unique constraint in the same transaction as all of the work. Skip the work if the id is there."),
+             with_repairs_by_effect("Take an id that every copy of the message has, and insert it "
+                                    "under a unique constraint in the same transaction as all of "
+                                    "the work. Skip the work if the id is there."),
          .lesson = "unique-key"},
         {.name = "unsafe-retry",
          .title = "{service} or its client retries after an error, and repeats {0}",
          .test = unsafe_retry,
          .repairs =
-             with_repairs_by_effect("A write may have succeeded although its reply was lost. Insert the request's id under a unique constraint in the same transaction as {0}, and skip the work if the id is there."),
+             with_repairs_by_effect("A write may have succeeded although its reply was lost. "
+                                    "Insert the request's id under a unique constraint in the same "
+                                    "transaction as {0}, and skip the work if the id is there."),
          .lesson = "unique-key"},
         {.name = "no-idempotency-key",
          .title = "{service} is not idempotent: it repeats {0} when a request is sent again",
          .test = [](const Incident& it) { return repeats_work(it, false); },
          .repairs = with_repairs_by_effect(
-             "Insert the request's own id, such as its idempotency key, under a unique constraint in the same transaction as the work. If the id is there, skip the work and answer as before."),
+             "Insert the request's own id, such as its idempotency key, under a unique constraint "
+             "in the same transaction as the work. If the id is there, skip the work and answer as "
+             "before."),
          .lesson = "fresh-key"},
         {.name = "other-answer",
          .title = "{service} answers a repeated request with another id",

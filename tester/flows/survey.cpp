@@ -13,8 +13,8 @@ namespace redeliver::tester {
 namespace {
 
 constexpr int survey_version = 1;
-constexpr std::array<std::string_view, 4> operation_states = {"chosen", "left out",
-                                                              "in other shard", "untestable"};
+constexpr std::array<std::string_view, 5> operation_states = {
+    "chosen", "left out", "in other shard", "untestable", "refused"};
 constexpr std::array survey_lists = {
     std::pair("refused", &FlowSurvey::refused), std::pair("read_only", &FlowSurvey::read_only),
     std::pair("apart", &FlowSurvey::apart), std::pair("unreached", &FlowSurvey::unreached)};

@@ -20,19 +20,22 @@ struct FoundOperation {
         left_out,
         in_other_shard,
         /// It has succeeded in its flow, and has no baseline. That prevents a pass.
-        untestable
+        untestable,
+        /// It never succeeds in a flow, so it may write or not.
+        refused
     };
     FlowOperation operation = {};
     State state = State::chosen;
-    /// Why it is untestable.
+    /// For the last two states.
     std::string why = {};
 };
 
 /// What the flows do without faults.
 struct FlowSurvey {
     std::vector<FoundOperation> operations = {};
-    /// The requests that are no operations: those that fail in their flow, and those that might
-    /// write and do not.
+    /// The requests that get no line: those that fail in their flow but succeed at another time,
+    /// and
+    /// those that might write and do not.
     std::set<std::string> refused = {};
     std::set<std::string> read_only = {};
     /// Operations that change the same table, and that do not overlap.

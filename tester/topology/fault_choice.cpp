@@ -67,7 +67,9 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
         const auto is_in = [&](const std::vector<Fault>& list) {
             return std::ranges::count(list, fault) > 0;
         };
-        const bool is_refused = fault == Fault::renamed || fault == Fault::published_twice ||
+        // Flows have a gap of their own for retries, which names the operations.
+        const bool is_refused = (fault == Fault::request_retried && options.setup.has_flows()) ||
+                                fault == Fault::renamed || fault == Fault::published_twice ||
                                 !fits_application(fault, options.setup) ||
                                 !option_needed_by(fault, options.setup).empty() ||
                                 (options.setup.publish && fault.name == "slow");

@@ -155,6 +155,19 @@ void Caller::note_exit(const Worker& worker, const Child::End& end) {
                   failure.empty() ? "succeeds" : "fails with " + failure);
 }
 
+bool Caller::has_waiting_flow() const {
+    const FlowTap* const tap = trial_.gate.tap();
+    return tap != nullptr && (tap->has_waiting() || tap->is_done());
+}
+
+void Caller::advance_flow() {
+    trial_.progress.moved = trial_.now();
+    if (FlowTap& tap = *trial_.gate.tap(); tap.has_waiting()) return tap.release_next();
+    trial_.pool.stop(*std::ranges::find(trial_.pool.workers(), prepare_name, &Worker::service));
+    // The jobs of its last request get the whole time to settle.
+    trial_.memory.restart_waits();
+}
+
 void Caller::update_failure() {
     ApplicationResult& result = trial_.record.application.value();
     result.request_failure.clear();

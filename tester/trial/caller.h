@@ -26,6 +26,9 @@ public:
     Milliseconds send_rival();
     /// A --request or --prepare command has exited.
     void note_exit(const Worker& worker, const Child::End& end);
+    bool has_waiting_flow() const;
+    /// Lets its next request through, or stops it at the request under test.
+    void advance_flow();
     bool is_running() const { return !running_.empty(); }
 
 private:

@@ -110,25 +110,9 @@ void Trial::finish() {
 /// Serves whatever is there. Leaves the poll timeout at 0 if more may be there at once.
 void Trial::serve() {
     poll();
-    if (state_.is_over || !(attend_flow() || take_turn())) return;
+    if (state_.is_over || !take_turn()) return;
     state_.poll_timeout = {};
     injector_.end_overdue();
-}
-
-/// Returns whether a flow has come any further.
-bool Trial::attend_flow() {
-    FlowTap* const tap = state_.gate.tap();
-    if (tap == nullptr || !(tap->has_waiting() || tap->is_done()) || !flow_.is_at_rest())
-        return false;
-    state_.progress.moved = state_.now();
-    if (tap->has_waiting()) {
-        tap->release_next();
-    } else {
-        state_.pool.stop(*std::ranges::find(state_.pool.workers(), prepare_name, &Worker::service));
-        // The jobs of its last request get the whole time to settle.
-        state_.memory.restart_waits();
-    }
-    return true;
 }
 
 /// Serves everything but steps, which it collects in `turns`.
@@ -237,6 +221,10 @@ bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request&
 
 /// Lets one step through, or publishes one message. Returns false if it is nobody's turn.
 bool Trial::take_turn() {
+    if (caller_.has_waiting_flow() && flow_.is_at_rest()) {
+        caller_.advance_flow();
+        return true;
+    }
     Gate& gate = state_.gate;
     const std::vector<Turn>& turns = state_.turns;
     if ((turns.empty() && !publisher_.has_next()) || !flow_.is_at_rest()) return false;

@@ -41,7 +41,6 @@ private:
     void poll();
     void serve_connection(ConnectionId id, Worker& worker);
     bool begin_request(ConnectionId id, Worker& worker, const model::Request& request);
-    bool attend_flow();
     bool take_turn();
     void finish_request(ConnectionId id, Worker& worker);
 

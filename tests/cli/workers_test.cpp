@@ -132,7 +132,8 @@ TEST_F(WorkersTest, WritesAnIndexAndFilesForCI) {
                 AllOf(HasSubstr("index      ci/report.html"), HasSubstr("repair     Take an id")));
     EXPECT_THAT(file("report.html"), HasSubstr("1 of 1 break <a href=\"trials/trial-1.html\""));
     EXPECT_THAT(file("junit.xml"), AllOf(HasSubstr("<failure"), HasSubstr("killed before: XACK")));
-    EXPECT_THAT(file("annotations.txt"), HasSubstr("title=redeliver test%3A TWICE::o-1"));
+    EXPECT_THAT(file("annotations.txt"),
+                HasSubstr("title=redeliver test%3A TWICE::the worker is not idempotent"));
     EXPECT_THAT(file("summary.md"), HasSubstr("### TWICE"));
     EXPECT_EQ(test("no_unique_key", {"--case", "ci/trials/trial-1.json"}).exit_code, 1);
 

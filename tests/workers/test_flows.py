@@ -61,6 +61,11 @@ class Flows(WithReview):
     def test_refused_resend_is_undecided(self):
         self.gives(2, ["HTTP 401 when it was sent again"], *api("once"), *flow(""), *only("request-retried"))
 
+    def test_request_that_never_succeeds_is_listed(self):
+        options = ("--flow", f"{flow('')[1]}; {POST}/typo || true", *only("killed-before"), "--json")
+        output = self.gives(0, ["never succeed in a flow: POST /typo"], *api(), *options)
+        self.assertEqual(outcomes(output), {OPEN: "passed", "POST /typo": "skipped"})
+
     def test_limits(self):
         self.gives(64, ["more than 1000 requests"], *api(), "--flow", "curl -s 'localhost:5000/[1-1100]'")
         self.gives(64, ["sends no HTTP/1 request"], *api(), "--flow", "true")
