@@ -291,7 +291,7 @@ function show_prevented(trial) {
             el(
                 "p",
                 {class: "empty"},
-                "This is the usual remedy for this kind of violation. redeliver has not tried it on your " +
+                "This is the usual repair for this cause. redeliver has not tried it on your " +
                     "worker. After you change the worker, run the command above again.",
             ),
         );

@@ -318,9 +318,11 @@ ToldFinding in_words(const tester::Finding& finding) {
 std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings) {
     std::vector<Bug> bugs;
     for (const ToldFinding& told : findings) {
+        // A service that exits or stops consuming does so whichever operation is under way.
+        const bool is_about_service = !told.finding->breach.service.empty();
         const auto same = std::ranges::find_if(bugs, [&](const Bug& each) {
             return !told.cause.name.empty() && each.first->cause == told.cause &&
-                   each.first->operation == told.operation;
+                   (is_about_service || each.first->operation == told.operation);
         });
         if (same == bugs.end())
             bugs.push_back({&told});
@@ -336,8 +338,9 @@ std::string heading_text(const ToldFinding& told) {
 
 std::string other_damage_text(const ToldFinding& told) {
     const tester::Finding& finding = *told.finding;
-    return fmt::format("{} in {}{}: {}", info_of(finding.breach.promise).breach,
+    return fmt::format("{} in {}{}{}: {}", info_of(finding.breach.promise).breach,
                        counted(std::max(finding.extent, 1U), "trial"),
+                       told.operation.empty() ? "" : " of " + told.operation,
                        finding.is_confirmed() ? "" : ", not confirmed", damage_text(told));
 }
 

@@ -94,6 +94,7 @@ FlowRun EndingEvaluator::record_flow(std::uint32_t flow) {
 
 void EndingEvaluator::record_flows() {
     std::vector<FlowRun> runs;
+    runs.reserve(setup_.flows.size());
     for (std::uint32_t flow = 0; flow < setup_.flows.size(); ++flow)
         runs.push_back(record_flow(flow));
     // Only a case has an operation by now.

@@ -57,7 +57,7 @@ struct StoredSurvey {
     std::string accepted = {};
 };
 
-inline constexpr std::string_view survey_file_name = "operations.json";
+inline constexpr std::string_view survey_file_name = "redeliver-operations.json";
 std::string write_survey(const StoredSurvey& stored);
 /// Throws scenarios::BadInput.
 StoredSurvey read_survey(const std::string& text, const std::string& file);

@@ -107,10 +107,11 @@ FlowOperation read_operation(Reader& in, std::size_t flows) {
         FlowRequest& request = operation.requests.emplace_back();
         std::istringstream words(line);
         if (!std::getline(words >> request.flow >> request.occurrence >> std::ws, request.name) ||
-            --request.flow >= flows || request.occurrence == 0)
+            request.flow == 0 || request.flow > flows || request.occurrence == 0)
             in.reject("operation_requests",
                       "found a line that names no request of a flow, allowed is one such as '1 1 "
                       "POST /orders'");
+        --request.flow;
     }
     if (operation.requests.empty()) in.reject("", "key 'operation_requests' is missing or empty");
     in.boolean("idempotent", operation.is_idempotent);

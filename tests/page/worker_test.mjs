@@ -37,7 +37,7 @@ try {
         await tab.settle();
         assert.deepEqual(await texts("x"), [], "no text becomes an element");
         assert.doesNotMatch((await texts("#page"))[0], /undefined|NaN|0000000000000000|\bseed\b|O-1/);
-        assert.match((await texts("#prevented"))[0], /not tested.*idempotent/);
+        assert.match((await texts("#prevented"))[0], /not tested.*an id that every copy of the message has/);
 
         const steps = await tab.value("page.trial.steps");
         const lines = steps.map(({what, how}) => `${what} ${how}`).join("\n");

@@ -86,7 +86,7 @@ class Api(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(str(reply).encode())
 
-    do_GET = do_POST = do_PUT = serve  # noqa: N815
+    do_GET = do_POST = do_PUT = serve
 
 
 def relay() -> None:

@@ -141,7 +141,9 @@ def _describe(report: dict[str, Any]) -> list[str]:
         key = f"{finding['message']}: " if finding.get("message") else ""
         doubt = "" if finding.get("confirmed") else " (not confirmed)"
         rows.append((finding["what"], key + finding["sentence"] + doubt))
-        rows += [(name, finding[name]) for name in ("title", "operation", "page", "replay") if name in finding]
+        rows += [
+            (name, finding[name]) for name in ("title", "operation", "page", "replay") if name in finding
+        ]
     for question in report.get("questions", []):
         rows += [("QUESTION", question["text"]), ("risk", question["risk"])]
         rows += [("answer", line) for line in question["answers"]]
