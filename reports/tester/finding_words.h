@@ -66,7 +66,8 @@ struct Bug {
     const ToldFinding* first = nullptr;
     std::vector<const ToldFinding*> others = {};
 };
-/// One for each recognised cause, service and operation, and one for each other finding.
+/// One for each recognised cause, service and operation, and one for each other finding. The exits
+/// of a service are one bug in all operations.
 std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings);
 
 /// The title of the cause, or else the damage.
