@@ -188,7 +188,7 @@ ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Stream
     tester::Result whole = {.survey = stored.survey};
     whole.operations.resize(stored.survey.operations.size());
     for (auto& [index, run] : runs) whole.operations[index] = judge_again(test, run);
-    merge_operations(whole);
+    merge_operations(whole, stored.shard.has_value());
     test.folder = options.out.value_or(file.parent_path());
     test.shard = stored.shard;
     streams.typed = stored.typed;

@@ -36,7 +36,7 @@ void ReviewDialog::append(const std::string& lines) const {
     const fs::file_status before = fs::status(path);
     std::string text = fs::exists(before)
                            ? read_file(path)
-                           : "# Answers and accepted endings for redeliver test.\nversion 9\n";
+                           : "# Answers and accepted endings for redeliver test.\nversion 10\n";
     const std::string line_end = text.find("\r\n") == std::string::npos ? "\n" : "\r\n";
     if (!text.empty() && !text.ends_with('\n')) text += line_end;
     write_file(path, text + tester::replaced(lines, "\n", line_end));

@@ -53,7 +53,8 @@ public:
         if (!operation_.empty() && !options_.is_verbose)
             return print("baseline", operation_ + reports::application_baseline(first));
         if (so_far.setup.has_flows()) print("operation", so_far.setup.operation.label);
-        if (!so_far.setup.is_redis() && !so_far.setup.has_request()) print("broker", so_far.broker);
+        if (!so_far.setup.is_redis() && !so_far.setup.has_own_work())
+            print("broker", so_far.broker);
         print(reports::baseline_line(first, so_far.summary, options_.is_verbose, streams_.look));
     }
 
@@ -77,7 +78,7 @@ public:
         if (options_.is_json || std::exchange(has_first_, true)) return;
         const std::uint32_t message = finding.breach.message;
         const std::string key =
-            message == 0 || setup_.has_request() ? "" : shown_key(setup_, message) + " ";
+            message == 0 || setup_.has_own_work() ? "" : shown_key(setup_, message) + " ";
         print("first",
               fmt::format("{} {}(found in {:.0f} s): {}", info_of(finding.breach.promise).breach,
                           key, std::ceil(operation_.empty() ? seconds : progress_.seconds()),

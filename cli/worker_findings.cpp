@@ -95,7 +95,7 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
     const std::uint32_t message = finding.breach.message;
     const fs::path folder = claim_folder(reports::file_name(
         finding,
-        message > 0 && !result.setup.has_request() ? shown_key(result.setup, message) : ""));
+        message > 0 && !result.setup.has_own_work() ? shown_key(result.setup, message) : ""));
     reports::ToldFinding told =
         keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
@@ -198,7 +198,7 @@ reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
     told.case_file = std::move(case_file);
     told.page = std::move(page);
     told.operation = result.setup.operation.label;
-    if (finding.breach.message > 0 && !result.setup.has_request())
+    if (finding.breach.message > 0 && !result.setup.has_own_work())
         told.key = shown_key(result.setup, finding.breach.message);
     for (const std::uint32_t message : finding.others)
         told.other_keys.push_back(shown_key(result.setup, message));

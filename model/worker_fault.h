@@ -74,6 +74,9 @@ public:
     virtual void slow_down() = 0;
     /// Fails this step each time that it comes.
     virtual void fail_always() = 0;
+    /// Starts a new replica while the request is held. The worker then gets SIGTERM, and stays
+    /// away.
+    virtual void deploy() = 0;
 
     // While the workers are idle.
 
@@ -125,12 +128,12 @@ struct WorkerFault {
     /// A correct, ordinarily configured worker survives it, so it needs no --with.
     bool is_default = true;
     /// Files keep the kinds that there were when they were written. Commit 41af4f6 had generation
-    /// 1, afdbe1a generation 2, and 6a69ffc9 generation 3. No older file could name the broker of a
+    /// 1, afdbe1a 2, 6a69ffc9 3, and 4b986740 4. No older file could name the broker of a
     /// fault of Kafka, RabbitMQ or SQS, so those of afdbe1a count as 1.
     int generation = 1;
 };
 
-inline constexpr int newest_fault_generation = 4;
+inline constexpr int newest_fault_generation = 5;
 
 /// For any broker. Its clients survive that only if they have heartbeats or timeouts by default.
 constexpr WorkerFault silent_connection(bool is_default) {

@@ -1,6 +1,7 @@
 add_folder_library(tester
     COLD
         campaign/application_data.cpp
+        campaign/backlog_plan.cpp
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/campaign_result.cpp
@@ -15,6 +16,7 @@ add_folder_library(tester
         campaign/ending_horizon.cpp
         campaign/ending_prepare.cpp
         campaign/ending_recovery.cpp
+        campaign/ending_schedule.cpp
         campaign/ending_survey.cpp
         campaign/evaluator.cpp
         campaign/evidence_gaps.cpp
@@ -46,6 +48,7 @@ add_folder_library(tester
         causes/living.cpp
         causes/racing.cpp
         causes/retrying.cpp
+        causes/scheduling.cpp
         causes/writing.cpp
         checks/accepted_endings.cpp
         checks/answers.cpp
@@ -77,6 +80,7 @@ add_folder_library(tester
         decide/listening.cpp
         decide/real_time.cpp
         decide/recovery.cpp
+        decide/schedule.cpp
         decide/snapshot.cpp
         decide/work.cpp
         decide/worker_state.cpp
@@ -116,6 +120,7 @@ add_folder_library(tester
         flows/sender.cpp
         flows/survey.cpp
         history/calls.cpp
+        history/delayed_work.cpp
         history/ending.cpp
         history/fault.cpp
         history/overlap.cpp
@@ -158,6 +163,9 @@ add_folder_library(tester
         sandbox/sandbox.cpp
         sandbox/view_mounts.cpp
         sandbox/view_plan.cpp
+        schedules/schedule_check.cpp
+        schedules/scheduled_runs.cpp
+        schedules/series.cpp
         servers/bson.cpp
         servers/database_address.cpp
         servers/dns.cpp
@@ -168,6 +176,7 @@ add_folder_library(tester
         servers/namers.cpp
         servers/postgres_answers.cpp
         servers/postgres_channels.cpp
+        servers/postgres_deadlock.cpp
         servers/postgres_proxy.cpp
         servers/postgres_reader.cpp
         servers/real_redis.cpp
@@ -226,6 +235,7 @@ add_folder_library(tester
         trial/gate.cpp
         trial/heartbeats.cpp
         trial/injector.cpp
+        trial/job_backlog.cpp
         trial/kill_states.cpp
         trial/ledger.cpp
         trial/observer.cpp
@@ -254,6 +264,7 @@ add_folder_library(tester
         trial/write_recorder.cpp
         trial/write_trap.cpp
         verdict/assessment.cpp
+        verdict/backlogs.cpp
         verdict/controls.cpp
         verdict/evidence.cpp
         verdict/later_timers.cpp

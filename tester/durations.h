@@ -305,8 +305,41 @@ inline constexpr Milliseconds slow_work_margin = 5min;
 inline constexpr Milliseconds prompt_reaction = 10s;
 /// Stacks are logged until so much time has been skipped. Hours of polls would make that slow.
 inline constexpr Milliseconds logged_time = 5min;
+/// In a `deployment`, both replicas run for this long before the old one gets SIGTERM.
+inline constexpr Milliseconds both_replicas = 1s;
+/// Work is delayed if it comes after such a silence. A poll must come later, because any job waits
+/// for one.
+inline constexpr Milliseconds least_delay = 2s;
+inline constexpr Milliseconds least_polled_delay = 90s;
+/// The services restart halfway through the delay, or after this long.
+inline constexpr Milliseconds latest_restart = 15s;
+/// The fetch of a `backlog` is held until the other services have been quiet for a moment. The
+/// limit stays below the usual socket timeouts.
+inline constexpr Milliseconds backlog_quiet = 100ms;
+inline constexpr Milliseconds longest_backlog = 3s;
 /// Migrations can take minutes.
 inline constexpr std::chrono::seconds set_up_timeout = 15min;
+
+// Recurring work.
+
+/// Each is long enough for two runs: of a job that runs every minute, hour, day and month.
+inline constexpr std::array<Milliseconds, 4> schedule_watches = {4min, application_idle_watch, 49h,
+                                                                 63 * 24h};
+/// A scheduler that polls the clock is late by up to one jump. So jumps stay well below the periods
+/// that are measured at each time.
+constexpr Milliseconds watch_jump(Milliseconds elapsed) {
+    if (elapsed < schedule_watches[0]) return 5s;
+    if (elapsed < 2 * schedule_watches[1]) return 1min;
+    return elapsed < 2 * schedule_watches[2] ? 30min : 12h;
+}
+/// Work that recurs more often is usually a heartbeat. It is a little less than a minute, because
+/// periods are measured.
+inline constexpr Milliseconds shortest_schedule = 55s;
+/// A run's requests come at most this long before its first effect, as when its job waits for a
+/// poll.
+inline constexpr Milliseconds around_run = 12s;
+/// A scheduled run gets at least this long to recover, which outlasts a long outage.
+inline constexpr Milliseconds least_recovery = 5min;
 
 }  // namespace timing
 }  // namespace redeliver::tester

@@ -9,6 +9,7 @@
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 #include "tester/endings/rules.h"
+#include "tester/schedules/series.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::reports {
@@ -143,6 +144,15 @@ std::string application_baseline(const tester::Record& first) {
             parts.push_back(rows_text(count, words.preposition, table));
         text += fmt::format("; {} {}", words.verb, with_and(parts));
     }
+    const tester::ApplicationResult& result = first.application.value();
+    if (result.is_scheduled)
+        text =
+            fmt::format("the scheduled runs of {} have {}", tester::time_text(first.waited), text);
+    std::map<std::string, std::vector<std::string>> by_period;
+    for (const auto& [place, period] : result.recurring)
+        by_period[tester::period_text(period)].push_back(place);
+    for (const auto& [period, places] : by_period)
+        text += fmt::format("; {} it writes to {}", period, with_and(places));
     return text;
 }
 
@@ -224,7 +234,7 @@ std::string data_consequence(const tester::Finding& finding) {
     if (differences.size() > most_tables)
         parts.push_back("and " + counted(differences.size() - most_tables, "more difference"));
     const std::string text = fmt::format("{}", fmt::join(parts, "; "));
-    if (finding.plan.has(tester::Fault::requests_overlap))
+    if (finding.plan.fault && finding.plan.fault->has_rival())
         return tester::replaced(text, "where the baseline has", "where a serial order has");
     if (finding.record.application.value().is_retried_in_vain) return "every retry fails; " + text;
     // Without a fault, the trial is the baseline.
@@ -245,7 +255,7 @@ std::vector<std::string> row_lines(const tester::Finding& finding, Cells cells) 
         for (const tester::ChangedRow& row : finding.record.application.value().stranded)
             lines.push_back(fmt::format("left in {}: {}", row.table, row_text(row.cells)));
     const char* const mark =
-        finding.plan.has(tester::Fault::requests_overlap) ? "serial:" : "baseline:";
+        finding.plan.fault && finding.plan.fault->has_rival() ? "serial:" : "baseline:";
     for (const TableDifference& difference : differences_of(finding))
         for (const tester::RowDifference& row : difference.details)
             lines.push_back(cells == Cells::all ? row_line(row, mark) : short_row_line(row, mark));

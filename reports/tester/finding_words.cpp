@@ -79,6 +79,27 @@ std::string last_break_of(const Record& record) {
     return last == record.last_breaks.end() ? "" : ", up to " + last->second;
 }
 
+/// Some faults are more than what happens at their step.
+std::string with_circumstances(const std::string& at_step, const tester::PlannedFault& planned,
+                               const Record& record) {
+    using tester::Fault;
+    if (planned.fault == Fault::swapped)
+        return fmt::format("request {} arrives before request {}", planned.at.request + 2,
+                           planned.at.request + 1);
+    if (planned.fault == Fault::second_replica && planned.at.command == tester::schedule_step) {
+        const std::string names =
+            fmt::format("{}", fmt::join(record.application.value().may_run_twice, " and "));
+        return "more than one replica of " + (names.empty() ? "the worker" : names) + " runs";
+    }
+    if (record.application && record.application->is_scheduled)
+        return tester::replaced(at_step, "before the request", "before the run");
+    if (planned.fault != Fault::backlog) return at_step;
+    const std::string_view waits = first_row(Fault::backlog).sentence;
+    if (record.fault_positions.empty()) return std::string(waits);
+    return fmt::format("{}, and in the {} one {}", waits, planned.other == 0 ? "first" : "second",
+                       at_step);
+}
+
 /// What happens to the message or the worker.
 std::string consequence_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
@@ -174,7 +195,7 @@ std::string when_of(const tester::Finding& finding) {
     const tester::Window& window = finding.window;
     const auto& fault = finding.plan.fault;
     if (!fault || !kills(fault->injected()) || fault->fault == tester::Fault::renamed ||
-        !window.after || !window.before)
+        fault->fault == tester::Fault::backlog || !window.after || !window.before)
         return cause_of(finding);
     const std::string first = role_of(*window.after, finding);
     const bool is_committed = window.is_committed && first.starts_with("its ");
@@ -184,7 +205,7 @@ std::string when_of(const tester::Finding& finding) {
                        is_committed && window.before->command == "COMMIT"
                            ? "its next COMMIT"
                            : role_of(*window.before, finding),
-                       fault->cause ? "; the failed request is then retried" : "");
+                       fault->is_retry() ? "; the failed request is then retried" : "");
 }
 
 std::string damage_of(const tester::Finding& finding) {
@@ -271,7 +292,8 @@ std::string cause_of(const tester::Finding& finding) {
         if (planned.fault == tester::Fault::requests_overlap)
             happens =
                 tester::replaced(happens, "another one runs", rival_text(planned, finding.record));
-        if (planned.cause) happens += ", and the failed request is retried";
+        if (planned.is_retry()) happens += ", and the failed request is retried";
+        happens = with_circumstances(happens, planned, finding.record);
         if (planned.fault.name == "break during recovery") happens += last_break_of(finding.record);
         text += (text.empty() ? "" : "; then ") + happens;
     }
@@ -354,7 +376,8 @@ std::vector<std::string> other_fault_lines(const ToldFinding& told) {
         if (each.fault == tester::Fault::requests_overlap)
             line +=
                 fmt::format(" ({})", tester::rival_names.at(static_cast<std::size_t>(each.rival)));
-        lines.push_back(each.cause ? line + ", and the request is retried" : line);
+        if (each.fault == tester::Fault::backlog) line += ", in a backlog";
+        lines.push_back(each.is_retry() ? line + ", and the request is retried" : line);
     }
     return lines;
 }

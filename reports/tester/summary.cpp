@@ -266,9 +266,9 @@ std::string run_verdict(const CampaignResult& result, const CampaignWords& words
     const std::vector<Tried> all = every_trial(result);
     if (words.passes && all.empty() && words.shard)
         return "no fault belongs to it" + limits_of(words);
+    // One operation of a flow.
     if (words.passes && all.empty())
-        return "no fault was injected: the kinds that --only names have no injection point" +
-               limits_of(words);
+        return "no fault was injected: the chosen kinds have no injection point" + limits_of(words);
     if (words.passes)
         return fmt::format(
             "passed: no {}violation in {} with faults{}{}",

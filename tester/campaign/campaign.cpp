@@ -222,7 +222,8 @@ void Campaign::try_retries(const std::vector<PlannedFault>& retries, std::size_t
     try_each(needed, result_.tried, planned);
     if (has_enough() || is_out_of_time_) return;
     const bool have_all_held = std::ranges::none_of(result_.tried, [](const Tried& each) {
-        return each.fault.cause && kills(*each.fault.cause) && each.outcome != Outcome::as_promised;
+        return each.fault.is_retry() && kills(each.fault.injected()) &&
+               each.outcome != Outcome::as_promised;
     });
     if (have_all_held)
         needless.insert(needless.end(), equivalent.begin(), equivalent.end());

@@ -34,8 +34,8 @@ std::vector<Step> steps_to_show(const Finding& finding, const Violation& violati
 Theme theme_of(const TrialPlan& trial, Promise promise) {
     if (!is_about_data(promise) && promise != Promise::checks_hold) return Theme::faults;
     if (trial.has(Fault::requests_overlap)) return Theme::races;
-    const bool sends_again =
-        trial.has(Fault::request_retried) || trial.has(Fault::request_repeated);
+    const bool sends_again = trial.has(Fault::request_retried) ||
+                             trial.has(Fault::request_repeated) || trial.has(Fault::swapped);
     // What a failed request leaves behind is its fault's doing, with or without a retry.
     return sends_again && promise != Promise::none_half_done ? Theme::retries : Theme::faults;
 }

@@ -82,8 +82,15 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
         add("long outages at steps, because each takes a real minute (use --with long-outage)");
     if (!left_out.empty()) add(left_out);
     std::vector<std::string> optional;
+    if (std::ranges::count(plan.optional_faults, Fault::swapped) > 0)
+        gaps.push_back(
+            {.kind = Gap::Kind::faults,
+             .text =
+                 "the requests in another order (use --webhooks if their sender promises no order)",
+             .limits_result = true});
     for (const Fault fault : plan.optional_faults)
-        if (!plan_singles(result.baseline.points, {fault}, plan.expected).empty())
+        if (fault != Fault::swapped &&
+            !plan_singles(result.baseline.points, {fault}, plan.expected).empty())
             optional.push_back(replaced(std::string(fault.name), " ", "-"));
     if (!optional.empty())
         add(fmt::format("faults that need more than the default settings (use --with KIND): {}",
@@ -217,6 +224,14 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     list_options(result, plan, setup, usage, gaps);
     list_accepted(result, plan.known, gaps);
     return gaps;
+}
+
+void require_a_fault(const CampaignResult& result, std::vector<Gap>& gaps) {
+    if (result.is_finished && result.planned == 0 && every_trial(result).empty() &&
+        std::ranges::none_of(gaps, &Gap::prevents_pass))
+        gaps.push_back({Gap::Kind::faults,
+                        "no fault was injected, because the chosen kinds have no injection point",
+                        true});
 }
 
 bool passes(const CampaignResult& result, const std::vector<Gap>& gaps) {

@@ -74,5 +74,7 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
 
 /// Whether every planned fault fired and broke nothing, and no gap prevents a pass.
 bool passes(const CampaignResult& result, const std::vector<Gap>& gaps);
+/// A whole test that has injected no fault has not passed. A shard or an operation is only a part.
+void require_a_fault(const CampaignResult& result, std::vector<Gap>& gaps);
 
 }  // namespace redeliver::tester

@@ -87,11 +87,13 @@ public:
     }
     bool has(const Step& step, Fault kind) const { return chosen_.contains({step, kind}); }
 
-    /// With the retry of each, and with each rival of an overlap.
+    /// With the retry of each, and with each rival of an overlap. The few backlogs are a sample
+    /// already.
     Faults faults() const {
         Faults chosen = all_;
         std::erase_if(chosen, [&](const PlannedFault& each) {
-            return !has(each.at, each.injected()) && !has(each.at, each.fault);
+            return each.fault != Fault::backlog && !has(each.at, each.injected()) &&
+                   !has(each.at, each.fault);
         });
         return chosen;
     }
@@ -271,7 +273,7 @@ void EffectPlan::choose_overlaps(const Course& course, Choice& choice) {
 
 void EffectPlan::choose_once(const Course& course, Fault kind, Choice& choice) {
     Course candidates = best_first(course);
-    if (kind == Fault::terminated) {
+    if (kind == Fault::terminated || kind == Fault::deployment) {
         // A shutdown has most to get wrong while all of the work lies ahead.
         candidates = course;
         std::ranges::stable_partition(candidates, [](const Point& each) {

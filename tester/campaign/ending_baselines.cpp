@@ -72,6 +72,7 @@ bool EndingEvaluator::watch_idle() {
     }
     refused_while_idle_ = host_.take_refused();
     for (const auto& [service, left] : idle.later_timers) facts_.scheduled.insert(service);
+    note_serving(idle);
     add({{Purpose::idle}, idle});
     data_.skip_writes();
     return true;
@@ -153,13 +154,18 @@ Record EndingEvaluator::run_first_baseline() try {
 Record EndingEvaluator::learn(const TrialPlan& /*plan*/, std::uint32_t /*messages*/) {
     shared_ = std::make_shared<Shared>(setup_);
     spare_baselines_.clear();
-    if (!watch_idle()) {
+    if (setup_.is_scheduled) {
+        find_scheduled_runs();
+    } else if (!watch_idle()) {
         try_request();
         if (!host_.must_repeat()) watch_idle();
     }
     if (host_.must_repeat()) return {};
     if (setup_.has_flows()) record_flows();
     const Record first = run_first_baseline();
+    if (!host_.must_repeat() && !setup_.is_scheduled)
+        if (std::optional<Record> watch = watch_schedule())
+            add({{Purpose::schedule}, std::move(*watch)});
     if (host_.must_repeat()) return {};
     start_second_time();
     return setup_.compares_data() ? learn_by_data(first) : learn_by_key();
@@ -206,7 +212,10 @@ Record EndingEvaluator::learn_by_data(Record first) {
         throw NotTestable(why, telling_log(second));
     describe_baseline(second);
     spare_baselines_.emplace(Processes::fresh, first);
-    if (!kept) try_kept_processes();
+    if (setup_.is_scheduled)
+        spare_baselines_.emplace(Processes::kept, third);
+    else if (!kept)
+        try_kept_processes();
     if (!seen().needs_fresh_processes) check_rest();
     if (kept) spare_baselines_.emplace(Processes::kept, third);
     return second;
@@ -216,7 +225,7 @@ Record EndingEvaluator::learn_by_data(Record first) {
 /// in memory would otherwise pass for a random value.
 std::optional<Record> EndingEvaluator::run_kept_baseline(const Record& first,
                                                          const Record& second) {
-    if (!restore_data()) return {};
+    if (setup_.is_scheduled || !restore_data()) return {};
     for (Store* const store : servers_.stores()) store->spread_keys();
     Record record = host_.run_trial({}, 1);
     const ApplicationResult& result = record.application.value();
@@ -282,8 +291,14 @@ Record EndingEvaluator::learn_by_key() {
 }
 
 void EndingEvaluator::before_trial(const TrialPlan& plan) {
-    if (!plan.fault) return;
-    if (plan.has(Fault::requests_overlap)) {
+    if (!plan.fault || setup_.is_scheduled) return;
+    // An earlier fault may have ended the scheduler's thread, which no request shows.
+    if (plan.only_watches_schedule() &&
+        (plan.has(Fault::second_replica) || plan.processes == Processes::fresh)) {
+        return_to_watch();
+        host_.discard_processes();
+    }
+    if (plan.fault->has_rival()) {
         Calls calls = calls_of(plan, setup_.request_count());
         calls.push_back(rival_of(plan.fault.value()));
         run_serial_baselines(calls);

@@ -5,12 +5,25 @@
 
 #include <fmt/format.h>
 
+#include <unistd.h>
+#include <climits>
+#include "tester/campaign/backlog_plan.h"
 #include "tester/campaign/set_up_command.h"
 #include "tester/campaign/user_checks.h"
+#include "tester/history/delayed_work.h"
 #include "tester/process/not_testable.h"
 #include "tester/sandbox/restore_files.h"
 
 namespace redeliver::tester {
+
+namespace {
+
+std::string machine_name() {
+    std::array<char, HOST_NAME_MAX + 1> name = {};
+    return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
+}
+
+}  // namespace
 
 std::unique_ptr<Evaluator> ending_evaluator(TrialHost& host, const TrialContext& context,
                                             ServerSet& servers, const Sandbox* sandbox) {
@@ -39,6 +52,9 @@ void EndingEvaluator::before_start() {
     data_.reset();
     are_processes_new_ = true;
     health_ = {};
+    if (const auto time = std::exchange(next_start_time_, {}))
+        context_.shared_time.set_time_of_day(*time);
+    if (setup_.is_scheduled) set_clock_for_start();
     if (!files_before_restart_) return;
     data_.restore_servers(context_.seen.servers);
     if (sandbox_) files_before_restart_ = sandbox_->files().list();
@@ -47,27 +63,31 @@ void EndingEvaluator::before_start() {
 /// The entry is a broker that the application uses, and without a request one that it reads.
 void EndingEvaluator::after_start(const Record& start) {
     const auto fits = [&](model::Server* broker) {
-        return setup_.has_request() ? context_.seen.servers.contains(std::string(broker->name()))
-                                    : broker->inbox()->can_publish();
+        return setup_.has_own_work() ? context_.seen.servers.contains(std::string(broker->name()))
+                                     : broker->inbox()->can_publish();
     };
     if (!fits(&servers_.entry())) {
         const auto broker = std::ranges::find_if(servers_.brokers(), fits);
         if (broker != servers_.brokers().end() && !setup_.broker)
             servers_.choose_entry(**broker);
-        else if (!setup_.has_request())
+        else if (!setup_.has_own_work() && pool_.network().ports().empty() &&
+                 setup_.compares_data() && !setup_.prepare && pool_.has_clock())
+            throw HasOnlySchedule();
+        else if (!setup_.has_own_work())
             throw NotTestable(
                 "no service reads a topic, queue or stream to which redeliver can publish: give "
-                "the "
-                "application its work with --request",
+                "the application its work with --request, or test its scheduled runs with "
+                "--scheduled",
                 telling_log(start));
     }
     start_time_ = start.took;
     if (files_before_restart_) {
-        add({{Purpose::idle, 0, 1}, start});
+        add({{Purpose::idle, 0, 1}, without_runs(start)});
         facts_.has_files_per_process =
             sandbox_ &&
             have_left_files(sandbox_->files(), *files_before_restart_, pool_.processes());
     }
+    if (setup_.is_scheduled) undo_run_at_start();
     begin_data();
 }
 
@@ -96,7 +116,9 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
     if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr, {});
     TrialPlan plan = wanted;
     if (!plan.replicated) plan.replicated = replica_for(plan);
-    if (messages > 0 && setup_.has_preparation()) {
+    if (messages > 0 && plan.staging == Staging()) plan.staging = staging_for(plan);
+    const bool only_watches = plan.only_watches_schedule();
+    if (messages > 0 && setup_.has_preparation() && !only_watches) {
         plan.number = context_.numbers.reserve(needs_other_key(plan) ? 2 : 1);
         std::optional<Record> failed = run_prepare_commands(plan);
         if (failed && plan.is_probe) return *failed;
@@ -117,14 +139,18 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
         if (worker.stack_log) messages > 0 ? worker.stack_log->resume() : worker.stack_log->stop();
     const bool compares = setup_.compares_data();
     if (compares) recorder_.begin();
-    Record record = run_with_haste(plan, loop);
+    Record record =
+        plan.staging.watch_for.count() > 0 ? run_watch(plan, loop) : run_with_haste(plan, loop);
     if (compares) {
         TrialWrites writes = recorder_.finish(record);
+        if (only_watches) writes.host = machine_name();
+        if (setup_.is_scheduled) number_runs(writes);
         std::ranges::move(data_.file_writes(setup_.compared_files),
                           std::back_inserter(writes.writes));
         record.application.value().writes = std::make_shared<const TrialWrites>(std::move(writes));
     }
-    if (messages > 0 && record.ending != Record::Ending::undecided) observe_end(plan, record);
+    if (messages > 0 && !only_watches && record.ending != Record::Ending::undecided)
+        observe_end(plan, record);
     return record;
 }
 
@@ -164,6 +190,7 @@ void EndingEvaluator::describe_baseline(Record& record) {
         ++next.occurrence;
         if (traits.leaves_trace && !record.traits.contains(next)) traits.is_incidental = false;
     }
+    if (setup_.is_scheduled) mark_later_runs(record);
     for (std::uint32_t request = 0; request < setup_.requests.size(); ++request)
         if (setup_.has_key(request) && setup_.compares_data())
             result.keyed_requests.insert(request);
@@ -179,16 +206,54 @@ void EndingEvaluator::describe_baseline(Record& record) {
         if (event.connection == 0 ||
             (!active.insert(event.service).second && event.kind != Event::Kind::delivered))
             continue;
-        const auto service =
-            std::ranges::find(context_.topology.services, event.service, &Service::name);
-        // A user who asks for one replica by name means it.
-        const bool is_pinned = service->name.empty() ||
-                               std::ranges::any_of(setup_.replicas, [&](const std::string& each) {
-                                   return each.starts_with(service->name + "=");
-                               });
-        if (reacts && service->replicas == 1 && !is_pinned && setup_.has_sandbox())
-            result.scalable.insert(service->name);
+        const bool serves = setup_.is_scheduled
+                                ? facts_.serving.contains(event.service)
+                                : reacts || facts_.job_runners.contains(event.service);
+        if (serves && may_get_replica(event.service)) result.scalable.insert(event.service);
     }
+    result.may_run_twice = services_that_may_run_twice();
+}
+
+bool EndingEvaluator::may_get_replica(const std::string& service) const {
+    // A user who asks for one replica by name means it.
+    const bool is_pinned =
+        service.empty() || std::ranges::any_of(setup_.replicas, [&](const std::string& each) {
+            return each.starts_with(service + "=");
+        });
+    return !is_pinned && setup_.has_sandbox();
+}
+
+std::set<std::string> EndingEvaluator::services_that_may_run_twice() const {
+    std::set<std::string> names;
+    for (const Service& each : context_.topology.services) {
+        const bool serves =
+            facts_.serving.contains(each.name) || facts_.scalable.contains(each.name);
+        if (each.replicas > 1 ||
+            (serves && context_.may_add_replicas && may_get_replica(each.name)))
+            names.insert(each.name);
+    }
+    return names;
+}
+
+Staging EndingEvaluator::staging_for(const TrialPlan& plan) const {
+    const std::scoped_lock lock(shared_->mutex);
+    const References& references = shared_->verdicts.references();
+    const AllSeries& recurring = references.schedule().recurring;
+    if (plan.only_watches_schedule())
+        return {.watch_for = plan.has(Fault::second_replica)
+                                 ? time_to_see_repeats(recurring)
+                                 : time_to_see_a_stop(recurring, horizon()),
+                .replicas = services_that_may_run_twice()};
+    if (facts_.runs) return facts_.runs->staging(horizon());
+    const std::vector<const Observation*> baselines = references.baselines_of({});
+    if (!plan.fault || baselines.empty()) return {.restart_after = timing::margin};
+    // The plan was made from this one.
+    const Record& baseline = baselines.at(1)->record;
+    if (plan.has(Fault::backlog)) return staging_of_backlog(*plan.fault, baseline);
+    if (!plan.has(Fault::deployment)) return {};
+    // A jump may double the quiet time, so the middle of the delay could be too late.
+    const DelayedWork work = delayed_work_in(baseline).value_or(DelayedWork());
+    return {.restart_after = work.began + work.delay / 3};
 }
 
 std::optional<std::string> EndingEvaluator::replica_for(const TrialPlan& plan) const {

@@ -4,6 +4,7 @@
 
 #include "tester/campaign/application_data.h"
 #include "tester/campaign/evaluator.h"
+#include "tester/schedules/scheduled_runs.h"
 #include "tester/trial/write_recorder.h"
 #include "tester/verdict/verdicts.h"
 
@@ -60,6 +61,15 @@ private:
         std::set<std::string> scheduled = {};
         /// See `ApplicationResult::scalable`.
         std::set<std::string> scalable = {};
+        /// Those that have a port or wait for jobs, and those that take the jobs of a known
+        /// library.
+        std::set<std::string> serving = {};
+        std::set<std::string> job_runners = {};
+        /// With --scheduled: the runs, the time at which every start begins, and whether its writes
+        /// are taken back.
+        std::shared_ptr<const ScheduledRuns> runs = {};
+        std::optional<TimeOfDay> start_time = {};
+        bool undoes_start = false;
         /// What --prepare and its jobs write each time.
         std::optional<std::set<std::string>> prepared_targets = {};
         /// One whole run of each flow.
@@ -123,6 +133,9 @@ private:
     void describe_baseline(Record& record);
     /// The service that needs a second replica from the start of this trial.
     std::optional<std::string> replica_for(const TrialPlan& plan) const;
+    bool may_get_replica(const std::string& service) const;
+    std::set<std::string> services_that_may_run_twice() const;
+    Staging staging_for(const TrialPlan& plan) const;
     References::Pointer reference() const;
     /// Only the baselines write these, before any other job runs. `own_failures` needs the lock.
     ApplicationFacts& seen() const { return shared_->evidence.facts; }
@@ -154,6 +167,22 @@ private:
     void finish_baselines(FoundOperation& found, const Parked& common);
     void take_up(const FlowOperation& operation, const Parked& parked);
     std::set<std::string> unreached() const;
+
+    // ending_schedule.cpp
+    void note_serving(const Record& idle);
+    /// Uses up the processes. Nothing if the idle watch has shown no sign of recurring work.
+    std::optional<Record> watch_schedule();
+    Record run_watch(const TrialPlan& plan, const Loop& loop);
+    bool needs_longer_watch(const Record& so_far, Milliseconds watched) const;
+    /// The next fresh processes get the time of day of that watch.
+    void return_to_watch();
+    void stop_further_replicas();
+    Milliseconds horizon() const;
+    // The same file, with --scheduled.
+    void set_clock_for_start();
+    void undo_run_at_start();
+    void find_scheduled_runs();
+    Record without_runs(Record idle) const;
 
     // ending_horizon.cpp
     void learn_goal(const Record& baseline);
@@ -226,6 +255,8 @@ private:
     bool is_watch_cut_short_ = false;
     /// Set during the second start: the files from before it.
     std::optional<FileState> files_before_restart_;
+    bool has_start_written_ = false;
+    std::optional<TimeOfDay> next_start_time_;
     bool has_loaded_seed_ = false;
     bool has_tried_request_ = false;
     bool are_processes_new_ = true;

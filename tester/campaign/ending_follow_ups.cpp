@@ -111,6 +111,7 @@ const Observation& EndingEvaluator::add(Observation trial) {
 
 Observation EndingEvaluator::run(const TrialRequest& request, Milliseconds ahead) {
     const Moment began = real_now();
+    if (request.plan.only_watches_schedule()) return_to_watch();
     host_.prepare(
         {request.plan.processes,
          request.plan.awaits_later_timers ? start_reason::later_timers : start_reason::control,

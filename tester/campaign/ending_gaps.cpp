@@ -31,8 +31,13 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
             idle.insert(service.name);
     gaps.list(Kind::inputs, Weight::limits_result, idle,
               "services that take no step and get no call");
-    gaps.list(Kind::faults, Weight::limits_result, facts_.scheduled,
-              "faults in any scheduled work of services with long timers (raise --horizon)");
+    const auto& result = baseline.points.application;
+    const bool has_schedule = result && (setup_.is_scheduled || !result->recurring.empty());
+    if (!has_schedule)
+        gaps.list(
+            Kind::faults, Weight::limits_result, facts_.scheduled,
+            "faults in any scheduled work of services with long timers (raise --horizon, or use "
+            "--scheduled)");
     if (const auto& watch = seen().short_idle_watch)
         gaps.add(Kind::baseline, Weight::listed,
                  fmt::format("jobs that run less often than every {}, because --horizon has "
@@ -42,14 +47,21 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
     for (const Step& step : seen().steps) {
         const auto service =
             std::ranges::find(context_.topology.services, step.service, &Service::name);
-        if (service->replicas == 1 && !facts_.scalable.contains(step.service))
+        if (service->replicas == 1 && !setup_.is_scheduled &&
+            !facts_.scalable.contains(step.service))
             single.insert(step.service);
     }
     gaps.list(Kind::faults, Weight::listed, single,
-              setup_.has_sandbox()
-                  ? "a second replica of services that run on a schedule, or for which "
-                    "you have asked for one"
-                  : "a second replica, which needs the sandbox");
+              setup_.has_sandbox() ? "a second replica of services that run on a schedule or are "
+                                     "limited to one (use --replicas NAME=2)"
+                                   : "a second replica, which needs the sandbox");
+    std::set<std::string> schedulers;
+    for (const Service& service : context_.topology.services)
+        if (!service.is_request && !services_that_may_run_twice().contains(service.name))
+            schedulers.insert(service.name);
+    if (has_schedule)
+        gaps.list(Kind::faults, Weight::limits_result, schedulers,
+                  "a second replica of a scheduler (use --replicas NAME=2)");
     if (setup_.requests.size() == 1)
         gaps.add(Kind::faults, Weight::listed,
                  "the order of events, because only one request is sent (repeat --request)");

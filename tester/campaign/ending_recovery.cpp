@@ -23,15 +23,16 @@ void EndingEvaluator::note_health(const Observation& trial) {
         return;
     }
     // A service that the fault has not touched may have been damaged by an error from another. And
-    // no verdict asks for a probe after the last two.
-    health_.needs_check |=
-        !is_right || trial.purpose == Purpose::repeat || trial.purpose == Purpose::longer;
+    // no verdict asks for a probe after the others.
+    health_.needs_check |= trial.plan.only_watches_schedule() || !is_right ||
+                           trial.purpose == Purpose::repeat || trial.purpose == Purpose::longer;
     const std::optional<std::string>& replicated = trial.result().replicated;
     const bool is_stuck = !record.left.empty() ||
                           !std::ranges::all_of(trial.result().leftovers, &Leftover::is_in_log);
     for (const Worker& worker : pool_.workers()) {
         if (!worker.child) continue;
-        health_.needs_rebalance |= worker.style.has_groups && worker.service == replicated;
+        health_.needs_rebalance |= worker.style.has_groups && (worker.service == replicated ||
+                                                               trial.plan.only_watches_schedule());
         // 1. It may hold a message that it will never settle, even if it serves a probe.
         const bool holds_work = is_stuck && worker.is_disturbed && worker.has_read &&
                                 worker.last_turn > 0 && trial.plan.fault &&

@@ -229,6 +229,13 @@ FlowSurvey EndingEvaluator::survey(const ChooseOperation& choose) {
     list_refused(survey);
     if (host_.must_repeat()) return {};
     take_up({}, common);
+    // The recurring work is the same for all operations, so only one of them tests it.
+    if (const auto first =
+            std::ranges::find(survey.operations, OperationState::chosen, &FoundOperation::state);
+        first != survey.operations.end())
+        if (std::optional<Record> watch = watch_schedule())
+            parked_.at(first->operation.label)
+                .shared->evidence.add({{Purpose::schedule}, std::move(*watch)});
     start_second_time();
     common.facts = facts_;
     for (FoundOperation& found : survey.operations)

@@ -63,7 +63,7 @@ void list_overlaps(const Evidence& evidence, const Setup& setup, GapList& gaps) 
 }
 
 void list_uncompared(const Reference& reference, const ApplicationFacts& facts, const Setup& setup,
-                     GapList& gaps) {
+                     const AllSeries& recurring, GapList& gaps) {
     const auto list = [&](GapWeight weight, std::set<std::string> names, std::string_view which) {
         std::erase_if(names, [&](const std::string& name) {
             const bool is_in_queue =
@@ -86,7 +86,13 @@ void list_uncompared(const Reference& reference, const ApplicationFacts& facts, 
         "a lost or repeated insert or increment would not be noticed in these (to accept that, add "
         "'yes  NAME may stay unchecked' to the accept file)");
     list(GapWeight::limits_result, blind.others, "the loss or repeat of some writes to");
-    list(GapWeight::limits_result, reference.background().places(),
+    std::set<std::string> background = reference.background().places();
+    std::set<std::string> watched;
+    for (const Series& each : recurring)
+        if (!setup.is_scheduled) watched.insert(each.place);
+    for (const std::string& place : watched) background.erase(place);
+    list(GapWeight::limits_result, watched, "faults during the recurring work (use --scheduled)");
+    list(GapWeight::limits_result, background,
          "scheduled writes, which get no faults and are not compared");
     list(GapWeight::limits_result, reference.doubtful(),
          "whether the baseline's equal rows are intended");
@@ -137,9 +143,15 @@ void GapList::list(Gap::Kind kind, Weight weight, std::set<std::string> names,
 std::vector<Gap> evidence_gaps(const Evidence& evidence, const Setup& setup) {
     GapList gaps;
     list_overlaps(evidence, setup, gaps);
-    if (const References::Pointer reference = References(evidence, setup).baseline())
-        list_uncompared(*reference, evidence.facts, setup, gaps);
-    list_probes(evidence, gaps);
+    const References references(evidence, setup);
+    if (const References::Pointer reference = references.baseline())
+        list_uncompared(*reference, evidence.facts, setup, references.schedule().recurring, gaps);
+    if (!setup.is_scheduled)
+        list_probes(evidence, gaps);
+    else if (const Observation* const watch = evidence.find(Purpose::schedule, 0))
+        gaps.add(Gap::Kind::inputs, GapWeight::limits_result,
+                 fmt::format("requests, and jobs that have no effect within {}",
+                             time_text(length_of(watch->writes()))));
     return gaps.all;
 }
 
@@ -156,7 +168,9 @@ std::string why_nothing_is_compared(const Reference& reference, const Applicatio
     return fmt::format(
         "without any fault, the {} changes no data that redeliver compares{}: name "
         "the database with --postgres, --mysql, --mongodb or --sqlite{}",
-        setup.has_request() ? "request" : "message",
+        setup.is_scheduled    ? "scheduled run"
+        : setup.has_request() ? "request"
+                              : "message",
         left_out.empty() ? "" : fmt::format(" (left out: {})", listed(left_out)),
         files.empty() ? "" : ", or one of these files with --compare-file: " + listed(files));
 }

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "tester/campaign/backlog_plan.h"
 #include "tester/campaign/plans.h"
+#include "tester/history/delayed_work.h"
 
 namespace redeliver::tester {
 namespace {
@@ -67,6 +69,23 @@ Plans plan_replicas(const Record& baseline) {
     for (const std::string& service : scalable)
         plans.push_back({{.command = std::string(idle_step), .message = 0, .service = service},
                          Fault::second_replica});
+    if (const ApplicationResult& application = baseline.application.value();
+        !application.recurring.empty() && !application.may_run_twice.empty())
+        plans.push_back({{std::string(schedule_step), 1}, Fault::second_replica});
+    return plans;
+}
+
+Plans plan_deployments(const Record& baseline) {
+    const ApplicationResult& application = baseline.application.value();
+    Plans plans =
+        plan_where(Fault::deployment, baseline, 1, [&](const Step& step, const StepTraits& traits) {
+            return traits.is_job && is_inner(traits) &&
+                   application.may_run_twice.contains(step.service);
+        });
+    if (baseline.has_worker_clock && !application.is_scheduled && delayed_work_in(baseline))
+        plans.push_back({{std::string(idle_step), 1}, Fault::deployment});
+    if (!application.recurring.empty())
+        plans.push_back({{std::string(schedule_step), 1}, Fault::deployment});
     return plans;
 }
 
@@ -110,7 +129,9 @@ Plans plan_by_role(Fault fault, const Record& baseline, const std::vector<Fault>
         return plan_in_work(fault, baseline, message, fault == Fault::killed_twice);
     if (!baseline.application) return {};
     if (fault == Fault::second_replica) return plan_replicas(baseline);
+    if (fault == Fault::deployment) return plan_deployments(baseline);
     if (baseline.application->calls.empty()) return {};
+    if (fault == Fault::backlog) return plan_backlogs(baseline);
     if (fault == Fault::request_retried) return plan_retries(baseline, kinds);
     if (fault == Fault::requests_overlap) return plan_overlaps(baseline);
     Plans repeats;
@@ -118,6 +139,8 @@ Plans plan_by_role(Fault fault, const Record& baseline, const std::vector<Fault>
         repeats.push_back(
             {{.command = std::string(idle_step), .message = 1, .request = each.call.request},
              fault});
+    // Each request changes places with the next.
+    if (fault == Fault::swapped) repeats.pop_back();
     return repeats;
 }
 

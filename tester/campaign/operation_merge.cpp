@@ -126,7 +126,7 @@ bool has_confirmed_finding(const Result& result) {
            std::ranges::any_of(result.campaign->findings, &Finding::is_confirmed);
 }
 
-void merge_operations(Result& whole) {
+void merge_operations(Result& whole, bool is_shard) {
     CampaignResult& campaign = whole.campaign.emplace();
     Summary& summary = whole.summary;
     campaign.is_planned = campaign.is_finished = summary.passes = true;
@@ -144,6 +144,7 @@ void merge_operations(Result& whole) {
     for (std::string& note : tolerance_notes(campaign)) summary.notes.push_back(std::move(note));
     summary.gaps = survey_gaps(whole, campaign);
     for (Gap& gap : merged_gaps(parts, false)) summary.gaps.push_back(std::move(gap));
+    if (!is_shard) require_a_fault(campaign, summary.gaps);
     summary.passes &= std::ranges::none_of(summary.gaps, &Gap::prevents_pass);
 }
 

@@ -13,6 +13,6 @@ bool has_confirmed_finding(const Result& result);
 
 /// Gives a result the campaign and the summary of all its operations together. It passes only if
 /// each chosen operation has been tested, and has passed.
-void merge_operations(Result& whole);
+void merge_operations(Result& whole, bool is_shard = false);
 
 }  // namespace redeliver::tester

@@ -101,7 +101,8 @@ TrialContext ProcessRunner::context() {
             options_.attend,
             shared_publisher_,
             options_.is_exhaustive,
-            options_.may_add_replicas};
+            options_.may_add_replicas,
+            options_.tests_schedule};
 }
 
 void ProcessRunner::copy_baseline(const ProcessRunner& other) {

@@ -36,6 +36,7 @@ public:
         KnownBreaches known = {};
         bool is_exhaustive = false;
         bool may_add_replicas = true;
+        bool tests_schedule = true;
         /// The first processes get the hooks that find source lines.
         bool logs_first_stacks = false;
         std::shared_ptr<StartLog> start_log = std::make_shared<StartLog>();

@@ -131,6 +131,7 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
     list_answers(campaign, run.setup.claims, summary);
     if (run.evidence) list_libraries(run, summary);
     summary.ignored = run.setup.ignored;
+    if (!run.shard && !run.setup.has_flows()) require_a_fault(campaign, summary.gaps);
     summary.passes = passes(campaign, summary.gaps) && summary.questions.empty();
     summary.endings = endings_of(campaign, plan.known);
     const std::vector<std::string> notes = tolerance_notes(campaign);

@@ -81,7 +81,7 @@ private:
                 break;
         }
         context_.runner().stop();
-        merge_operations(result_);
+        merge_operations(result_, options_.shard.has_value());
         if (context_.is_past_deadline() && !result_.campaign.value().is_finished)
             summary_.stopped = "--seconds ran out";
         summary_.seconds = seconds();
@@ -398,6 +398,9 @@ Result run_on_any_broker(const Options& options, const Topology& topology, Liste
         result.summary.notes.emplace_back(
             "the --publish command goes through the worker, so it is taken for --request");
         return result;
+    } catch (const HasOnlySchedule&) {
+        again.setup.is_scheduled = true;
+        return run_once(again, topology_of(again), listener);
     } catch (const WrongGuess& guess) {
         again.setup.broker = guess.server;
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <thread>
+#include "tester/topology/fault_choice.h"
 
 namespace redeliver::tester {
 namespace {
@@ -18,6 +19,14 @@ std::uint32_t jobs_for(const Options& options) {
     constexpr std::uint32_t most = 8;
     if (setup.is_application()) return std::clamp(std::thread::hardware_concurrency(), 1U, most);
     return std::clamp(4 * std::thread::hardware_concurrency(), 4U, most);
+}
+
+bool tests_schedule(const Options& options, const Topology& topology) {
+    if (options.replayed)
+        return TrialPlan{.fault = options.replayed->fault}.only_watches_schedule();
+    return std::ranges::any_of(choose_faults(options, topology).faults, [](Fault each) {
+        return each == Fault::second_replica || each == Fault::deployment;
+    });
 }
 
 std::shared_ptr<const ViewPlan> view_for(const Setup& setup) {
@@ -42,6 +51,7 @@ ParallelRunner& RunContext::runner() {
             .known = options_.known,
             .is_exhaustive = options_.is_exhaustive,
             .may_add_replicas = std::ranges::count(options_.without, Fault::second_replica) == 0,
+            .tests_schedule = tests_schedule(options_, topology_),
             .logs_first_stacks = options_.setup.is_application() && !options_.replayed,
             .start_log = start_log_},
         jobs_for(options_));

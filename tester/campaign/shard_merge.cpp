@@ -251,6 +251,7 @@ MergedShards merge_shards(const std::vector<ShardResult>& shards) {
     summary.notes = merged_notes(shards, merged.campaign);
     summary.gaps = merged_gaps(shards, merged.campaign.is_planned);
     account_for_plans(shards, merged);
+    require_a_fault(merged.campaign, summary.gaps);
     summary.passes = std::ranges::all_of(shards, &Summary::passes, &ShardResult::summary) &&
                      std::ranges::none_of(summary.gaps, &Gap::prevents_pass);
     return merged;

@@ -11,7 +11,10 @@ double starts_for(const PlannedFault& planned) {
     if (fault == Fault::killed_twice) return 2;
     // Only a service that takes one request at a time gets a second replica for it.
     if (fault == Fault::requests_overlap) return 0.5;
-    return kills(fault) || fault == Fault::terminated || fault == Fault::second_replica ? 1 : 0;
+    return kills(fault) || fault == Fault::terminated || fault == Fault::deployment ||
+                   fault == Fault::second_replica
+               ? 1
+               : 0;
 }
 
 }  // namespace

@@ -25,6 +25,7 @@ std::vector<Step> course_in(const std::string& service, const Record& baseline) 
 enum class Family : std::uint8_t { stop, error, overlap, other };
 
 Family family_of(const PlannedFault& planned) {
+    if (planned.fault == Fault::backlog) return Family::other;
     const Fault fault = planned.injected();
     if (kills(fault) || fault == Fault::child_killed) return Family::stop;
     if (fault == Fault::request_lost || fault == Fault::answer_lost || fault.name == "failed")
@@ -199,7 +200,7 @@ Window window_of(const Finding& finding, const Cause& cause, const Record& basel
     const Family family = family_of(fault);
     // An error is handled, or is not, at its own line.
     if (!own || !finding.plan.then.empty() || finding.breach.message == 0 ||
-        (family != Family::stop && family != Family::overlap && !pauses && !fault.cause))
+        (family != Family::stop && family != Family::overlap && !pauses && !fault.is_retry()))
         return window;
     std::uint32_t first = *own;
     std::uint32_t last = *own;

@@ -18,6 +18,7 @@ bool finds_much(Fault kind) {
 TrialOrder order_singles(const std::vector<PlannedFault>& faults, const OrderRules& rules) {
     TrialOrder order;
     const auto group_of = [&](const PlannedFault& fault) -> std::vector<PlannedFault>& {
+        if (fault.fault == Fault::backlog) return order.last;
         const PlannedFault retry = {fault.at, Fault::request_retried, fault.former_names,
                                     fault.injected()};
         const bool is_early = rules.effects && rules.effects->precedes_all_effects(fault);
@@ -31,6 +32,10 @@ TrialOrder order_singles(const std::vector<PlannedFault>& faults, const OrderRul
         return rules.effects && !finds_much(fault.fault) ? order.last : order.first;
     };
     if (rules.effects) order.first = rules.effects->most_telling(faults);
+    // No other trial can show that each replica has the schedule.
+    for (const PlannedFault& fault : faults)
+        if (fault.at.command == schedule_step && fault.fault == Fault::second_replica)
+            order.first.insert(order.first.begin(), fault);
     for (const PlannedFault& fault : likeliest_first(faults, rules.points))
         if (std::ranges::count(order.first, fault) == 0) group_of(fault).push_back(fault);
     // An outage leaves broken connections in pools.

@@ -42,13 +42,14 @@ struct CauseRow {
 };
 using CauseRows = std::vector<CauseRow>;
 
+CauseRows scheduling_causes();
 CauseRows living_causes();
 CauseRows racing_causes();
 CauseRows consuming_causes();
 CauseRows writing_causes();
 CauseRows retrying_causes();
 
-/// In the order in which they are tried, which is that of the five lists above.
+/// In the order in which they are tried, which is that of the lists above.
 const CauseRows& every_cause();
 
 bool has_wrong_detail(const Incident& incident, Detail detail);

@@ -82,8 +82,8 @@ MaybeMatch match_if(bool holds, const Incident& incident) {
 const CauseRows& every_cause() {
     static const CauseRows all = [] {
         CauseRows rows;
-        for (const CauseRows& part : {living_causes(), racing_causes(), consuming_causes(),
-                                      writing_causes(), retrying_causes()})
+        for (const CauseRows& part : {scheduling_causes(), living_causes(), racing_causes(),
+                                      consuming_causes(), writing_causes(), retrying_causes()})
             rows.insert(rows.end(), part.begin(), part.end());
         return rows;
     }();

@@ -154,7 +154,7 @@ bool Incident::has_wrong_rows(const Action& action) const {
 Actions Incident::find_repeated() const {
     const bool may_repeat = is_about_data(breach().promise) || breaks(Promise::checks_hold);
     if (!may_repeat || breaks(Promise::none_lost)) return {};
-    const std::size_t keys = needs_other_key(plan()) ? 2 : 1;
+    const std::size_t keys = needs_other_key(plan()) || plan().has(Fault::backlog) ? 2 : 1;
     Actions found;
     for (const Action* const effect : effects_in(trial_)) {
         const auto is_alike = [&](const Action& each) {

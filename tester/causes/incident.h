@@ -34,6 +34,7 @@ public:
     const Breach& breach() const { return violation_.breach; }
     const TrialPlan& plan() const { return violation_.plan; }
     const Record& record() const { return violation_.trial; }
+    const Record& baseline_record() const { return violation_.baseline; }
     bool breaks(Promise promise) const { return breach().promise == promise; }
     bool uses(const std::string& library) const { return libraries_.contains(library); }
 

@@ -62,8 +62,12 @@ MaybeMatch uncaught_error(const Incident& it) {
 }
 
 MaybeMatch exit_during_job(const Incident& it) {
-    if (!it.has_fault({"terminated"}) || !it.has_stopped() || !it.fault()->traits.is_job) return {};
-    if (!(it.lacks_work() || it.breaks(Promise::none_stuck)) || it.attempt().empty()) return {};
+    if (!it.has_fault({"terminated", "deployment"}) || !it.has_stopped() ||
+        !it.fault()->traits.is_job)
+        return {};
+    const bool is_left = it.breaks(Promise::none_stuck) ||
+                         (it.breaks(Promise::none_different) && it.later_attempts().empty());
+    if (!(it.lacks_work() || is_left) || it.attempt().empty()) return {};
     // Another message of a batch, or a job that was finished, has gone wrong in another way.
     const bool is_unfinished = it.record().application
                                    ? !it.undone().empty()
@@ -141,7 +145,13 @@ CauseRows living_causes() {
         {.name = "exit-during-job",
          .title = "{service} exits on SIGTERM in the middle of a job",
          .test = exit_during_job,
-         .repairs = {{"On SIGTERM, stop taking jobs, and finish those in progress before you exit. "
+         .repairs = {{"On SIGTERM, stop taking jobs, and finish or give back those in progress. A "
+                      "recovery at start-up does not find them, because the new replica starts "
+                      "before the old one stops.",
+                      [](const Incident& it, const Match&) {
+                          return it.has_fault({"deployment"});
+                      }},
+                     {"On SIGTERM, stop taking jobs, and finish those in progress before you exit. "
                       "A crash gives no such warning, so test kills too."}},
          .is_secondary = true},
         {.name = "missed-heartbeats",

@@ -93,6 +93,9 @@ MaybeMatch older_event_wins(const Incident& it) {
     const Actions writes = those_of(it.trial(), overwrites);
     if (writes.size() < 2) return {};
     const Action* const last = writes.back();
+    if (it.has_fault({"swapped"}))
+        return last->step.request < writes.end()[-2]->step.request ? match_of({last})
+                                                                   : MaybeMatch();
     const std::uint32_t request = calls.back().call.request;
     const std::uint32_t before = calls.end()[-2].call.request;
     if (calls.back().role == SentCall::Role::repeat && request < before) return match_of({last});
@@ -101,6 +104,18 @@ MaybeMatch older_event_wins(const Incident& it) {
         last->attempt == it.fault()->attempt && stale_reads(it).empty())
         return match_of({last});
     return {};
+}
+
+/// `updated` finds no row and is answered with success. `created` then adds the row.
+MaybeMatch early_event_dropped(const Incident& it) {
+    if (!it.has_fault({"swapped"}) || !is_about_data(it.breach().promise)) return {};
+    const auto is_its_effect = [&](const Action& each) {
+        return each.step.request == it.plan().fault.value().at.request + 1 && each.is_effect() &&
+               it.damage_at(each) != nullptr;
+    };
+    const Action* const usual = first_of(it.baseline(), is_its_effect);
+    return usual != nullptr && first_of(it.trial(), is_its_effect) == nullptr ? match_of({usual})
+                                                                              : MaybeMatch();
 }
 
 /// Two different operations may each write a constant, such as `shipped` and `cancelled`. Only a
@@ -229,6 +244,12 @@ CauseRows racing_causes() {
               {"Store the event's version or time in the row, and let {0} write only if its event "
                "is newer, in the same statement. Skipping known event ids is not enough, because "
                "an older event can also arrive late."}},
+         .lesson = "stale-overwrite"},
+        {.name = "early-event-dropped",
+         .title = "{service} drops an event that arrives before the one it depends on",
+         .test = early_event_dropped,
+         .repairs = {{"Let whichever event comes first create the row, and keep the newer state. "
+                      "Or refuse the early event with an error, so that it is sent again."}},
          .lesson = "stale-overwrite"},
         {.name = "lost-update",
          .title = "{service} loses an update: {1} writes a value from a stale {0}",

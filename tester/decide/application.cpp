@@ -19,6 +19,7 @@ bool Decider::chooses_for_application() {
     if (awaits_outage() || awaits_held_request()) return true;
 
     const End end = {plan.is_start_up ? End::Kind::started : End::Kind::settled};
+    if (plan.watch_for.count() > 0) return watches_schedule() || act(end);
     if (memory_.later && plan.awaits_later_timers) return awaits_later_timers() || act(end);
     if (plan.is_start_up) {
         const Milliseconds length = std::max(plan.idle_for, timing::application_start);
@@ -45,19 +46,23 @@ bool Decider::chooses_for_application() {
                                  : waits(std::min<Milliseconds>(length, plan.patience), what)) ||
                act(Proceed::send_request);
     }
-    if (trial_.faults.pause) {
-        // Without a replica, a long pause would only use up the retries of the other services.
-        const WorkerView& paused = trial_.workers.at(trial_.faults.pause->worker);
-        const bool has_replica = std::ranges::any_of(trial_.workers, [&](const WorkerView& other) {
-            return other.is_served() && other.service == paused.service;
-        });
-        return skips_quiet_time(has_replica ? horizon() : timing::assumed_threshold,
-                                "the pause to end") ||
+    if (trial_.next_restart)
+        return skips_quiet_time(*trial_.next_restart, "the restart") || act(Proceed::restart_all);
+    if (trial_.faults.pause)
+        return skips_quiet_time(length_of_pause(horizon()), "the pause to end") ||
                act(Proceed::resume);
-    }
     if (skips_quiet_time(horizon(), "the services to finish", true)) return true;
     if (trial_.has_late_duplicate) return act(Proceed::publish_duplicate);
     return awaits_later_timers() || act(end);
+}
+
+/// Without a replica, a long pause would only use up the retries of the other services.
+Milliseconds Decider::length_of_pause(Milliseconds with_replica) const {
+    const WorkerView& paused = trial_.workers.at(trial_.faults.pause.value().worker);
+    const bool has_replica = std::ranges::any_of(trial_.workers, [&](const WorkerView& other) {
+        return other.is_served() && other.service == paused.service;
+    });
+    return has_replica ? with_replica : timing::assumed_threshold;
 }
 
 bool Decider::watches_idle(Milliseconds length) {

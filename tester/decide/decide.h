@@ -64,6 +64,7 @@ enum class Proceed : std::uint8_t {
     publish_second_round,
     publish_duplicate,
     send_request,
+    restart_all,
     resume,
     release_request,
     end_outage,

@@ -65,6 +65,7 @@ private:
     // application.cpp: services that are judged by their data.
     bool chooses_for_application();
     bool watches_idle(Milliseconds length);
+    Milliseconds length_of_pause(Milliseconds with_replica) const;
     bool awaits_later_timers();
     bool skips_quiet_time(Milliseconds length, const std::string& what, bool may_hurry = false);
 
@@ -81,6 +82,10 @@ private:
     bool awaits_horizon(Awaited awaited, const std::string& what,
                         const std::string& situation = {});
     bool nudges_blocked_workers(Milliseconds elapsed, Milliseconds end);
+
+    // schedule.cpp: an application that gets no request.
+    bool watches_schedule();
+    bool jumps_in_watch(Milliseconds elapsed, Milliseconds most);
 
     // real_time.cpp: the same for workers that keep the machine's clock.
     bool offers_recovery_in_real_time(const Messages& left);

@@ -100,6 +100,8 @@ struct ActiveFaults {
         std::optional<Milliseconds> length = {};
         /// Set if it is held so that another worker or request can come to the same step.
         std::optional<Step> awaited = {};
+        /// Its worker gets SIGTERM when the hold ends, and a new replica takes over.
+        bool is_replaced = false;
     };
     /// A fault that fires again when its step comes again.
     struct Recurring {
@@ -273,6 +275,9 @@ struct Snapshot {
         bool only_tries_request = false;
         /// The job may end without a record that it has failed.
         bool may_drop_job = false;
+        /// See `Staging`.
+        Milliseconds watch_for{0};
+        std::optional<Milliseconds> watch_jump = {};
     };
     /// The first request of a worker that a real server has not answered yet.
     struct Running {
@@ -342,6 +347,8 @@ struct Snapshot {
     bool has_late_duplicate = false;
     /// The quiet time after which the next --request command is due.
     std::optional<Milliseconds> next_request = {};
+    /// The same for the restart of all services.
+    std::optional<Milliseconds> next_restart = {};
 
     // These cost time, so they are filled in only when `decide` asks for them.
     Count count = {};

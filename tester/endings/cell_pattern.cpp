@@ -97,9 +97,9 @@ bool CellPattern::learn_time(const std::vector<const Cell*>& samples) {
     if (!std::ranges::all_of(samples, [](const Cell* cell) { return time_of(*cell).has_value(); }))
         return false;
     const double time = time_of(example_).value();
+    const bool is_fixed = is_constant_ && !(example_.has_fixed_clock && time > example_.span.to);
     // A fixed time stays exact, unless it may be today's date.
-    if (is_constant_ &&
-        (time > example_.span.to + one_hour || time < example_.span.from - 2 * one_day))
+    if (is_fixed && (time > example_.span.to + one_hour || time < example_.span.from - 2 * one_day))
         return false;
     const auto distances = [&](TimeSpan Cell::*span) {
         std::set<double> all;
@@ -116,8 +116,8 @@ bool CellPattern::learn_time(const std::vector<const Cell*>& samples) {
     const auto [nearest, furthest] = follows_machine_ ? machines : ours;
     const double delay = follows_machine_ ? 0 : example_.span.to - example_.span.from;
     // A time that is not ahead of its write only says when something happened.
-    form_ = samples.size() > 1 && !is_constant_ && nearest > delay + 2 * one_minute ? Form::deadline
-                                                                                    : Form::time;
+    form_ = samples.size() > 1 && !is_fixed && nearest > delay + 2 * one_minute ? Form::deadline
+                                                                                : Form::time;
     const double margin = std::max({unit, furthest - nearest, nearest / 4});
     low_ = nearest - delay - margin;
     high_ = furthest + margin;

@@ -70,6 +70,7 @@ struct CellHistory {
 void describe(Cell& cell, const Write& write, const std::string& column, const ColumnRoles& roles) {
     const Column& known = declared(write, column);
     const std::string id = column_id(write, column);
+    cell.has_fixed_clock = roles.has_fixed_clock;
     cell.is_plain_number =
         known.is_generated || !known.references.empty() || roles.plain_numbers.contains(id);
     if (write.before || write.kind != Write::Kind::row) return;

@@ -40,6 +40,8 @@ struct Cell {
     Origin origin = Origin::given;
     /// It is no Unix time, whatever its size.
     bool is_plain_number = false;
+    /// See `ColumnRoles::has_fixed_clock`.
+    bool has_fixed_clock = false;
     /// The tables in which another new row has this value as its key.
     std::set<std::string> parents = {};
     /// That is no coincidence, because the column is a foreign key or the value is a random id.
@@ -81,6 +83,8 @@ struct ColumnRoles {
     std::map<std::string, Origin> origins = {};
     /// They point into one table, so their order is fixed.
     std::set<const JobLibrary*> libraries = {};
+    /// All trials run at the same time of day, so equal deadlines may still come from the clock.
+    bool has_fixed_clock = false;
 };
 std::string column_id(const Write& write, const std::string& column);
 /// What the store says about the column, or the defaults.

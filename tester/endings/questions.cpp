@@ -54,6 +54,11 @@ constexpr std::array claim_table = {
               .hides = "half-done work that blocks a retry or is never cleaned up",
               .names = "idempotency nonce cache draft intent last_used last_seen last_login "
                        "last_active last_activity last_access last_accessed"},
+    ClaimInfo{.claim = Claim::per_replica,
+              .words = "is written by each replica",
+              .hides = "a scheduled job that runs twice",
+              .names = "heartbeat beat tick ping alive keepalive health healthz healthcheck "
+                       "checkin presence metric stat telemetry span trace"},
     ClaimInfo{.claim = Claim::unchecked,
               .words = "may stay unchecked",
               .hides = "a lost or repeated write",

@@ -16,6 +16,7 @@ enum class Claim : std::uint8_t {
     is_log,
     row_per_attempt,
     may_remain,
+    per_replica,
     unchecked
 };
 

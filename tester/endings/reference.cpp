@@ -110,6 +110,7 @@ Reference::Reference(Evidence evidence)
       background_(evidence_.idle, evidence_.baselines, roles_),
       details_(evidence_.ignored, background_.places()) {
     sim::ensure(evidence_.baselines.size() > 1, "only several baselines show what varies");
+    roles_.has_fixed_clock = evidence_.has_fixed_clock;
     recognise_libraries(evidence_.baselines, roles_);
     recognise_libraries(evidence_.idle, roles_);
     recognise_libraries(evidence_.commands, roles_);

@@ -24,6 +24,7 @@ public:
         bool doubts_repeats = true;
         /// Those of the baseline's steps.
         std::vector<std::string> commands = {};
+        bool has_fixed_clock = false;
     };
 
     /// A random value that is stored in a row, and sent in a mail, call or message.

@@ -116,6 +116,39 @@ constexpr std::array rule_table = {
         .example = "The other key has filled a cache.",
         .note =
             "no overlap with another key was possible, because the request then takes other steps"},
+    RuleInfo{
+        .rule = Rule::own_ending,
+        .name = "own-ending",
+        .sentence =
+            "In a `backlog`, the job with the fault may end as it does under that fault alone.",
+        .example = "A job is lost after an error, and the next job is done.",
+        .note = "a job of a backlog goes wrong as it does under its fault alone (see --only {})"},
+    RuleInfo{
+        .rule = Rule::merged_jobs,
+        .name = "merged-jobs",
+        .sentence = "A `backlog` is not compared if its jobs write other values together than one "
+                    "by one, even without a fault.",
+        .example = "One call carries both orders.",
+        .note =
+            "a backlog was not compared, because jobs that wait together write other values to {}"},
+    RuleInfo{.rule = Rule::skipped_run,
+             .name = "skipped-run",
+             .sentence = "A fault may shift a schedule, or make it skip whole runs, if the "
+                         "schedule then goes on.",
+             .example = "The database is down at the full hour.",
+             .note = "a whole scheduled run is skipped or shifted, and the schedule then goes on"},
+    RuleInfo{.rule = Rule::own_process,
+             .name = "own-process",
+             .sentence = "A recurring write that names its process or its host is no repeat.",
+             .example = "Each replica reports its own pid."},
+    RuleInfo{
+        .rule = Rule::resting_schedule,
+        .name = "resting-schedule",
+        .sentence = "Recurring work may be missing in a trial without a request if it began only "
+                    "after one.",
+        .example = "The first request starts a timer.",
+        .note =
+            "the recurring writes to {} were not tested, because they begin only after a request"},
     RuleInfo{.rule = Rule::other_answer,
              .name = "other-answer",
              .sentence = "An answer may have another status or other values, unless it names a row "

@@ -31,6 +31,11 @@ enum class Rule : std::uint8_t {
     later_timer,
     serial_order,
     no_overlap,
+    own_ending,
+    merged_jobs,
+    skipped_run,
+    own_process,
+    resting_schedule,
     other_answer,
     other_header,
     other_message_id

@@ -58,6 +58,7 @@ void members(Of<TrialPlan> /*type*/, auto& io, auto& it) {
     io("awaits_later_timers", it.awaits_later_timers);
     io("is_slow", it.is_slow);
     io("serial_order", it.serial_order);
+    io("is_schedule_watch", it.is_schedule_watch);
     io("replicated", it.replicated);
 }
 
@@ -175,6 +176,7 @@ void members(Of<Write> /*type*/, auto& io, auto& it) {
     io("call", it.call);
     io("columns", it.columns);
     io.data("headers", it.headers);
+    io("process", it.process);
 }
 
 void members(Of<Answer> /*type*/, auto& io, auto& it) {
@@ -209,6 +211,7 @@ void members(Of<TrialWrites> /*type*/, auto& io, auto& it) {
     io.data("delivered_ids", it.delivered_ids);
     io("writing_steps", it.writing_steps);
     io("temporary_places", it.temporary_places);
+    io("host", it.host);
 }
 
 void members(Of<Leftover> /*type*/, auto& io, auto& it) {
@@ -233,6 +236,7 @@ void members(Of<ApplicationResult> /*type*/, auto& io, auto& it) {
     io("replicated", it.replicated);
     io("has_replica_exited", it.has_replica_exited);
     io("scalable", it.scalable);
+    io("may_run_twice", it.may_run_twice);
     io("keyed_requests", it.keyed_requests);
     io("request_names", it.request_names);
     io("data", it.writes);
@@ -416,9 +420,9 @@ template <class Enum>
 inline constexpr auto words = nullptr;
 template <>
 inline constexpr auto words<Purpose> =
-    std::array{"planned",      "idle",    "baseline",     "late_idle",   "late_baseline",
-               "probe",        "control", "sample",       "repeat",      "fresh",
-               "two_replicas", "longer",  "kept_control", "continuation"};
+    std::array{"planned",      "idle",         "baseline", "late_idle", "late_baseline", "probe",
+               "control",      "sample",       "repeat",   "fresh",     "two_replicas",  "longer",
+               "kept_control", "continuation", "schedule", "part"};
 template <>
 inline constexpr auto words<Rival> =
     std::array{"same_key", "other_key", "next_request", "other_operation"};
@@ -428,7 +432,7 @@ template <>
 inline constexpr auto words<Clock> = std::array{"stands", "runs"};
 template <>
 inline constexpr auto words<SentCall::Role> =
-    std::array{"in_order", "serial", "overlapping", "following", "repeat"};
+    std::array{"in_order", "serial", "overlapping", "following", "repeat", "early"};
 template <>
 inline constexpr auto words<WorkerFault::Site> = std::array{
     "any_step", "own_request", "consumer_step", "consumer_work", "call", "by_role", "none"};

@@ -20,6 +20,8 @@ std::vector<Calls> serial_orders(const std::vector<SentCall>& calls) {
     std::vector<SentCall> sent = calls;
     std::erase_if(sent, [](const SentCall& each) { return each.role == Role::repeat; });
     if (sent.empty()) return {};
+    if (std::ranges::count(sent, Role::early, &SentCall::role) > 0)
+        return {calls_in_order(std::ranges::max(sent, {}, &SentCall::call).call.request + 1)};
     // Only the last call can have failed, or the last two if they overlap.
     const std::size_t open = sent.back().is_rival() ? 2 : 1;
     const SentCall& first = sent.at(sent.size() - open);

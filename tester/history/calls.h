@@ -38,7 +38,10 @@ struct SentCall {
         /// The same, but its caller has seen the one before it succeed, so it must come second.
         following,
         /// It repeats an earlier call, and must change nothing.
-        repeat
+        repeat,
+        /// It comes before the call that it usually follows. If it is refused, it is sent again
+        /// after that one.
+        early
     };
 
     Call call = {};

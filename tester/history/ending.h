@@ -177,6 +177,13 @@ struct ApplicationResult : Comparison {
     /// commands that can be sent with another key.
     std::set<std::string> scalable = {};
     std::set<std::uint32_t> keyed_requests = {};
+    /// The services that have several replicas, or that serve requests or jobs and may get a
+    /// second.
+    std::set<std::string> may_run_twice = {};
+    /// The period of each place that recurring work writes. Only trials without faults have it.
+    std::map<std::string, std::chrono::milliseconds> recurring = {};
+    /// It is about a scheduled run, and had no request.
+    bool is_scheduled = false;
     /// With flows: the name of each of `FlowOperation::requests`.
     std::vector<std::string> request_names = {};
 

@@ -11,6 +11,7 @@
 #include "model/sqs/wire/faults.h"
 #include "tester/durations.h"
 #include "tester/servers/http_stub.h"
+#include "tester/servers/postgres_deadlock.h"
 
 namespace redeliver::tester {
 namespace {
@@ -140,6 +141,22 @@ constexpr std::array general_table = {
                 .needs_clock = true,
                 .is_default = false,
                 .generation = 4},
+    WorkerFault{.name = Fault::deployment.name,
+                .sentence = "a new replica starts, and then the old one gets SIGTERM {}",
+                .before = [](FaultControls& controls) { controls.deploy(); },
+                .site = Site::by_role,
+                .needs_clock = true,
+                .generation = 5},
+    WorkerFault{.name = Fault::backlog.name,
+                .sentence = "the jobs of two requests wait together",
+                .site = Site::by_role,
+                .needs_clock = true,
+                .generation = 5},
+    WorkerFault{.name = Fault::swapped.name,
+                .sentence = "two requests arrive in the other order",
+                .site = Site::by_role,
+                .is_default = false,
+                .generation = 5},
 };
 
 /// The first row of each name. The servers' faults come before the outages.
@@ -153,7 +170,7 @@ const std::vector<const WorkerFault*>& built_in_rows() {
              {Table(general_faults().begin(), outages), Table(model::redis::wire::faults::table),
               http_stub_faults(), Table(model::kafka::wire::faults::table),
               Table(model::rabbitmq::wire::faults::table), Table(model::sqs::wire::faults::table),
-              Table(outages, general_faults().end())})
+              Table(outages, general_faults().end()), postgres_faults()})
             for (const WorkerFault& row : table)
                 if (std::ranges::count(first, row.name, &WorkerFault::name) == 0)
                     first.push_back(&row);
@@ -216,6 +233,12 @@ std::span<const Fault> causes_of_retries() {
     return causes;
 }
 
+std::span<const Fault> faults_in_backlog() {
+    static constexpr std::array faults = {Fault::deadlock, Fault{"failed"}, Fault::request_lost,
+                                          Fault::killed_before};
+    return faults;
+}
+
 bool kills(Fault fault) {
     return fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
 }
@@ -224,6 +247,7 @@ bool fires_outside_requests(Fault fault) {
     return fault == Fault::short_outage || fault == Fault::long_outage ||
            fault == Fault::published_twice || fault == Fault::empty_restart ||
            fault == Fault::request_repeated || fault == Fault::second_replica ||
+           fault == Fault::deployment || fault == Fault::swapped ||
            first_row(fault).when_idle != nullptr;
 }
 

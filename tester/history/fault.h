@@ -20,7 +20,7 @@ struct Fault {
     static const Fault killed_before, killed_after, request_lost, answer_lost, paused, terminated,
         renamed, short_outage, long_outage, published_twice, empty_restart, request_retried,
         request_repeated, requests_overlap, second_replica, killed_twice, child_killed, slow_work,
-        always_fails;
+        always_fails, deployment, backlog, swapped, deadlock;
 
     friend bool operator==(Fault, Fault) = default;
     /// In the order of `every_fault`, and then by name.
@@ -46,6 +46,10 @@ inline constexpr Fault Fault::killed_twice{"killed twice"};
 inline constexpr Fault Fault::child_killed{"child killed"};
 inline constexpr Fault Fault::slow_work{"slow work"};
 inline constexpr Fault Fault::always_fails{"always fails"};
+inline constexpr Fault Fault::deployment{"deployment"};
+inline constexpr Fault Fault::backlog{"backlog"};
+inline constexpr Fault Fault::swapped{"swapped"};
+inline constexpr Fault Fault::deadlock{"deadlock"};
 
 /// Those that need no help from a server.
 std::span<const WorkerFault> general_faults();
@@ -61,6 +65,8 @@ std::vector<Fault> faults_named(std::string_view name);
 std::vector<std::string_view> fault_names();
 /// The faults that `request retried` uses to make a request fail.
 std::span<const Fault> causes_of_retries();
+/// The faults that one job of a `backlog` can get.
+std::span<const Fault> faults_in_backlog();
 /// `killed before`, `killed after` and `renamed`.
 bool kills(Fault fault);
 /// Whether it can be planned for a moment that is no request.

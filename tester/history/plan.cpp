@@ -8,6 +8,7 @@ std::string Step::name() const { return service.empty() ? command : command + " 
 
 bool PlannedFault::includes(Fault kind) const {
     return kind == fault || kind == cause ||
+           (fault == Fault::deployment && kind == Fault::terminated && is_request(at)) ||
            (fault == Fault::killed_twice && kind == Fault::killed_before) ||
            (fault == Fault::second_replica && kind == Fault::paused && is_request(at));
 }
@@ -17,7 +18,8 @@ std::string idle_step_of(std::string_view server) {
 }
 
 bool is_request(const Step& step) {
-    return !step.command.starts_with(idle_step) && step.command != publish_step;
+    return !step.command.starts_with(idle_step) && step.command != publish_step &&
+           step.command != schedule_step;
 }
 
 bool has_single_message(const TrialPlan& plan) {
@@ -40,8 +42,7 @@ bool resets_offset(const TrialPlan& plan) {
 
 Calls calls_of(const TrialPlan& plan, std::size_t requests) {
     if (!plan.serial_order.empty()) return plan.serial_order;
-    if (!plan.fault || plan.fault->fault != Fault::requests_overlap)
-        return calls_in_order(requests);
+    if (!plan.fault || !plan.fault->has_rival()) return calls_in_order(requests);
     const std::uint32_t held = plan.fault->at.request;
     // The other key needs what its earlier requests create.
     Calls calls = plan.fault->rival == Rival::other_key ? mirrored(calls_in_order(held)) : Calls();
@@ -50,6 +51,7 @@ Calls calls_of(const TrialPlan& plan, std::size_t requests) {
 }
 
 Call rival_of(const PlannedFault& overlap) {
+    if (overlap.fault == Fault::swapped) return {.request = overlap.at.request + 1};
     if (overlap.rival == Rival::other_operation) return {.request = overlap.other};
     return {.request = overlap.at.request + (overlap.rival == Rival::next_request ? 1 : 0),
             .has_other_key = overlap.rival == Rival::other_key};

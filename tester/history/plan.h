@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include <set>
 #include "tester/history/calls.h"
 #include "tester/history/fault.h"
 
@@ -42,6 +43,8 @@ struct Step {
 /// is published.
 inline constexpr std::string_view idle_step = "idle";
 inline constexpr std::string_view publish_step = "publish";
+/// A trial with a fault here sends no request, and only watches the recurring work.
+inline constexpr std::string_view schedule_step = "schedule";
 /// `idle (PostgreSQL)`: the same for an outage of a server that is not the broker.
 std::string idle_step_of(std::string_view server);
 bool is_request(const Step& step);
@@ -57,17 +60,21 @@ struct PlannedFault {
     Fault fault = Fault::killed_before;
     /// Names that released versions gave the step. An --accept file may still use them.
     std::vector<std::string> former_names = {};
-    /// For `request retried`: the fault that makes the request fail.
+    /// For `request retried`: the fault that makes the request fail. For `backlog`: that of one
+    /// job.
     std::optional<Fault> cause = {};
-    /// For `requests overlap`.
+    /// For `requests overlap` and `backlog`.
     Rival rival = Rival::same_key;
-    /// For `Rival::other_operation`: its index in `FlowOperation::requests`.
+    /// For `Rival::other_operation`: its index in `FlowOperation::requests`. For `backlog`: 1 if
+    /// the second job gets the fault.
     std::uint32_t other = 0;
 
     /// The kind whose row is carried out at the step.
     Fault injected() const { return cause.value_or(fault); }
     /// Whether it is of this kind, or begins with a fault of this kind.
     bool includes(Fault kind) const;
+    bool is_retry() const { return fault == Fault::request_retried; }
+    bool has_rival() const { return fault == Fault::requests_overlap || fault == Fault::backlog; }
     friend auto operator<=>(const PlannedFault&, const PlannedFault&) = default;
 };
 
@@ -77,6 +84,24 @@ enum class Processes : std::uint8_t { kept, fresh };
 /// The broker's clock stands still while anybody works, unless the question is whether the work
 /// takes too long.
 enum class Clock : std::uint8_t { stands, runs };
+
+/// What a trial of an application needs to know from the baselines. It is added just before the
+/// trial runs, so no file stores it.
+struct Staging {
+    /// The trial sends no request, and lasts for this long.
+    std::chrono::milliseconds watch_for{0};
+    /// Without it, the jumps of such a trial grow as in `timing::watch_jump`.
+    std::optional<std::chrono::milliseconds> watch_jump = {};
+    /// The services that run twice for `second replica` at the schedule.
+    std::set<std::string> replicas = {};
+    /// For `deployment`: the quiet time after which only delayed work is left.
+    std::chrono::milliseconds restart_after{0};
+    /// For `backlog`: the request that takes the jobs, and how often one job has the fault's step.
+    std::string fetch = {};
+    std::uint32_t steps_per_job = 0;
+
+    friend bool operator==(const Staging&, const Staging&) = default;
+};
 
 struct TrialPlan {
     std::optional<PlannedFault> fault = {};
@@ -111,8 +136,14 @@ struct TrialPlan {
     Calls serial_order = {};
     /// The service that gets the two requests of an overlap in different replicas.
     std::optional<std::string> replicated = {};
+    /// Without a fault or a request, it watches the recurring work.
+    bool is_schedule_watch = false;
+    Staging staging = {};
 
     bool has(Fault kind) const { return fault && fault->fault == kind; }
+    bool only_watches_schedule() const {
+        return is_schedule_watch || (fault && fault->at.command == schedule_step);
+    }
     friend bool operator==(const TrialPlan&, const TrialPlan&) = default;
 };
 
@@ -125,7 +156,7 @@ bool strikes_at_start(const TrialPlan& plan);
 bool resets_offset(const TrialPlan& plan);
 /// The calls that a trial sends one after the other. An overlap ends with the call that is held.
 Calls calls_of(const TrialPlan& plan, std::size_t requests);
-/// The call that runs while another is held.
+/// The call that runs while another is held, or that overtakes it.
 Call rival_of(const PlannedFault& overlap);
 bool needs_other_key(const TrialPlan& plan);
 

@@ -167,6 +167,9 @@ struct Record {
     /// reads.
     std::map<Step, std::vector<std::string>> stacks = {};
     std::set<std::string> poll_stacks = {};
+    /// In a watch of the schedule: when each shape of request came, with each `kind_of_reply`.
+    std::map<std::pair<std::string, std::string>, std::vector<std::chrono::milliseconds>>
+        request_times = {};
     /// The requests of the workers' start-up, which may have been in an earlier trial.
     std::vector<Step> start = {};
     /// The name of the request that last took each message out of a place in the broker.

@@ -72,6 +72,8 @@ struct Write {
     /// Those of an HTTP call, with names in lower case. A message has `message-id`, if its producer
     /// has set that property.
     Row headers = {};
+    /// `web-1`. Only trials without a request have it.
+    std::string process = {};
 };
 
 /// The last HTTP reply to one run of a --request command.
@@ -122,6 +124,9 @@ struct TrialWrites {
     std::vector<WritingStep> writing_steps = {};
     /// Places that were written and have no `Write`, such as keys that expire and were only set.
     std::set<std::string> temporary_places = {};
+    /// The host name that all replicas share here, unlike in production. Only watches of the
+    /// schedule have it.
+    std::string host = {};
 };
 
 }  // namespace redeliver::tester

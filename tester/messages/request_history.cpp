@@ -18,14 +18,6 @@ bool has_digit(std::string_view text) {
     return text.find_first_of("0123456789") != std::string_view::npos;
 }
 
-std::string kind_of_reply(const std::string& shape, const model::Response& reply) {
-    // A function that finds no job may return one row of NULLs.
-    const bool is_empty =
-        std::ranges::all_of(reply.texts, [](const std::string& text) { return text.empty(); });
-    return shape + (reply.changed_data ? "\nchanged " : "\n") +
-           (is_empty ? masked(reply.content) : "data");
-}
-
 }  // namespace
 
 std::string masked(std::string_view text) {
@@ -88,6 +80,14 @@ std::string shape_of(const model::Request& request) {
     return shape;
 }
 
+std::string kind_of_reply(const std::string& shape, const model::Response& reply) {
+    // A function that finds no job may return one row of NULLs.
+    const bool is_empty =
+        std::ranges::all_of(reply.texts, [](const std::string& text) { return text.empty(); });
+    return shape + (reply.changed_data ? "\nchanged " : "\n") +
+           (is_empty ? masked(reply.content) : "data");
+}
+
 std::string inferred_name(const model::Request& request) {
     constexpr std::size_t longest = 40;
     const bool is_plain =
@@ -123,6 +123,11 @@ void RequestHistory::add_idle_reply(const std::string& shape, const model::Respo
 
 bool RequestHistory::is_idle_reply(const std::string& shape, const model::Response& reply) const {
     return idle_replies_.contains(kind_of_reply(shape, reply));
+}
+
+void RequestHistory::add_scheduled(const std::string& shape) {
+    background_.erase(shape);
+    scheduled_.insert(shape);
 }
 
 bool RequestHistory::is_new(const model::Request& request, const model::Response& reply) {

@@ -24,6 +24,8 @@ std::size_t path_start(std::string_view name);
 /// What two requests have in common if the same line of code sent them.
 std::string shape_of(const model::Request& request);
 
+/// The shape of a request, and whether it has found or changed anything.
+std::string kind_of_reply(const std::string& shape, const model::Response& reply);
 /// The name of a step that names no message: `INCR stats:sent`.
 std::string inferred_name(const model::Request& request);
 
@@ -45,6 +47,10 @@ public:
     /// Remembers what kind of reply a request gets while an application has nothing to do.
     void add_idle_reply(const std::string& shape, const model::Response& reply);
     bool is_idle_reply(const std::string& shape, const model::Response& reply) const;
+    /// With --scheduled: only the scheduled runs send this request, or get this `kind_of_reply`.
+    void add_scheduled(const std::string& shape);
+    void add_scheduled_reply(const std::string& kind) { idle_replies_.erase(kind); }
+    bool is_scheduled(const std::string& shape) const { return scheduled_.contains(shape); }
 
     /// Whether this exact request has never had this exact reply. Remembers both.
     bool is_new(const model::Request& request, const model::Response& reply);
@@ -63,6 +69,7 @@ public:
 private:
     std::set<std::string> background_;
     std::set<std::string> idle_replies_;
+    std::set<std::string> scheduled_;
     std::unordered_set<std::size_t> exchanges_;
     std::map<std::string, std::uint32_t> inferred_;
     std::set<std::string> common_ids_;

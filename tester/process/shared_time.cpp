@@ -37,6 +37,11 @@ void SharedTime::run() {
     for (WorkerClock* const clock : clocks_) clock->follow();
 }
 
+void SharedTime::set_time_of_day(std::chrono::system_clock::time_point time) {
+    sim::ensure(clocks_.empty(), "the time of day is set only while no process follows it");
+    to_time_of_day_ += std::chrono::ceil<Milliseconds>(time - time_of_day());
+}
+
 void SharedTime::reset() {
     sim::ensure(clocks_.empty(), "time goes back only while no process follows it");
     const Moment machine = real_now();

@@ -34,6 +34,8 @@ public:
     void run();
     /// Goes back to the machine's time. No process may have a clock.
     void reset();
+    /// No process may have a clock.
+    void set_time_of_day(std::chrono::system_clock::time_point time);
 
 private:
     friend class WorkerClock;

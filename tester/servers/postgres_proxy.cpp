@@ -11,6 +11,7 @@
 #include "tester/process/not_testable.h"
 #include "tester/process/server_socket.h"
 #include "tester/servers/postgres_answers.h"
+#include "tester/servers/postgres_deadlock.h"
 #include "tester/servers/postgres_reader.h"
 
 namespace redeliver::tester {
@@ -88,7 +89,15 @@ public:
         if (request.name.empty() && client.next->has_sync && client.answers.commits_at_sync())
             request.shape = {request.name = "COMMIT"};
         if (request.name.empty()) request.role = model::Request::Role::setup;
+        for (const char* const verb : {"INSERT ", "UPDATE ", "DELETE "})
+            if (request.name.starts_with(verb)) request.faults = {postgres_faults().front().name};
         return &request;
+    }
+
+    void inject(std::string_view /*fault*/, ConnectionId connection) override {
+        Client& client = clients_.at(connection);
+        client.next.value().bytes = with_failing_statement(client.next.value().bytes);
+        client.has_deadlock = true;
     }
 
     void execute(ConnectionId connection) override {
@@ -108,6 +117,10 @@ public:
         // A service that sends many notifications is at work, and must not pass for one that spins.
         reply.changed_data |= clock_ != DatabaseClock::real && reply.content.ends_with("NOTIFY");
         reply.bytes = std::exchange(client.received, {});
+        if (std::exchange(client.has_deadlock, false)) {
+            reply.bytes = with_deadlock_error(reply.bytes);
+            reply.line = "ERROR: deadlock detected";
+        }
         reply.closes = client.server.has_ended();
         if (!client.answers.is_in_transaction()) flush_notifications(&client);
         return reply;
@@ -184,6 +197,7 @@ private:
         /// Set from a message of the login, or our own Sync, until the server's answer.
         std::optional<Moment> owed_since = {};
         bool listens = false;
+        bool has_deadlock = false;
     };
 
     /// A listener's own server process sends it notifications, some time after their commit. It

@@ -15,6 +15,7 @@
 #include "scenarios/json/units.h"
 #include "tester/sandbox/view_plan.h"
 #include "tester/servers/database_address.h"
+#include "tester/servers/postgres_deadlock.h"
 #include "tester/servers/relay.h"
 #include "tester/servers/smtp_stub.h"
 #include "tester/stores/store.h"
@@ -145,6 +146,19 @@ void check_flows(const Options& options) {
                 fmt::format("--flow: this option cannot be combined with {}: {}", option, why));
 }
 
+void check_scheduled(const Setup& setup) {
+    for (const auto& [is_given, option, why] :
+         {std::tuple(setup.has_request(), "--request or --flow",
+                     "test the requests in a run of their own"),
+          std::tuple(setup.prepare.has_value(), "--prepare", "create the data with --set-up"),
+          std::tuple(!setup.compares_data(), "an option that names the effects",
+                     "a scheduled run has no key"),
+          std::tuple(setup.is_real_time, "--real-time", "each trial would take hours")})
+        if (is_given && setup.is_scheduled)
+            throw std::invalid_argument(fmt::format(
+                "--scheduled: this option cannot be combined with {}: {}", option, why));
+}
+
 void check_allowed_paths(const Setup& setup) {
     for (const std::string& path : setup.allowed_paths) {
         const auto refuse_if = [&](bool is_wrong, std::string_view expected) {
@@ -242,6 +256,9 @@ void check_application(Options& options) {
                 throw std::invalid_argument(
                     fmt::format("{}: this fault needs {}", fault.name, option));
     check_flows(options);
+    check_scheduled(setup);
+    if (options.has_webhooks && !setup.has_request())
+        throw std::invalid_argument("--webhooks: this option needs --request or --flow");
     if (setup.requests.size() > most_requests)
         throw std::invalid_argument(fmt::format("--request: found {} requests, expected at most {}",
                                                 setup.requests.size(), most_requests));
@@ -336,6 +353,7 @@ std::vector<ServerSpec> further_servers(const Options& options) {
                                }});
     };
     add_store("PostgreSQL", setup.postgres, postgres_store);
+    if (!servers.empty()) servers.back().faults = postgres_faults();
     add_store("MySQL", setup.mysql, mysql_store);
     add_store("MongoDB", setup.mongodb, mongodb_store);
     add_store("SQLite", setup.sqlite, sqlite_store);

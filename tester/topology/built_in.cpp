@@ -97,7 +97,7 @@ ServerSpec built_in_broker(std::string_view name, const Options& options) {
                                        .definitions = options.definitions_text,
                                        .is_chosen = setup.broker == name,
                                        .has_tested_clients = setup.is_application(),
-                                       .has_own_publishers = setup.has_request()};
+                                       .has_own_publishers = setup.has_own_work()};
         return {"RabbitMQ", [=](const Attend&) { return rabbitmq::rabbitmq_protocol(own); },
                 rabbitmq::faults::table};
     }
@@ -112,7 +112,7 @@ ServerSpec built_in_broker(std::string_view name, const Options& options) {
             setup.redis ? real_redis_backend(attend, sandbox) : redis::built_in_backend(),
             redis::RedisProtocol::Options{
                 .stream = setup.stream,
-                .publishes = !setup.publish && !setup.has_request() && setup.is_redis()});
+                .publishes = !setup.publish && !setup.has_own_work() && setup.is_redis()});
     };
     return {.name = "Redis", .start = start, .faults = redis::faults::table, .start_inside = start};
 }

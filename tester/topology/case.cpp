@@ -40,13 +40,15 @@ PlannedFault read_fault(Reader in) {
     std::uint32_t request = 1;
     in.number("request", request, {1, most_requests});
     read.at.request = request - 1;
-    if (read.fault == Fault::request_retried) {
+    if (read.is_retry() || read.fault == Fault::backlog) {
+        const std::span<const Fault> allowed =
+            read.is_retry() ? causes_of_retries() : faults_in_backlog();
         std::vector<std::string_view> causes;
-        for (const Fault cause : causes_of_retries()) causes.push_back(cause.name);
-        read.cause = causes_of_retries()[in.choose("cause", 0, causes)];
+        for (const Fault cause : allowed) causes.push_back(cause.name);
+        read.cause = allowed[in.choose("cause", 0, causes)];
     }
-    if (read.fault == Fault::requests_overlap)
-        read.rival = static_cast<Rival>(in.choose("rival", 0, rival_names));
+    if (read.fault == Fault::backlog) in.number("other", read.other, {0, 1});
+    if (read.has_rival()) read.rival = static_cast<Rival>(in.choose("rival", 0, rival_names));
     if (read.rival == Rival::other_operation)
         in.number("other", read.other, {1, most_requests - 1});
     in.require({"command", "message", "occurrence", "kind"});
@@ -59,7 +61,8 @@ PlannedFault read_fault(Reader in) {
     if (read.fault == Fault::published_twice && is_request(read.at))
         refuse_command("publish or idle");
     const WorkerFault& row = first_row(read.fault);
-    if ((row.site == WorkerFault::Site::none || read.fault == Fault::request_repeated) &&
+    if ((row.site == WorkerFault::Site::none || read.fault == Fault::request_repeated ||
+         read.fault == Fault::swapped) &&
         read.fault != Fault::published_twice && read.at.command != idle_step)
         refuse_command("idle");
     if (!is_request(read.at) &&
@@ -80,7 +83,7 @@ Value fault_value(const PlannedFault& planned) {
         put(fault, "inferred", Value{.kind = Value::Kind::boolean, .text = "true"});
     if (planned.at.request > 0) put(fault, "request", number_value(planned.at.request + 1));
     if (planned.cause) put(fault, "cause", text_value(std::string(planned.cause->name)));
-    if (planned.fault == Fault::requests_overlap)
+    if (planned.has_rival())
         put(fault, "rival",
             text_value(std::string(rival_names.at(static_cast<std::size_t>(planned.rival)))));
     if (planned.other > 0) put(fault, "other", number_value(planned.other));
@@ -131,13 +134,14 @@ bool came_with_kafka(Fault fault) {
 /// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
 /// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
 /// several requests, and the fourth generation of faults. Version 12 adds `claims`, and version 13
-/// flows and `no_tls`.
+/// flows and `no_tls`. Version 14 adds schedules, and the fifth generation of faults.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (generation > 4 || setup.is_scheduled || plan.only_watches_schedule()) return 14;
     if (setup.has_flows() || setup.refuses_tls) return 13;
     if (!setup.claims.empty()) return 12;
     if (generation > 3 || setup.requests.size() > 1) return 11;

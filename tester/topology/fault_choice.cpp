@@ -58,7 +58,11 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
         if (is_unwanted || is_too_new) (is_unwanted ? by_option : by_age).push_back(fault.name);
         return is_unwanted || is_too_new;
     });
-    for (const Fault fault : options.with)
+    std::vector<Fault> added = options.with;
+    for (const Fault fault : {Fault::request_repeated, Fault::swapped})
+        if (options.has_webhooks && option_needed_by(fault, options.setup).empty())
+            added.push_back(fault);
+    for (const Fault fault : added)
         if (std::ranges::count(faults, fault) + std::ranges::count(options.without, fault) == 0)
             faults.push_back(fault);
 

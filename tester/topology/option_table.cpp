@@ -179,6 +179,18 @@ const std::vector<OptionInfo>& option_table() {
          "a shell command that gives the application its work, and fails if that is refused; {key} "
          "becomes a word that is new in each trial; several run in their order",
          R"("curl -sf -d @order.json localhost:5000/orders")", request_field()},
+        {"--scheduled",
+         "",
+         "scheduled",
+         "test the application's scheduled runs, and send no request or message",
+         "true",
+         field(&Setup::is_scheduled, Type::flag),
+         Scope::setup,
+         {"--request", "--flow"}},
+        {"--webhooks", "", "webhooks",
+         "the sender may repeat and reorder the requests: adds the faults request-repeated and "
+         "swapped",
+         "true", field(&Options::has_webhooks, Type::flag), Scope::campaign},
         {"--prepare", "COMMAND", "prepare",
          "a shell command that runs before each request, such as a login; it gets no faults, and "
          "its writes are not compared",

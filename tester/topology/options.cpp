@@ -175,16 +175,18 @@ void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed
         throw std::invalid_argument(
             "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
     if (options.shard) check_sharding(options);
-    // The fourth generation has no fault for other workers, so their files need no newer version.
-    const bool has_jobs = options.setup.is_application() || options.setup.publish;
-    if (!has_jobs) options.fault_generation = std::min(options.fault_generation, 3);
+    // Later generations have no fault for this kind of test, so its files need no newer version.
+    const auto [generation, accept_version] = options.setup.is_application() ? std::pair(5, 10)
+                                              : options.setup.publish        ? std::pair(4, 7)
+                                                                             : std::pair(3, 4);
+    options.fault_generation = std::min(options.fault_generation, generation);
     if (options.accepted) options.known = {};
     if (options.accepted && std::filesystem::exists(*options.accepted)) {
         options.known = KnownBreaches(read_file(*options.accepted), *options.accepted);
         if (options.known.fault_generation() < options.fault_generation) {
             options.fault_generation = options.known.fault_generation();
             options.old_file =
-                fmt::format("{} has no line 'version {}'", *options.accepted, has_jobs ? 7 : 4);
+                fmt::format("{} has no line 'version {}'", *options.accepted, accept_version);
         }
     }
     if (!options.accepted && options.setup.is_application() &&

@@ -33,6 +33,7 @@ struct Options {
     std::vector<Fault> with = {};
     std::vector<Fault> without = {};
     std::optional<std::uint32_t> jobs = {};
+    bool has_webhooks = false;
     bool has_starts = false;
     bool has_all_steps = false;
     bool is_exhaustive = false;

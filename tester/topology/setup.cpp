@@ -50,6 +50,7 @@ std::size_t input_of(const Setup& setup, std::uint32_t message) {
 }
 
 std::string shown_key(const Setup& setup, std::uint32_t message) {
+    if (setup.is_scheduled) return "the scheduled run";
     if (setup.has_request() && !setup.has_keyed_request()) return "the request";
     if (setup.poison && message == 1) return MessageTemplate(*setup.poison).key(message);
     const std::size_t input = input_of(setup, message);

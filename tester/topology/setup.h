@@ -148,18 +148,22 @@ struct Setup {
     /// The one of their operations that is under test.
     FlowOperation operation = {};
     bool refuses_tls = false;
+    /// A scheduled run takes the place of the request.
+    bool is_scheduled = false;
 
     bool has_flows() const { return !flows.empty(); }
     bool has_preparation() const { return prepare || has_flows(); }
     std::size_t request_count() const { return has_flows() ? 1 : requests.size(); }
     bool has_request() const { return request_count() > 0; }
+    /// Otherwise redeliver publishes a message.
+    bool has_own_work() const { return has_request() || is_scheduled; }
     bool has_key(std::size_t request) const {
         if (has_flows()) return operation.is_idempotent;
         return requests.at(request).find("{key") != std::string::npos;
     }
     bool has_keyed_request() const;
     bool is_application() const {
-        return procfile || !services.empty() || has_request() || set_up || mysql || mongodb ||
+        return procfile || !services.empty() || has_own_work() || set_up || mysql || mongodb ||
                sqlite || postgres == "empty";
     }
     bool has_sandbox() const { return is_application() && is_isolated == true; }

@@ -23,15 +23,20 @@ std::vector<const WorkerFault*> Topology::faults_of(const ServerSpec& server,
 bool fits_application(Fault fault, const Setup& setup) {
     return !setup.is_application() ||
            (fault.name != "rolling deployment" && fault != Fault::empty_restart &&
-            (fault != Fault::published_twice || !setup.has_request()));
+            (fault != Fault::published_twice || !setup.has_own_work()));
 }
 
 std::string_view option_needed_by(Fault fault, const Setup& setup) {
-    if (fault == Fault::request_retried || fault == Fault::request_repeated ||
-        fault == Fault::requests_overlap)
+    if (fault == Fault::swapped) return setup.requests.size() > 1 ? "" : "two --request options";
+    if (fault == Fault::deadlock)
+        return setup.postgres && setup.is_application() ? ""
+                                                        : "--postgres, and --service or --procfile";
+    if (fault == Fault::request_retried || fault == Fault::backlog ||
+        fault == Fault::request_repeated || fault == Fault::requests_overlap)
         return setup.has_request() ? "" : "--request or --flow";
     if (first_row(fault).site != WorkerFault::Site::by_role || setup.is_application()) return {};
-    if (fault == Fault::second_replica) return "--service or --procfile";
+    if (fault == Fault::second_replica || fault == Fault::deployment)
+        return "--service or --procfile";
     return setup.publish && !setup.is_producer ? "" : "--publish, --service or --procfile";
 }
 

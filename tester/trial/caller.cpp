@@ -12,11 +12,20 @@ namespace redeliver::tester {
 
 void Caller::begin() {
     waiting_ = calls_of(trial_.plan, trial_.setup.request_count());
+    if (const auto& fault = trial_.plan.fault; fault && fault->fault == Fault::backlog)
+        waiting_.push_back(rival_of(*fault));
+    else if (fault && fault->fault == Fault::swapped)
+        std::swap(waiting_.at(fault->at.request), waiting_.at(fault->at.request + 1));
     for (const FlowRequest& each : trial_.setup.operation.requests)
         trial_.record.application.value().request_names.push_back(each.name);
     if (needs_other_key(trial_.plan)) ledger_.add_other_key();
     ledger_.at(1).is_published = true;
     send_next();
+}
+
+Caller::BacklogPhase Caller::backlog_phase() const {
+    if (!trial_.plan.has(Fault::backlog) || waiting_.size() > 1) return BacklogPhase::before;
+    return is_done() ? BacklogPhase::sent : BacklogPhase::sending;
 }
 
 bool Caller::wants_retry() const {
@@ -34,6 +43,7 @@ std::optional<Milliseconds> Caller::wait_before_next() const {
     const std::optional<PlannedFault>& fault = trial_.plan.fault;
     if (waiting_.empty() && (!trial_.plan.has(Fault::request_repeated) || record.was_struck))
         return {};
+    if (backlog_phase() == BacklogPhase::sending) return Milliseconds::zero();
     const bool follows_fault = fault && record.was_struck && is_request(fault->at) &&
                                fault->at.request == trial_.last_request;
     return follows_fault ? timing::between_requests_after_fault : timing::between_requests;
@@ -54,22 +64,40 @@ void Caller::send_next() {
     } else if (waiting_.empty()) {
         const Call call = {trial_.ahead.at(0).at.request};
         trial_.mark_fired(trial_.ahead.begin());
-        Event& event =
-            timeline_.log(Event::Kind::other_fault, "", 1,
-                          fmt::format("{}: {}", Fault::request_repeated.name, idle_step));
-        event.fault = Fault::request_repeated;
-        event.sentence = first_row(Fault::request_repeated).sentence;
+        log_fault(Fault::request_repeated);
         send({call, Role::repeat}, "is sent again");
     } else {
-        const Call call = waiting_.front();
-        waiting_.erase(waiting_.begin());
-        // No fault is planned for the steps of the other key, so they get numbers of their own.
-        trial_.last_request = call.request + (call.has_other_key ? most_requests : 0);
-        // As behind a load balancer, which gives each replica its turn.
-        if (trial_.plan.has(Fault::second_replica))
-            trial_.pool.prefer_last_replica(call.request % 2 == 1);
-        send({call, trial_.plan.serial_order.empty() ? Role::in_order : Role::serial}, "starts");
+        send_waiting();
     }
+}
+
+void Caller::send_waiting() {
+    using Role = SentCall::Role;
+    const TrialPlan& plan = trial_.plan;
+    const Call call = waiting_.front();
+    waiting_.erase(waiting_.begin());
+    Role role = plan.serial_order.empty() ? Role::in_order : Role::serial;
+    if (plan.has(Fault::backlog) && waiting_.empty()) {
+        role = Role::overlapping;
+        log_fault(Fault::backlog);
+    } else if (plan.has(Fault::swapped) && !waiting_.empty() && waiting_.front() < call) {
+        role = Role::early;
+        trial_.mark_fired(trial_.ahead.begin());
+        log_fault(Fault::swapped);
+    }
+    // No fault is planned for the steps of these calls, so they get numbers of their own.
+    trial_.last_request =
+        call.request + (call.has_other_key || role == Role::overlapping ? most_requests : 0);
+    // As behind a load balancer, which gives each replica its turn.
+    if (plan.has(Fault::second_replica)) trial_.pool.prefer_last_replica(call.request % 2 == 1);
+    send({call, role}, "starts");
+}
+
+void Caller::log_fault(Fault fault) {
+    Event& event = timeline_.log(Event::Kind::other_fault, "", 1,
+                                 fmt::format("{}: {}", fault.name, idle_step));
+    event.fault = fault;
+    event.sentence = first_row(fault).sentence;
 }
 
 Milliseconds Caller::send_rival() {
@@ -139,11 +167,15 @@ void Caller::note_exit(const Worker& worker, const Child::End& end) {
                                 "expired or is valid only once",
                                 failure));
         }
-        result.calls.at(running.mapped()).failure = failure;
+        SentCall& sent = result.calls.at(running.mapped());
+        sent.failure = failure;
+        if (sent.role == SentCall::Role::early && !failure.empty())
+            waiting_.insert(waiting_.begin() + 1, sent.call);
+        if (backlog_phase() == BacklogPhase::sent) trial_.last_request = sent.call.request;
         if (trial_.writes && result.http_status != 0 && result.http_status != no_http_reply)
             trial_.writes->add_answer(
                 {.call = running.mapped(),
-                 .request = result.calls.at(running.mapped()).call.request,
+                 .request = sent.call.request,
                  .status = result.http_status,
                  .cells = cells_of_answer(trial_.gate.http_reply(worker.client))});
         result.is_retried_in_vain = !failure.empty() && retries_ == timing::retry_delays.size();

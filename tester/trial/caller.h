@@ -30,9 +30,17 @@ public:
     /// Lets its next request through, or stops it at the request under test.
     void advance_flow();
     bool is_running() const { return !running_.empty(); }
+    /// Whether the last request has ended.
+    bool is_done() const { return waiting_.empty() && !is_running(); }
+
+    /// How far the two requests of a `backlog` are.
+    enum class BacklogPhase : std::uint8_t { before, sending, sent };
+    BacklogPhase backlog_phase() const;
 
 private:
     bool wants_retry() const;
+    void send_waiting();
+    void log_fault(Fault fault);
     void send(SentCall call, std::string what);
     void start(std::size_t position, std::string what);
     void update_failure();

@@ -102,6 +102,12 @@ void Injector::Controls::overlap() {
     trial_.faults.held.value().awaited = step();
 }
 
+void Injector::Controls::deploy() {
+    add_replica();
+    hold(timing::both_replicas);
+    trial_.faults.held.value().is_replaced = true;
+}
+
 void Injector::Controls::slow_down() {
     hold(timing::far_future);
     trial_.faults.held.value().awaited = step();

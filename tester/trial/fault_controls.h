@@ -41,6 +41,7 @@ public:
     void kill_sender() override;
     void slow_down() override;
     void fail_always() override;
+    void deploy() override;
     void break_recovery() override { injector_.recovery_breaks_.begin(server_); }
     void roll_out() override { injector_.rollout_.begin(); }
 

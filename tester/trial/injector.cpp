@@ -48,10 +48,39 @@ void Injector::begin(Messages messages) {
         Controls controls(*this, *row);
         row->when_idle(controls);
     }
+    inject_at_schedule();
     const auto& outage = trial_.faults.outage;
     if (!add_planned_replica() && publisher_.has_postponed() && !recovery_breaks_.is_active() &&
         (!outage || trial_.servers.at(outage->server).is_cached_by_clients()))
         publisher_.publish_first_round();
+}
+
+void Injector::inject_at_schedule() {
+    restart_all(schedule_step);
+    if (!fires_at(Fault::second_replica, schedule_step, 1)) return;
+    trial_.record.events.back().sentence = "a second replica starts";
+    for (const Service& service : trial_.topology.services)
+        if (service.replicas == 1 && trial_.plan.staging.replicas.contains(service.name))
+            supervisor_.add_replica(service.name);
+    trial_.record.application.value().may_run_twice = trial_.plan.staging.replicas;
+}
+
+std::optional<Milliseconds> Injector::wait_before_restart() const {
+    const auto is_restart = [](const PlannedFault& each) {
+        return each.fault == Fault::deployment && each.at.command == idle_step &&
+               each.at.message == 1;
+    };
+    if (!caller_.is_done() || std::ranges::none_of(trial_.ahead, is_restart)) return {};
+    if (trial_.time() < trial_.plan.staging.restart_after) return {};
+    return Milliseconds::zero();
+}
+
+void Injector::restart_all(std::string_view moment) {
+    if (!fires_at(Fault::deployment, moment, 1)) return;
+    trial_.record.events.back().sentence = moment == idle_step
+                                               ? "all services restart while delayed work waits"
+                                               : "all services restart";
+    rollout_.restart_all();
 }
 
 bool Injector::add_planned_replica() {
@@ -130,12 +159,13 @@ void Injector::after_poll() {
     silent_.attend();
 }
 
-bool Injector::holds(ConnectionId id) const {
-    return (trial_.faults.held && trial_.faults.held->connection == id) ||
+bool Injector::holds(ConnectionId id) {
+    return backlog_.holds(id) || (trial_.faults.held && trial_.faults.held->connection == id) ||
            (held_reply_ && held_reply_->connection == id);
 }
 
 std::optional<std::string> Injector::attend() {
+    if (backlog_.is_filling()) return "";
     if (std::ranges::any_of(trial_.pool.workers(),
                             [](const Worker& worker) { return worker.child && worker.resumed_at; }))
         return "";
@@ -261,6 +291,10 @@ void Injector::release_request() {
         if (const Gate::Connection* const connection = trial_.gate.find(held.connection);
             connection && connection->has_left && connection->server->name() == "SMTP")
             trial_.gate.cut(held.connection);
+        if (held.is_replaced) {
+            timeline_.log(Event::Kind::other_fault, worker.name, 0, "gets SIGTERM");
+            supervisor_.replace(worker);
+        }
         return;
     }
     timeline_.log(Event::Kind::crashed, worker.name, held.message, "is killed");
@@ -350,7 +384,11 @@ std::size_t Injector::connections_to(const Worker& worker, const model::Server& 
 
 std::vector<PlannedFault> injected_faults(const TrialPlan& plan) {
     std::vector<PlannedFault> faults = faults_of(plan);
-    for (PlannedFault& each : faults) each.fault = each.injected();
+    for (PlannedFault& each : faults) {
+        if (each.fault == Fault::backlog)
+            each.at.occurrence += each.other * plan.staging.steps_per_job;
+        each.fault = each.injected();
+    }
     return faults;
 }
 

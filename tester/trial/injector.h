@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "tester/trial/job_backlog.h"
 #include "tester/trial/publisher.h"
 #include "tester/trial/recovery_breaks.h"
 #include "tester/trial/requests.h"
@@ -35,7 +36,7 @@ public:
     /// Whether a fault has reset the connection at this request, which has just arrived.
     bool breaks_at(ConnectionId id, Worker& worker, const model::Request& request);
     /// Whether a fault keeps this connection's request or reply back.
-    bool holds(ConnectionId id) const;
+    bool holds(ConnectionId id);
 
     /// Ends the faults that end by the machine's clock. Returns what the trial must wait for, if
     /// one has not.
@@ -44,6 +45,10 @@ public:
     void after_poll();
     /// Returns false unless a rolling deployment has gone on to its next worker.
     bool continue_rollout() { return rollout_.proceed(); }
+    /// The quiet time after which `restart_all` is due. Nothing unless a `deployment` is planned
+    /// for delayed work.
+    std::optional<Milliseconds> wait_before_restart() const;
+    void restart_all(std::string_view moment = idle_step);
     bool has_late_duplicate() const;
     void publish_late_duplicate();
     void resume();
@@ -74,6 +79,7 @@ private:
     bool fires_at(Fault fault, std::string_view moment, std::uint32_t message);
     /// Starts the second replica that the plan wants before the request. Returns whether it has.
     bool add_planned_replica();
+    void inject_at_schedule();
     /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
     void continue_resumed();
     void log(const WorkerFault& row, ConnectionId id, const Worker& worker);
@@ -96,6 +102,7 @@ private:
     SilentSockets silent_{trial_, timeline_};
     RecoveryBreaks recovery_breaks_{trial_, timeline_};
     Rollout rollout_{trial_, timeline_, publisher_, supervisor_};
+    JobBacklog backlog_{trial_, caller_};
 };
 
 /// The faults of a plan, each as the kind whose row is carried out.

@@ -30,7 +30,9 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
                  .is_application = trial_.setup.is_application(),
                  .awaits_later_timers = trial_.plan.awaits_later_timers,
                  .only_tries_request = trial_.plan.only_tries_request,
-                 .may_drop_job = trial_.plan.has(Fault::always_fails)},
+                 .may_drop_job = trial_.plan.has(Fault::always_fails),
+                 .watch_for = trial_.plan.staging.watch_for,
+                 .watch_jump = trial_.plan.staging.watch_jump},
         .progress = progress,
         .faults = trial_.faults,
         .memory = trial_.memory,
@@ -47,6 +49,7 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
         .has_second_round = from_.publisher.has_second_round(),
         .has_late_duplicate = from_.injector.has_late_duplicate(),
         .next_request = from_.caller.wait_before_next(),
+        .next_restart = from_.injector.wait_before_restart(),
         .count = {.next = next_count_,
                   .is_reusable = trial_.effects.runs_a_command() &&
                                  counted_for_ == std::pair(progress.moved, progress.jumps),

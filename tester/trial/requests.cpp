@@ -62,13 +62,17 @@ void Requests::observe_service(const model::Server& server, const Worker& worker
 }
 
 /// A fault at a statement that only prepares the next one shows nothing new.
-bool Requests::may_be_work(const Worker& worker, const model::Request& request) {
+bool Requests::may_be_work(const Worker& worker, const model::Request& request) const {
     static const std::set<std::string, std::less<>> preparations = {
         "BEGIN", "DEALLOCATE", "DISCARD", "LISTEN", "RELEASE",
         "RESET", "SAVEPOINT",  "SET",     "SHOW",   "USE"};
+    if (trial_.plan.only_watches_schedule()) return false;
     const bool has_key = !request.target.empty();
+    // A scheduler may catch up on a run as soon as it starts.
+    const bool catches_up = !worker.is_ready && trial_.setup.is_scheduled &&
+                            trial_.seen.requests.is_scheduled(shape_of(request));
     // A consumer that has restarted may get its message before anybody has seen it rest.
-    return (worker.is_ready || worker.has_read) && !worker.is_request &&
+    return (worker.is_ready || worker.has_read || catches_up) && !worker.is_request &&
            request.role == RequestRole::ordinary &&
            (has_key || !preparations.contains(request.name));
 }
@@ -238,6 +242,25 @@ bool Requests::is_late_step(ConnectionId id, const Worker& worker, const Message
     return false;
 }
 
+/// A write that follows a long silence begins a run, and the jumps start small again while that run
+/// goes on. A heartbeat has no such silence.
+void Requests::note_watched(const std::string& shape, const model::Response& reply) {
+    constexpr std::ptrdiff_t longest_run = 500;
+    const auto now = std::chrono::floor<Milliseconds>(trial_.time());
+    std::vector<Milliseconds>& times =
+        trial_.record.request_times[{shape, kind_of_reply(shape, reply)}];
+    if (!times.empty() && now - times.back() < timing::least_jump) return;
+    times.push_back(now);
+    const Milliseconds jump = timing::watch_jump(now);
+    for (auto time = times.rbegin();
+         reply.changed_data && time != times.rend() && time - times.rbegin() < longest_run;
+         ++time) {
+        const Milliseconds silence = *time - (time + 1 == times.rend() ? Milliseconds() : time[1]);
+        if (silence > 2 * jump) return trial_.memory.restart_waits();
+        if (silence > std::min(jump / 2, timing::around_run)) return;
+    }
+}
+
 void Requests::count_skipped(ConnectionId id, Worker& worker) {
     const Gate::Connection& connection = *trial_.gate.find(id);
     const model::Request& request = connection.request;
@@ -245,6 +268,7 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     Calibration& known = trial_.calibration;
     RequestHistory& history = trial_.seen.requests;
     if (worker.is_request) return;
+    if (trial_.plan.only_watches_schedule()) note_watched(exchange.shape, connection.reply);
     if (trial_.plan.idle_for.count() > 0) {
         history.add_idle_reply(exchange.shape, connection.reply);
         // A read that was waiting when it came may have got a scheduled job since.
@@ -329,6 +353,8 @@ void Requests::note_fruitless(const Exchange& exchange, const Worker& worker,
 std::uint32_t Requests::max_occurrences(const Exchange& exchange) const {
     constexpr std::uint32_t usual = 50;
     if (exchange.is_inferred) return 3;
+    // The trial has a fixed length, and every run repeats the steps.
+    if (trial_.setup.is_scheduled) return usual * (usual + trial_.progress.rounds);
     // Retries during an outage or after skipped time are no sign of a loop.
     return usual + 3 * trial_.progress.rounds +
            (trial_.faults.recurring ? usual * trial_.faults.recurring->times : 0) +

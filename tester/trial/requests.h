@@ -78,7 +78,8 @@ private:
     void check_guess(const model::Server& server, const model::Request& request) const;
     void observe_service(const model::Server& server, const Worker& worker,
                          const model::Request& request);
-    static bool may_be_work(const Worker& worker, const model::Request& request);
+    bool may_be_work(const Worker& worker, const model::Request& request) const;
+    void note_watched(const std::string& shape, const model::Response& reply);
     void note_claim(Worker& worker, const model::Request& request);
     bool is_read(const Worker& worker, const model::Request& request) const;
     /// Its `occurrence` is how many there have been so far.

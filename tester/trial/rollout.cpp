@@ -8,6 +8,10 @@ namespace redeliver::tester {
 
 void Rollout::begin() {
     messages_ = publisher_.take_postponed();
+    restart_all();
+}
+
+void Rollout::restart_all() {
     for (const Worker& worker : trial_.pool.workers())
         if (worker.child) old_workers_.push_back(worker.index);
 }

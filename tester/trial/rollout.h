@@ -10,7 +10,7 @@
 
 namespace redeliver::tester {
 
-/// The fault `rolling deployment`.
+/// Restarts one worker after the other, for `rolling deployment` and `deployment`.
 class Rollout {
 public:
     Rollout(TrialState& trial, Timeline& timeline, Publisher& publisher, Supervisor& supervisor)
@@ -18,6 +18,8 @@ public:
 
     /// Takes over the messages that have yet to be published.
     void begin();
+    /// Begins without any messages.
+    void restart_all();
     /// Sends the next worker SIGTERM, and publishes its share of the messages. Call it while no
     /// worker starts or leaves. Returns false if all have been replaced.
     bool proceed();

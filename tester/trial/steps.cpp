@@ -334,7 +334,7 @@ void Steps::note_progress(ConnectionId id, Worker& worker) {
         progress.has_onlooker = progress.has_background = false;
         // Progress starts the wait again. A message that fails at every delivery must not do so for
         // ever.
-        if (progress.rounds <= Progress::max_rounds &&
+        if ((progress.rounds <= Progress::max_rounds || trial_.setup.is_scheduled) &&
             ledger_.at(exchange.step->message).role != Ledger::Role::nudge)
             trial_.memory.restart_waits(Recovery::fruitful);
     } else {

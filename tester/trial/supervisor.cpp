@@ -22,6 +22,7 @@ void Supervisor::add_replica(const std::string& service) {
 
 void Supervisor::restart(Worker& worker, std::string_view reason) {
     trial_.pool.stop(worker);
+    if (&worker == replaced_ && trial_.pool.promote_spare(worker)) return;
     if (trial_.faults.outage) return trial_.faults.outage->absent.push_back(worker.index);
     start(worker, reason);
     trial_.progress.moved = trial_.now();
@@ -31,6 +32,11 @@ void Supervisor::terminate(Worker& worker) {
     worker.child->signal(SIGTERM);
     worker.state = Worker::State::leaving;
     terminated_at_ = trial_.now();
+}
+
+void Supervisor::replace(Worker& worker) {
+    terminate(worker);
+    replaced_ = &worker;
 }
 
 void Supervisor::check_for_exits() {

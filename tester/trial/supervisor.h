@@ -20,6 +20,8 @@ public:
     /// During an outage, the new process starts when that is over.
     void restart(Worker& worker, std::string_view reason = start_reason::killed);
     void terminate(Worker& worker);
+    /// The same, but the service's spare worker takes its place, if that still runs.
+    void replace(Worker& worker);
     void check_for_exits();
     /// Moves start-ups and shutdowns on. Returns what the trial must wait for, if any is not over.
     std::optional<std::string> attend();
@@ -41,6 +43,7 @@ private:
     Moment terminated_at_{};
     Moment next_wake_{};
     std::uint32_t restarts_ = 0;
+    const Worker* replaced_ = nullptr;
 };
 
 }  // namespace redeliver::tester

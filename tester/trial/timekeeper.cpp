@@ -206,7 +206,9 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
         if (!worker.clock) continue;
         worker.account.pay(jump.length);
         if (worker.stack_log) worker.stack_log->drop_unused();
-        if (worker.stack_log && progress.skipped > timing::logged_time) worker.stack_log->stop();
+        if (worker.stack_log && progress.skipped > timing::logged_time &&
+            !trial_.setup.is_scheduled)
+            worker.stack_log->stop();
         if (worker.clock->has_kernel_timers()) {
             pool.check_clock();
             if (!pool.has_clock()) return trial_.repeat("a worker's timers run in the kernel");

@@ -375,6 +375,7 @@ void Trial::carry_out(Proceed next, const std::string& /*reason*/) {
         return publisher_.publish_second_round();
     case Proceed::publish_duplicate: return injector_.publish_late_duplicate();
     case Proceed::send_request: return caller_.send_next();
+    case Proceed::restart_all: return injector_.restart_all();
     case Proceed::resume: return injector_.resume();
     case Proceed::release_request: return injector_.release_request();
     case Proceed::end_outage: return injector_.end_outage();

@@ -66,6 +66,9 @@ struct WrongGuess : std::exception {
 /// The --publish command has not used the broker, and a worker has a port that it may have called.
 struct PublishesThroughService : std::exception {};
 
+/// No service reads a queue or has a port, so only a schedule can give the application work.
+struct HasOnlySchedule : std::exception {};
+
 class SharedPublisher;
 class WriteRecorder;
 
@@ -92,6 +95,8 @@ struct TrialContext {
     bool is_exhaustive = false;
     /// An overlap may give a service a second replica.
     bool may_add_replicas = true;
+    /// Some kind of fault that is chosen can be injected at the schedule.
+    bool tests_schedule = true;
     /// With flows: the requests that their last runs have left to send.
     const std::map<Call, HttpCall>* prepared_calls = nullptr;
     /// Null unless the writes of this trial are compared.

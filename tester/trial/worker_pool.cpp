@@ -228,6 +228,18 @@ void WorkerPool::set_broker(const std::string& service, const model::Server& bro
     }
 }
 
+bool WorkerPool::promote_spare(Worker& slot) {
+    const auto spare = std::ranges::find_if(workers_, [&](const Worker& each) {
+        return each.is_spare && each.child && each.service == slot.service;
+    });
+    if (spare == workers_.end()) return false;
+    std::swap<ProcessState>(slot, *spare);
+    std::swap<WorkerProcess>(slot, *spare);
+    std::swap(slot.state, spare->state);
+    std::swap(slot.name, spare->name);
+    return true;
+}
+
 void WorkerPool::rename(Worker& worker) {
     if (worker.is_request) {
         worker.name = worker.replica == 0 ? worker.service : std::string(rival_name);

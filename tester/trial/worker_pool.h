@@ -133,6 +133,9 @@ public:
                                const model::Server& broker, Texts placeholders);
     /// Kills the process and closes its connections. Throws NotTestable if the worker survives.
     void stop(Worker& worker);
+    /// Moves the process of a spare worker into this empty slot of its service, so that later
+    /// trials keep it. False if none runs.
+    bool promote_spare(Worker& slot);
     void rename(Worker& worker);
     void restore_names();
     /// For the workers that start from now on.

@@ -78,11 +78,21 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         if (has_log || !write.clock) write.clock = now;
         write.cause = cause;
         write.writer = writer;
+        if (trial.is_start_up() || trial.plan.staging.watch_for.count() > 0)
+            write.process = worker.name;
         write.step = trial.record.steps.size();
         write.call = trial.record.application.value().calls.size();
         trial_.writes.push_back(std::move(write));
     }
     return false;
+}
+
+void WriteRecorder::read_unlogged() {
+    for (Store* const store : servers_.stores())
+        for (Write& write : store->has_write_log() ? std::vector<Write>() : store->take_writes()) {
+            write.clock = time_.time_of_day();
+            trial_.writes.push_back(std::move(write));
+        }
 }
 
 TrialWrites WriteRecorder::finish(const Record& record) {

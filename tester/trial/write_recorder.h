@@ -27,6 +27,8 @@ public:
     void add_answer(Answer answer) { trial_.answers.push_back(std::move(answer)); }
     /// The call with this index starts again.
     void forget_answer(std::size_t call);
+    /// Reads the stores that have no log, so that their writes get a time.
+    void read_unlogged();
     /// What `note` has collected.
     TrialWrites so_far(const Record& record) const;
     TrialWrites finish(const Record& record);

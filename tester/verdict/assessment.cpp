@@ -35,7 +35,16 @@ public:
     void complete(const RandomCells& random_cells) {
         // Reports count the request as message 1, and its data as the one effect of that.
         if (setup_.compares_data()) record_.effects = {{1, 1}};
-        if (reference_ && result_.writes) compare_writes(*result_.writes);
+        result_.is_scheduled = setup_.is_scheduled;
+        for (const Series& each : references_.schedule().recurring)
+            if (!plan_.fault) result_.recurring[each.place] = each.period.value();
+        // A batch may have one statement for both jobs, so that the second job never has the
+        // fault's step.
+        record_.was_struck |= plan_.has(Fault::backlog);
+        if (plan_.only_watches_schedule() && result_.writes)
+            compare_schedule(*result_.writes);
+        else if (reference_ && result_.writes)
+            compare_writes(*result_.writes);
         random_cells.mask(result_);
         if (plan_.has(Fault::requests_overlap)) check_overlap();
         if (has_job_kept_failing()) check_failed_job();
@@ -62,6 +71,28 @@ private:
                (last.call != result_.calls.end()[-2].call || !setup_.has_key(last.call.request));
     }
 
+    void compare_schedule(const TrialWrites& writes) {
+        comparison() = check_schedule(references_.schedule(), writes);
+        note_exited_replica();
+        // The trial has no steps, so the page shows the effects.
+        constexpr std::size_t most_events = 50;
+        std::erase_if(record_.events,
+                      [](const Event& each) { return each.kind == Event::Kind::time_passed; });
+        for (const Series& series : series_in(writes, setup_.ignored))
+            for (const Series::Entry& entry : series.entries)
+                if (record_.events.size() < most_events &&
+                    std::ranges::count(result_.differences, series.place, &TableDifference::table) >
+                        0)
+                    record_.events.push_back({.kind = Event::Kind::asked,
+                                              .at = entry.at,
+                                              .who = entry.process,
+                                              .message = 1,
+                                              .what = series.place,
+                                              .request = cells_text(entry.cells),
+                                              .broker_time = entry.at});
+        std::ranges::stable_sort(record_.events, {}, &Event::at);
+    }
+
     void compare_writes(const TrialWrites& writes) {
         const Circumstances circumstances = {
             .has_failed = !result_.request_failure.empty(),
@@ -79,6 +110,10 @@ private:
         else
             return;
         name_what_controls_excuse(writes, circumstances);
+        if (!plan_.has(Fault::requests_overlap)) result_.serial_endings.clear();
+        if (setup_.is_scheduled)
+            excuse_skipped_runs(references_.schedule(), reference_->evidence().baselines.back(),
+                                writes, result_);
         if (circumstances.has_failed && result_.changes.empty() && !result_.differences.empty()) {
             // A failed request may leave nothing behind, unless one before or beside it succeeded.
             if (succeeded_calls(result_.calls).empty())
@@ -89,6 +124,10 @@ private:
         if (result_.lacks_writes && result_.request_failure.empty())
             result_.stranded = result_.unfinished_jobs.empty() ? stranded_rows(*reference_, writes)
                                                                : result_.unfinished_jobs;
+        note_exited_replica();
+    }
+
+    void note_exited_replica() {
         if (result_.has_replica_exited)
             result_.tolerated.insert(
                 "a second replica exits at its start, so its service has run only once");

@@ -40,7 +40,11 @@ enum class Purpose : std::uint8_t {
     kept_control,
     /// Without a request, with the processes and the data of a trial, until its later timers have
     /// fired.
-    continuation
+    continuation,
+    /// Without a request or a fault, to see which work recurs.
+    schedule,
+    /// A part of a `backlog`: the job's fault alone, or the waiting jobs alone.
+    part
 };
 
 /// A trial that a verdict needs.

@@ -9,7 +9,8 @@ namespace {
 
 bool may_be_finished_later(const Record& record) {
     const ApplicationResult& result = record.application.value();
-    if (record.later_timers.empty() || !result.compared_order.empty() || has_right_data(record))
+    if (record.later_timers.empty() || result.is_scheduled || !result.compared_order.empty() ||
+        has_right_data(record))
         return false;
     const Ending ending = result.ending();
     return result.lacks_writes || !result.other_values.empty() || ending.has_failed ||

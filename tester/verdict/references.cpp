@@ -64,7 +64,8 @@ std::optional<SerialOrder> References::learn_order(const Calls& calls) const {
                                 .idle = writes_of(evidence_.with(Purpose::idle)),
                                 .ignored = setup_.ignored,
                                 .doubts_repeats = is_baseline,
-                                .commands = commands_in(*trials.back())});
+                                .commands = commands_in(*trials.back()),
+                                .has_fixed_clock = setup_.is_scheduled});
     return order;
 }
 
@@ -146,6 +147,13 @@ References::Pointer References::late() const {
                                    .idle = writes_of(idle),
                                    .ignored = setup_.ignored,
                                    .commands = commands_in(*trials.back())});
+}
+
+KnownSchedule References::schedule() const {
+    static const AllSeries none;
+    if (const Observation* const watch = evidence_.find(Purpose::schedule, 0); watch && !recurring_)
+        recurring_ = recurring_work_in(watch->writes(), setup_.ignored);
+    return {recurring_ ? *recurring_ : none, setup_.ignored, setup_.claims};
 }
 
 std::vector<SerialOrder> References::orders_for(const ApplicationResult& result) const {

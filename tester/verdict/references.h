@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tester/endings/serial_orders.h"
+#include "tester/schedules/schedule_check.h"
 #include "tester/topology/setup.h"
 #include "tester/verdict/evidence.h"
 
@@ -25,6 +26,8 @@ public:
     Pointer without_controls(const Calls& calls) const;
     /// For trials that await later timers. Null if one of its baselines is missing or has failed.
     Pointer late() const;
+    /// Its list is empty if no work recurs, or nothing has watched for it.
+    KnownSchedule schedule() const;
 
     /// Nothing if its baselines have not run, or are undecided.
     std::optional<SerialOrder> order(const Calls& calls) const;
@@ -53,6 +56,7 @@ private:
     mutable std::map<Calls, Pointer> widened_;
     mutable std::map<TrialId, bool> widens_;
     mutable Pointer late_;
+    mutable std::optional<AllSeries> recurring_;
 };
 
 }  // namespace redeliver::tester

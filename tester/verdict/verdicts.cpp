@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "tester/checks/checks.h"
+#include "tester/endings/rules.h"
 #include "tester/history/overlap.h"
 
 namespace redeliver::tester {
@@ -34,10 +35,19 @@ Record Verdicts::conclude(const Observation& trial) const {
                    ? in_fresh_processes()
                    : record;
     }
+    if (trial.plan.only_watches_schedule()) {
+        // Fresh processes have the time of the watch, which matters to a job for office hours.
+        if (trial.plan.has(Fault::deployment) && trial.plan.processes == Processes::kept &&
+            !has_right_data(record))
+            return in_fresh_processes();
+        excuse_schedule_of_request(record.application.value());
+        return record;
+    }
     // This comes first, because any other trial replaces the processes.
     check_deafness(trial, record);
     require_orders(record);
     if (record.ending == Record::Ending::undecided) return record;
+    if (trial.plan.has(Fault::backlog) && excuse_by_parts(trial, record)) return record;
     TrialPlan plan = trial.plan;
     if (needs_two_replicas(plan, record)) {
         plan.replicated = plan.fault.value().at.service;
@@ -58,6 +68,23 @@ Record Verdicts::conclude(const Observation& trial) const {
     case Blame::fault: await_later_timers(trial, record);
     }
     return record;
+}
+
+/// The watch follows a request, which may have set a timer in memory. Work that the idle watch
+/// should have seen, and has not, may come from that.
+void Verdicts::excuse_schedule_of_request(ApplicationResult& result) const {
+    const Observation* const idle = evidence_.find(Purpose::idle, 0);
+    if (setup_.is_scheduled || idle == nullptr) return;
+    for (const Series& each : references_.schedule().recurring) {
+        if (2 * each.period.value() > length_of(idle->writes()) ||
+            std::ranges::count(idle->writes().writes, each.place, &Write::place) > 0)
+            continue;
+        const auto is_missing = [&](const TableDifference& table) {
+            return table.table == each.place && table.kind == TableDifference::Kind::lost;
+        };
+        if (std::erase_if(result.differences, is_missing) > 0)
+            excuse(result, Rule::resting_schedule, each.place);
+    }
 }
 
 /// Asks for one serial order after the other, until one has the trial's ending.

@@ -47,6 +47,7 @@ private:
     std::vector<const Observation*> peers(const Ending& ending, Purpose purpose) const;
     Record conclude(const Observation& trial) const;
     void require_orders(Record& record) const;
+    void excuse_schedule_of_request(ApplicationResult& result) const;
     bool needs_two_replicas(const TrialPlan& plan, const Record& record) const;
 
     // probes.cpp
@@ -61,6 +62,11 @@ private:
     bool has_failed_to_recur(const Ending& ending) const;
     bool may_be_unwatched_job(const Observation& trial, const Ending& ending) const;
     void rule_out_chance(const Observation& trial, const ApplicationResult& result) const;
+
+    // backlogs.cpp
+    /// Returns whether a part of the backlog alone explains its ending. The record then has no
+    /// violation.
+    bool excuse_by_parts(const Observation& trial, Record& record) const;
 
     // later_timers.cpp
     void await_later_timers(const Observation& trial, Record& record) const;

@@ -26,6 +26,7 @@ WORKER_FAULTS = {
     "any": "tester/history/fault.cpp",
     "HTTP stub": "tester/servers/http_stub.cpp",
     "mail": "tester/servers/smtp_stub.cpp",
+    "PostgreSQL": "tester/servers/postgres_deadlock.cpp",
     "Redis": "model/redis/wire/faults.h",
     "Kafka": "model/kafka/wire/faults.h",
     "RabbitMQ": "model/rabbitmq/wire/faults.h",

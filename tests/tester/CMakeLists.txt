@@ -35,6 +35,7 @@ add_layer_tests(tester
         row_pairs_test.cpp
         causes_test.cpp
         trial_groups_test.cpp
+        schedules_test.cpp
         serial_orders_test.cpp
         server_writes_test.cpp
         several_faults_test.cpp

@@ -41,8 +41,8 @@ std::string words_of(const Probe& probe) {
 }
 std::string words_of(Proceed next) {
     return word(next, std::array{"publish postponed", "publish second round", "publish duplicate",
-                                 "send request", "resume", "release request", "end outage",
-                                 "ask about recovery"});
+                                 "send request", "restart all", "resume", "release request",
+                                 "end outage", "ask about recovery"});
 }
 std::string words_of(const End& end) {
     return word(end.kind, std::array{"end", "started", "undecided", "spoilt"}) +

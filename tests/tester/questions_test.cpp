@@ -176,7 +176,7 @@ TEST(Questions, AnswersAreReadAsPeopleWriteThemAndKeptInACase) {
                               "a.txt");
     const UserAnswers answers = {{"jobs.n counts attempts", true}, {odd, false}};
     EXPECT_EQ(known.answers(), answers);
-    EXPECT_EQ(known.fault_generation(), 4);
+    EXPECT_EQ(known.fault_generation(), 5);
     EXPECT_EQ(KnownBreaches(known.text(), "b.txt").answers(), answers);
     Case recorded = {.setup = setup_of(), .fault = {}, .breach = {}};
     recorded.setup.claims = answers;

@@ -56,6 +56,18 @@ APPLICATIONS = {
     "no-reconnect": Case("subscriptions", "api worker", "request-lost"),
     "no-takeover": Case("jobs", "api worker", "killed-before"),
     "exit-during-job": Case("jobs", "api worker", "terminated"),
+    "recovery-at-start": Case("scheduling", "api worker", "deployment", cause="exit-during-job"),
+    "schedule-in-each-replica": Case("scheduling", "api", "second-replica"),
+    "schedule-lost-at-restart": Case("scheduling", "api", "deployment"),
+    "schedule-added-at-each-start": Case("scheduling", "api", "deployment"),
+    "timer-in-memory": Case("scheduling", "api", "deployment"),
+    "lost-in-batch": Case("scheduling", "api worker", "backlog"),
+    "early-event-dropped": Case(
+        "scheduling", "api", "swapped", paths=("parcels/{key}/created", "parcels/{key}/shipped")
+    ),
+    "run-repeats-work": Case("scheduling", "billing", "killed-before", paths=()),
+    "run-not-resumed": Case("scheduling", "billing", "killed-before", paths=()),
+    "error-ends-schedule": Case("scheduling", "billing", "request-lost", paths=(), postgres=False),
 }
 
 

@@ -133,7 +133,7 @@ class Applications(WithReport):
         # The report needs no fault, and this kind has no injection point here.
         with mock.patch.dict(os.environ, FIXED="1"):
             options = (*only("failed"), *self.celery("remind"), "--horizon", "5h")
-            self.gives(0, ["adds 1 row to reminders"], *options)
+            self.gives(2, ["adds 1 row to reminders", "no fault was injected"], *options)
 
     def test_django_q_183(self):
         app = line(python("django_q_app.py", "django-q2==1.8.0 django==5.2.* psycopg[binary]==3.3.*"))

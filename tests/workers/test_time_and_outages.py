@@ -140,10 +140,10 @@ class ReleasedFiles(WithOneMessage):
         without = [word for kind in (*old, "renamed") for word in ("--without", kind)]
         newer = "break during recovery, published twice, short outage, long outage, rolling deployment"
         texts = ["0 of 0 tried", f"{newer}, because {reason}"]
-        self.gives(0, texts, *arguments[:1], *without, *arguments[1:])
+        self.gives(2, texts, *arguments[:1], *without, *arguments[1:])
 
     def test_worker_file(self):
-        self.has_no_new_kinds('files/plain.json has no "worker_file": 12', "files/plain.json")
+        self.has_no_new_kinds('files/plain.json has no "worker_file": 13', "files/plain.json")
 
     def test_accept_file(self):
         file = "accept/no-unique-key.txt"

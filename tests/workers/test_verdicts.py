@@ -235,8 +235,8 @@ class NoFalseAlarm(InAFolder):
         options = ("--postgres", url, *rows_of("paid_once")[2:], "--workers", "1", *KILLED_AFTER)
         self.passes(*options, *stream_worker("uses_sqlalchemy"))
 
-    def test_only_never_makes_a_run_inconclusive(self):
-        self.expect(0, "no injection point: failed", "--only", "failed", *stream_worker("adds"))
+    def test_run_without_any_fault_is_inconclusive(self):
+        self.expect(2, "no injection point: failed", "--only", "failed", *stream_worker("adds"))
 
     def test_newer_servers(self):
         if not os.environ.get("NEWER_SERVERS"):

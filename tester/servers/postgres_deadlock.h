@@ -1,0 +1,19 @@
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include "model/worker_fault.h"
+
+namespace redeliver::tester {
+
+/// The fault `deadlock`. Unlike a broken connection, it is an error that few libraries retry.
+std::span<const model::WorkerFault> postgres_faults();
+
+/// Changes a client's messages so that their last statement fails. The server itself then aborts
+/// the transaction and skips to the next Sync, as after any error.
+std::string with_failing_statement(std::string_view messages);
+/// Replaces each error among the server's messages with `deadlock_detected`.
+std::string with_deadlock_error(std::string_view messages);
+
+}  // namespace redeliver::tester
