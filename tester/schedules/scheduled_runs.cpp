@@ -52,7 +52,7 @@ void ScheduledRuns::add_spans(const Series& series) {
     for (const Series::Entry& entry : series.entries) {
         Milliseconds began = entry.at - margin;
         Milliseconds ended = entry.at + margin;
-        for (auto next = spans_.upper_bound(ended);
+        for (const auto next = spans_.upper_bound(ended);
              next != spans_.begin() && std::prev(next)->second >= began;) {
             const auto touched = spans_.extract(std::prev(next));
             began = std::min(began, touched.key());

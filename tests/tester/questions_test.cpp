@@ -238,8 +238,8 @@ TEST(QuestionsProperty, NoAnswerHidesALostOrRepeatedWriteOfTheWork) {
                 }
             }
     }
-    // No question offers `unchecked`.
-    EXPECT_EQ(offered.size(), every_claim().size() - 1);
+    // No comparison of rows offers `unchecked` or `per_replica`.
+    EXPECT_EQ(offered.size(), every_claim().size() - 2);
     EXPECT_GT(found, 300);
 }
 
