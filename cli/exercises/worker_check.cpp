@@ -13,6 +13,7 @@
 #include "reports/text/words.h"
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
+#include "tester/campaign/no_injection_point.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/shell_command.h"
 
@@ -116,13 +117,17 @@ Failure failure_in_report(const Value& report, const WorkerCheck& check) {
         return fmt::format("{}: {}", findings.front().find("what")->text,
                            findings.front().find("sentence")->text);
     if (const Value* const stopped = report.find("stopped")) return stopped->text;
-    for (const Value& gap : report.find("not_tested")->children)
-        if (gap.find("prevents_pass")->text == "true")
+    for (const Value& gap : report.find("not_tested")->children) {
+        if (gap.find("prevents_pass")->text != "true") continue;
+        if (gap.find("text")->text != tester::no_injection_point)
             return "not tested: " + gap.find("text")->text;
+        // That gap comes alone, and a check without faults wants only the baseline.
+        if (check.faults.empty()) return {};
+        return "no fault could be injected, so this part was not tested";
+    }
     if (report.find("as_expected")->text != "true")
         return "a fault did not fire, or a trial had no clear result";
-    if (!check.faults.empty() && report.find("tried")->children.empty())
-        return "no fault could be injected, so this part was not tested";
+
     return {};
 }
 

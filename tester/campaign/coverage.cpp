@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/campaign/no_injection_point.h"
 #include "tester/campaign/plans.h"
 #include "tester/messages/message_template.h"
 
@@ -229,9 +230,7 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
 void require_a_fault(const CampaignResult& result, std::vector<Gap>& gaps) {
     if (result.is_finished && result.planned == 0 && every_trial(result).empty() &&
         std::ranges::none_of(gaps, &Gap::prevents_pass))
-        gaps.push_back({Gap::Kind::faults,
-                        "no fault was injected, because the chosen kinds have no injection point",
-                        true});
+        gaps.push_back({Gap::Kind::faults, std::string(no_injection_point), true});
 }
 
 bool passes(const CampaignResult& result, const std::vector<Gap>& gaps) {
