@@ -311,8 +311,6 @@ inline constexpr Milliseconds both_replicas = 1s;
 /// for one.
 inline constexpr Milliseconds least_delay = 2s;
 inline constexpr Milliseconds least_polled_delay = 90s;
-/// The services restart halfway through the delay, or after this long.
-inline constexpr Milliseconds latest_restart = 15s;
 /// The fetch of a `backlog` is held until the other services have been quiet for a moment. The
 /// limit stays below the usual socket timeouts.
 inline constexpr Milliseconds backlog_quiet = 100ms;

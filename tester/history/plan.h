@@ -94,7 +94,7 @@ struct Staging {
     std::optional<std::chrono::milliseconds> watch_jump = {};
     /// The services that run twice for `second replica` at the schedule.
     std::set<std::string> replicas = {};
-    /// For `deployment`: the quiet time after which only delayed work is left.
+    /// For `deployment`: the time of the trial at which only delayed work is left.
     std::chrono::milliseconds restart_after{0};
     /// For `backlog`: the request that takes the jobs, and how often one job has the fault's step.
     std::string fetch = {};
