@@ -42,6 +42,8 @@ embed_files(redeliver_orders FUNCTION embedded_order_stories FOLDER stories FILE
     exactly-once-kafka-to-kafka.json
     exactly-once-not-to-a-database.json
     exactly-once-with-processed-messages.json
+    zombie-producer-commits.json
+    epoch-fences-zombie-producer.json
     retry-in-place-blocks.json
     retry-topics.json
     outage-fills-dead-letter-topic.json
@@ -53,6 +55,8 @@ embed_files(redeliver_orders FUNCTION embedded_order_stories FOLDER stories FILE
     field-changes-its-meaning.json
     new-field-with-default.json
     dead-letter-replay.json
+    dead-letters-go-unnoticed.json
+    alert-on-dead-letter-depth.json
     five-in-flight-reorder.json
     idempotence-keeps-order.json
     retry-topic-overtakes.json

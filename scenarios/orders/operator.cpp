@@ -2,12 +2,47 @@
 
 #include <chrono>
 #include <string>
+#include <utility>
 
 #include "scenarios/orders/payments.h"
 
 namespace redeliver::orders {
 
 namespace {
+
+constexpr std::string_view replay_group = "replay";
+
+struct AlertSilent {
+    static constexpr std::string_view sentence =
+        "the alert stays silent, although orders.dlq is not empty";
+    std::uint64_t consumer_lag;
+    std::uint64_t dead_letters;
+};
+struct AlertFired {
+    static constexpr std::string_view sentence = "the alert fires, and pages {who}";
+    std::uint64_t consumer_lag;
+    std::uint64_t dead_letters;
+};
+
+/// Kafka keeps records after they are read, so the depth of orders.dlq is the lag of the group that
+/// replays it.
+void wait_for_alert(Orders& system) {
+    std::uint64_t last_depth = 0;
+    while (true) {
+        System::sleep_for(std::chrono::minutes{1});
+        const std::uint64_t lag = system.kafka.lag(std::string(payment_group), orders_topic);
+        const std::uint64_t depth = system.kafka.lag(std::string(replay_group), dead_letter_topic);
+        if ((system.alert == Alert::consumer_lag ? lag : depth) > 0) {
+            system.alert_fired.add();
+            return system.record(MessageId::none, AlertFired{lag, depth});
+        }
+        // An event counts as progress, so one for every check would never let the trial end.
+        if (depth > std::exchange(last_depth, depth)) {
+            system.decided("alert");
+            system.record(MessageId::none, AlertSilent{lag, depth});
+        }
+    }
+}
 
 void replay_log(Orders& system) {
     using namespace std::chrono_literals;
@@ -25,7 +60,7 @@ void replay_log(Orders& system) {
 
 void replay_dead_letters(Orders& system) {
     using namespace std::chrono_literals;
-    const std::string group = "replay";
+    const std::string group(replay_group);
     kafka::Producer producer = system.kafka.producer();
     kafka::Consumer consumer =
         system.kafka.consumer({.group = group,
@@ -80,6 +115,14 @@ void run_operator(Orders& system) {
     case Operation::drain_then_add_partitions: add_partitions(system); break;
     }
     system.is_operation_done = true;
+}
+
+/// The engineer replays only once, because a malformed order comes back after every replay.
+void run_on_call(Orders& system) {
+    if (system.is_alert_handled) return;
+    wait_for_alert(system);
+    replay_dead_letters(system);
+    system.is_alert_handled = true;
 }
 
 }  // namespace redeliver::orders

@@ -35,6 +35,13 @@ constexpr std::string_view schema = R"(
     CREATE TABLE parked_orders (order_id text PRIMARY KEY, customer bigint, position bigint);
     CREATE TABLE outbox (order_id text PRIMARY KEY, position bigint, record_key text, payload text))";
 
+int most_database_clients(const Settings& settings) {
+    int clients = settings.consumers * settings.threads + settings.shipping_consumers;
+    if (settings.transactional_id == TransactionalId::per_partition)
+        clients += 3 * settings.cluster.topics.front().partitions + settings.partitions_after;
+    return clients;
+}
+
 }  // namespace
 
 std::span<const scenarios::EmbeddedFile> Orders::stories() {
@@ -42,8 +49,7 @@ std::span<const scenarios::EmbeddedFile> Orders::stories() {
 }
 
 Orders::Orders()
-    : database(*this, schema,
-               {.max_connections = 100 + 2 * (consumers * threads + shipping_consumers)}) {
+    : database(*this, schema, {.max_connections = 100 + 2 * most_database_clients(*this)}) {
     add_provider();
     workload("order-", "order-service", [this] { run_order_service(*this); });
     actors("payment", consumers, [this](int number) { run_payment_consumer(*this, number); });
@@ -52,6 +58,7 @@ Orders::Orders()
     if (operation != Operation::none) {
         actor("operator", [this] { run_operator(*this); });
     }
+    if (alert != Alert::none) actor("on-call", [this] { run_on_call(*this); });
     if (schema_rollout != Rollout::none && !is_registered()) schema_refused_.add();
     wait_for(std::max({first_retry_delay, second_retry_delay, 2 * work_time.longest()}));
     // A parked order is tried again until the earlier ones of its customer are done.
@@ -156,6 +163,17 @@ void Orders::add_promises() {
         "replicas_agree", "Below their high watermarks, all replicas hold the same records.",
         [this] { return kafka.tracker().divergence(); },
         [this] { return cluster.topics.front().replication_factor > 1 && arrivals_ > 0; });
+    each_in_the_end(
+        "healthy_orders_are_paid",
+        "Every accepted healthy order is paid, even if it was dead-lettered.",
+        [this](MessageId order) -> Found {
+            const History& known = history(sim::number_of(order));
+            if (known.is_paid || !known.is_confirmed ||
+                known.arrival.content != model::Content::healthy)
+                return {};
+            return "was accepted, and is never paid";
+        },
+        [healthy] { return healthy() > 0; });
 }
 
 void Orders::note_arrival(const Arrival& arrival) {

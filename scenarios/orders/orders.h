@@ -111,6 +111,9 @@ public:
         rare_path("charge_reconciled", "An initiated charge turned out to have been made.");
     Counter paused_for_outage =
         rare_path("paused_for_outage", "A consumer paused a partition because a server was down.");
+    Counter producer_fenced = rare_path(
+        "producer_fenced", "Kafka refused the producer of a partition for its old epoch.");
+    Counter alert_fired = rare_path("alert_fired", "The monitor paged an engineer.");
 
     bool has_failed_send = false;
 
@@ -119,6 +122,7 @@ public:
     std::uint32_t producer_restarts = 0;
     bool is_replay_requested = false;
     bool is_operation_done = false;
+    bool is_alert_handled = false;
 
     /// The ledger stores its offset together with its balances.
     kafka::Offset ledger_offset = 0;
@@ -146,5 +150,6 @@ void run_payment_consumer(Orders& system, int number);
 void run_shipping_consumer(Orders& system);
 void run_ledger(Orders& system);
 void run_operator(Orders& system);
+void run_on_call(Orders& system);
 
 }  // namespace redeliver::orders

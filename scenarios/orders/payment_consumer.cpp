@@ -19,6 +19,23 @@ using kafka::ConsumerRecord;
 using kafka::Error;
 using kafka::TopicPartition;
 
+struct ProducerFenced {
+    static constexpr std::string_view sentence =
+        "Kafka refuses the transaction of {who} for {message}, because its producer has an old "
+        "epoch";
+};
+
+/// Every owner of a partition uses the same transactional.id for it.
+struct PartitionWriter {
+    PartitionWriter(Orders& system, TopicPartition partition)
+        : producer(system.kafka.producer(
+              {.transactional_id = "payment-" + system.kafka.name_of(partition)})),
+          handler(system, producer) {}
+
+    kafka::Producer producer;
+    RecordHandler handler;
+};
+
 kafka::ProducerConfig forwarding_config(const Settings& settings, int number) {
     kafka::ProducerConfig config;
     if (settings.commit == Commit::in_transaction)
@@ -38,10 +55,12 @@ public:
     }
 
     [[noreturn]] void run() {
-        if (system_.commit == Commit::in_transaction) start_transactions();
+        if (system_.commit == Commit::in_transaction && !has_partition_writers())
+            start_transactions(producer_);
         consumer_.subscribe({std::string(orders_topic), std::string(first_retry_topic),
                              std::string(second_retry_topic)},
-                            {.on_revoked = [this](const auto& gone) { give_up(gone, true); },
+                            {.on_assigned = [this](const auto& added) { take(added); },
+                             .on_revoked = [this](const auto& gone) { give_up(gone, true); },
                              .on_lost = [this](const auto& gone) { give_up(gone, false); }});
         while (true) {
             const std::vector<ConsumerRecord> records = consumer_.poll(resume_what_is_due());
@@ -50,11 +69,13 @@ public:
                 if (system_.commit != Commit::after_work)
                     system_.decided("commit", records.front()->message);
             }
-            if (system_.commit == Commit::in_transaction) {
+            if (has_partition_writers()) {
+                process_by_partition(records);
+            } else if (system_.commit == Commit::in_transaction) {
                 process_in_transaction(records);
             } else {
                 if (system_.commit == Commit::before_work) consumer_.commit();
-                process(records);
+                process(records, handler_);
                 // A crash just before this line delivers all these records again.
                 commit_finished_work();
             }
@@ -65,8 +86,13 @@ public:
     }
 
 private:
-    void process(const std::vector<ConsumerRecord>& records) {
-        if (system_.handling == Handling::batch && !records.empty() && handler_.handle_all(records))
+    bool has_partition_writers() const {
+        return system_.commit == Commit::in_transaction &&
+               system_.transactional_id == TransactionalId::per_partition;
+    }
+
+    void process(const std::vector<ConsumerRecord>& records, RecordHandler& handler) {
+        if (system_.handling == Handling::batch && !records.empty() && handler.handle_all(records))
             return;
         for (const ConsumerRecord& record : records) {
             if (paused_until_.contains(record.partition)) continue;
@@ -76,7 +102,7 @@ private:
             else if (pool_ && pool_->unfinished() < max_queued)
                 pool_->submit(record);
             else
-                wait = pool_ ? pool_poll_timeout : handler_.handle(record);
+                wait = pool_ ? pool_poll_timeout : handler.handle(record);
             if (!wait) continue;
             // To sleep here would miss max.poll.interval.ms. So it pauses, and goes on polling.
             consumer_.seek(record.partition, record.offset);
@@ -110,8 +136,16 @@ private:
         if (consumer_.commit(offsets) == Error::none) pool_->note_committed(offsets);
     }
 
+    void take(const std::vector<TopicPartition>& partitions) {
+        if (!has_partition_writers()) return;
+        for (const TopicPartition partition : partitions) take_over(partition);
+    }
+
     void give_up(const std::vector<TopicPartition>& partitions, bool may_commit) {
-        for (const TopicPartition partition : partitions) paused_until_.erase(partition);
+        for (const TopicPartition partition : partitions) {
+            paused_until_.erase(partition);
+            writers_.erase(partition);
+        }
         if (pool_) pool_->drain();
         if (may_commit) commit_finished_work();
         if (!pool_) return;
@@ -120,28 +154,66 @@ private:
             consumer_.seek(position.partition, position.offset);
     }
 
-    void start_transactions() {
-        while (producer_.init_transactions() != Error::none) System::sleep_for(1s);
+    static void start_transactions(kafka::Producer& producer) {
+        while (producer.init_transactions() != Error::none) System::sleep_for(1s);
     }
 
     /// What it sends and the offsets that it has read are committed together, or not at all.
-    void process_in_transaction(const std::vector<ConsumerRecord>& records) {
-        if (records.empty()) return;
-        producer_.begin_transaction();
-        const std::uint32_t outages = handler_.outages();
-        process(records);
+    Error transact(const std::vector<ConsumerRecord>& records, kafka::Producer& producer,
+                   RecordHandler& handler) {
+        producer.begin_transaction();
+        const std::uint32_t outages = handler.outages();
+        process(records, handler);
+        if (handler.outages() != outages) return Error::request_timed_out;
         std::vector<kafka::PartitionOffset> offsets = consumer_.uncommitted();
         std::erase_if(offsets, [&](const kafka::PartitionOffset& each) {
             return std::ranges::count(records, each.partition, &ConsumerRecord::partition) == 0;
         });
-        if (handler_.outages() == outages &&
-            producer_.send_offsets_to_transaction(offsets, consumer_.group_metadata()) ==
-                Error::none &&
-            producer_.commit_transaction() == Error::none)
-            return;
-        start_transactions();  // It aborts the open one.
+        kafka::GroupMember member = consumer_.group_metadata();
+        if (system_.send_offsets == SendOffsets::group_id) {
+            system_.decided("send_offsets_with", records.front()->message);
+            system_.decided("transactional.id", records.front()->message);
+            member = {.group = std::string(payment_group)};
+        }
+        const Error error = producer.send_offsets_to_transaction(offsets, member);
+        return error == Error::none ? producer.commit_transaction() : error;
+    }
+
+    void process_in_transaction(const std::vector<ConsumerRecord>& records) {
+        if (records.empty() || transact(records, producer_, handler_) == Error::none) return;
+        start_transactions(producer_);  // It aborts the open one.
         for (const TopicPartition partition : consumer_.assignment())
             consumer_.seek_to_committed(partition);
+    }
+
+    /// Fences the previous owner before it reads the offset, which that owner could still move.
+    void take_over(TopicPartition partition) {
+        start_transactions(
+            writers_.try_emplace(partition, system_, partition).first->second.producer);
+        consumer_.seek_to_committed(partition);
+    }
+
+    void process_by_partition(const std::vector<ConsumerRecord>& records) {
+        std::map<TopicPartition, std::vector<ConsumerRecord>> batches;
+        for (const ConsumerRecord& record : records) batches[record.partition].push_back(record);
+        for (const auto& [partition, batch] : batches) {
+            const auto writer = writers_.find(partition);
+            if (writer == writers_.end()) {
+                take_over(partition);
+                continue;
+            }
+            const Error error = transact(batch, writer->second.producer, writer->second.handler);
+            if (error == Error::producer_fenced || error == Error::invalid_producer_epoch) {
+                system_.record(batch.front()->message, ProducerFenced{});
+                system_.producer_fenced.add();
+                // A new epoch now would fence the new owner. The next poll shows who owns the
+                // partition.
+                writers_.erase(writer);
+                consumer_.seek_to_committed(partition);
+            } else if (error != Error::none) {
+                take_over(partition);
+            }
+        }
     }
 
     static constexpr std::size_t max_queued = 2000;
@@ -153,6 +225,7 @@ private:
     kafka::Producer producer_;
     RecordHandler handler_;
     std::optional<ThreadPool> pool_;
+    std::map<TopicPartition, PartitionWriter> writers_;
     std::map<TopicPartition, Duration> paused_until_;
     bool has_replayed_ = system_.is_replay_requested;
 };

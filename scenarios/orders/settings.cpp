@@ -149,6 +149,15 @@ void Settings::read_consumer() {
     consumer.auto_commit = commit == Commit::auto_in_poll         ? kafka::AutoCommit::in_poll
                            : commit == Commit::auto_in_background ? kafka::AutoCommit::in_background
                                                                   : kafka::AutoCommit::off;
+    transactional_id =
+        choice<TransactionalId>("transactional.id", {"per_consumer", "per_partition"},
+                                {.says = "with commit=in_transaction: a producer for each "
+                                         "consumer, or for each partition that it reads"});
+    send_offsets =
+        choice<SendOffsets>("send_offsets_with", {"group_metadata", "group_id"},
+                            {.says = "what sendOffsetsToTransaction gets; with group_id, as before "
+                                     "Kafka 2.5, the group cannot refuse a former member",
+                             .mistakes = {"group_id"}});
 }
 
 void Settings::read_application() {
@@ -243,6 +252,10 @@ void Settings::read_application() {
                                 .least = 0,
                                 .most = 2000,
                                 .role = About::Role::load});
+    alert = choice<Alert>("alert", {"none", "consumer_lag", "dead_letter_depth"},
+                          {.says = "what a monitor checks every minute; above 0 it pages an "
+                                   "engineer, who replays the dead letters once",
+                           .mistakes = {"consumer_lag"}});
 }
 
 void Settings::check_combinations() const {

@@ -30,6 +30,8 @@ enum class Commit : std::uint8_t {
     highest_done,
     in_transaction
 };
+enum class TransactionalId : std::uint8_t { per_consumer, per_partition };
+enum class SendOffsets : std::uint8_t { group_metadata, group_id };
 enum class Handling : std::uint8_t { one_by_one, batch, thread_pool, lock_per_key, queue_per_key };
 enum class Deduplication : std::uint8_t { consumer_and_id, id_only, none };
 enum class Charge : std::uint8_t { provider_with_key, provider, initiated_first, ledger, topic };
@@ -51,6 +53,7 @@ enum class Operation : std::uint8_t {
     add_partitions,
     drain_then_add_partitions
 };
+enum class Alert : std::uint8_t { none, consumer_lag, dead_letter_depth };
 
 /// Everything that a story can set. Names with dots are Kafka's own.
 class Settings : public System {
@@ -66,6 +69,8 @@ public:
     int consumers = 0;
     int shipping_consumers = 0;
     Commit commit{};
+    TransactionalId transactional_id{};
+    SendOffsets send_offsets{};
     Handling handling{};
     int threads = 0;
     Distribution work_time;
@@ -87,6 +92,7 @@ public:
     Operation operation{};
     Duration operation_at{};
     int partitions_after = 0;
+    Alert alert{};
 
     /// Whether a consumer with one version of the schema can decode a record of another.
     bool can_read(std::uint32_t reader, std::uint32_t writer) const {
