@@ -20,6 +20,8 @@ embed_files(redeliver_delays FUNCTION embedded_delay_stories FOLDER stories FILE
     worker-checks-due-time.json
     zrem-claim-loses-task.json
     leased-claim-keeps-task.json
+    sorted-set-misses-a-row.json
+    sorted-set-is-reconciled.json
     slow-poll-is-late.json
     fast-poll-is-in-time.json
     pollers-without-a-lock.json

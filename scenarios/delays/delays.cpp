@@ -126,6 +126,8 @@ Delays::Delays() {
     workload("task-", "shop", [this] { run_shop(); });
     if (settings_.mechanism != "wheel")
         actors("worker", settings_.workers, [this](int) { mechanism_->work(); });
+    if (settings_.mechanism == "redis_and_table" && settings_.reconciles)
+        actor("reconciler", [this] { mechanism_->reconcile(); });
     wait_for(settings_.work_time.longest());
     if (settings_.mechanism != "wheel")
         has_capacity(settings_.workers, settings_.work_time.mean(), "workers");
@@ -207,12 +209,13 @@ bool Delays::flag(std::string_view name, std::string_view says) {
 
 Settings Delays::read_settings() {
     Settings all;
-    all.mechanism = setting(
-        "mechanism", "table",
-        {"rocketmq_levels", "rocketmq_timer", "rabbitmq", "redis", "table", "wheel"},
-        {.says = "what keeps a task until it is due",
-         // Moving to another server is never suggested as a fix.
-         .mistakes = {"rocketmq_levels", "rocketmq_timer", "rabbitmq", "redis", "table", "wheel"}});
+    all.mechanism = setting("mechanism", "table",
+                            {"rocketmq_levels", "rocketmq_timer", "rabbitmq", "redis", "table",
+                             "wheel", "redis_and_table"},
+                            {.says = "what keeps a task until it is due",
+                             // Moving to another server is never suggested as a fix.
+                             .mistakes = {"rocketmq_levels", "rocketmq_timer", "rabbitmq", "redis",
+                                          "table", "wheel", "redis_and_table"}});
     all.cancel_after =
         setting("cancel_after", 30min, given("the time that a customer has to pay an order", 1s));
     all.remind_after = setting("remind_after", 47min, given("the delay of a reminder", 1s));
@@ -248,6 +251,9 @@ Settings Delays::read_settings() {
     all.lock = setting("lock", "skip_locked", {"skip_locked", "for_update", "none"},
                        {.says = "table: FOR UPDATE SKIP LOCKED, FOR UPDATE, or no row lock",
                         .mistakes = {"none"}});
+    all.reconciles = flag(
+        "reconcile",
+        "redis_and_table: whether overdue rows are added to the sorted set again, every minute");
 
     all.tick = setting("tick", 1s, length_of("wheel: the length of a slot in level 1", 1ms, 1min));
     all.slots =

@@ -31,6 +31,7 @@ struct Settings {
     bool claims_with_lease = false;
     Duration lease{};
     std::string lock;
+    bool reconciles = false;
 
     // The wheel
     Duration tick{};
@@ -64,6 +65,8 @@ public:
     virtual Schedule scheduler() = 0;
     /// The body of a worker.
     virtual void work() {}
+    /// The body of the reconciler, for a mechanism with two stores.
+    virtual void reconcile() {}
 
     /// For state that no broker or database shows. See model::Part.
     virtual void tables(std::vector<model::Table>& /*all*/) const {}

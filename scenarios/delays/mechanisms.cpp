@@ -38,6 +38,9 @@ struct SelectWaited {
         "the SELECT of {who} has waited, and only now returns {message}";
     std::int64_t waited_ms;
 };
+struct Overdue {
+    static constexpr std::string_view sentence = "{who} finds that the row of {message} is overdue";
+};
 struct Placed {
     static constexpr std::string_view sentence = "{who} puts {message} into a slot of its wheel";
     std::uint32_t level;
@@ -178,17 +181,20 @@ public:
         };
     }
 
-    void work() override {
+    void work() override { work_with(app_.run); }
+
+    /// A leased task leaves the set when `run` returns true.
+    void work_with(const std::function<bool(MessageId)>& run) {
         RedisClient client = redis_.client();
         while (true)
-            if (!poll(client)) sleep_until_next_poll(app_.settings.poll_period);
+            if (!poll(client, run)) sleep_until_next_poll(app_.settings.poll_period);
     }
 
 private:
     static std::int64_t now_ms() { return System::now().time_since_epoch() / 1ms; }
 
     /// Returns true if another task may be due.
-    bool poll(RedisClient& client) {
+    bool poll(RedisClient& client, const std::function<bool(MessageId)>& run) {
         const auto due = client.zrange_by_score("tasks", now_ms());
         if (!due.arrived() || due->empty()) return false;
         const std::string name = due->front().member;
@@ -205,12 +211,55 @@ private:
         }
         app_.system.decided("claim", task);
         app_.system.record(task, Claimed{});
-        if (app_.run(task) && has_lease) client.zrem("tasks", name);
+        if (run(task) && has_lease) client.zrem("tasks", name);
         return true;
     }
 
     Application app_;
     Redis redis_{app_.system, Redis::Commands::all};
+};
+
+/// The table records each task, and workers poll only the sorted set. No transaction covers both.
+class OnRedisAndTable final : public Mechanism {
+public:
+    explicit OnRedisAndTable(Application app) : app_(std::move(app)) {}
+
+    Schedule scheduler() override {
+        return [this, client = database_.client(),
+                add = sorted_set_.scheduler()](const Task& task) mutable {
+            app_.system.decided("reconcile", task.id);
+            return insert(app_, client, task) && add(task);
+        };
+    }
+
+    void work() override {
+        DatabaseClient client = database_.client();
+        sorted_set_.work_with(
+            [&](MessageId task) { return app_.run(task) && erase(app_, client, task); });
+    }
+
+    void reconcile() override {
+        DatabaseClient client = database_.client();
+        const Schedule add = sorted_set_.scheduler();
+        // ZADD overwrites a lease, so the workers first get time for one poll and one lease.
+        const Duration grace = app_.settings.poll_period + app_.settings.lease;
+        while (true) {
+            sleep_until_next_poll(1min);
+            const auto overdue = client.query("SELECT id, due FROM tasks WHERE due <= $1",
+                                              {microseconds_of(System::now() - grace)});
+            if (!succeeded(overdue)) continue;
+            for (const std::vector<SqlValue>& row : overdue->rows) {
+                const MessageId task = app_.system.message_named(row[0].text()).value();
+                app_.system.record(task, Overdue{});
+                add({.id = task, .due = WallTime{Duration{row[1].integer()}}});
+            }
+        }
+    }
+
+private:
+    Application app_;
+    OnRedis sorted_set_{app_};
+    Database database_{app_.system, schema};
 };
 
 class InTable final : public Mechanism {
@@ -380,6 +429,7 @@ std::unique_ptr<Mechanism> make_mechanism(const Application& application) {
     const std::string& name = application.settings.mechanism;
     if (name == "rabbitmq") return std::make_unique<OnRabbitMq>(application);
     if (name == "redis") return std::make_unique<OnRedis>(application);
+    if (name == "redis_and_table") return std::make_unique<OnRedisAndTable>(application);
     if (name == "table") return std::make_unique<InTable>(application);
     if (name == "wheel") return std::make_unique<InWheel>(application);
     return std::make_unique<OnRocketMq>(application);

@@ -113,7 +113,7 @@ std::string_view forgotten_text(BrokerForgot::What what) {
     case BrokerForgot::What::claim: return "it is back with an earlier owner";
     case BrokerForgot::What::removal: return "the removed entry is back";
     case BrokerForgot::What::dead_letter: return "the dead letter is gone";
-    case BrokerForgot::What::other: return "something about no entry is gone";
+    case BrokerForgot::What::other: return "a write to a key or a group is lost";
     }
     return "?";
 }
