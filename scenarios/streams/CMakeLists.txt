@@ -16,6 +16,8 @@ embed_files(redeliver_streams FUNCTION embedded_stream_stories FOLDER stories FI
     backoff-copy-is-absorbed.json
     replay-with-a-new-key.json
     replay-with-the-same-key.json
+    rewind-repeats-replies.json
+    rewind-fills-only-the-gap.json
     read-from-0.json
     read-new-entries.json
     dev-worker-takes-production.json

@@ -64,6 +64,12 @@ class Streams(ProgramTest):
         self.call(0, *run)
         self.call(0, *run, *sets("claim=xautoclaim", "expect.reaches=[]"))
 
+    def test_a_replay_must_start_before_the_xadd_of_a_lost_reply(self):
+        # message-3 is added at 5.3 s, and gets its reply at 5.5 s.
+        late = "faults.pinned.1.order.words=XGROUP SETID prod:runs workers 1767225605400-0"
+        said = self.call(1, "run", "rewind-fills-only-the-gap", "--explain-seconds", "0", *sets(late))
+        self.assertIn("reply_at_least_once broke", said)
+
     def test_the_back_off_doubles(self):
         trial = self.trial("backoff-xadd-first", "faults.pinned=[]", "backoff=3s")
         starts, ends = self.times(trial, "WorkStarted"), self.times(trial, "WorkFinished")
