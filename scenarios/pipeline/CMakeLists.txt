@@ -70,6 +70,8 @@ embed_files(redeliver_pipeline FUNCTION embedded_pipeline_stories FOLDER stories
     second-group-on-a-stream.json
     lost-update.json
     locked-update.json
+    hot-row-serializes-workers.json
+    hot-row-is-updated-last.json
     last-item-is-sold-twice.json
     last-item-is-sold-once.json
     old-webhook-overwrites.json
