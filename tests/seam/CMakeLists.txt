@@ -10,7 +10,7 @@ add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.p
 # A server and a topology that `redeliver test` does not know.
 add_subdirectory(toy_server)
 
-foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns)
+foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns Subjects)
     string(TOLOWER ${system} name)
     add_test(NAME Seam.${system}
         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:redeliver>)
