@@ -370,7 +370,8 @@ or long-outage), published-twice, rolling-deployment and break-during-recovery. 
 loses the step), memory-full and empty-restart. Kafka adds killed-late (after an auto-commit),
 expelled, joined, slow and leader-moves, and with --with no-committed-offset and offset-out-of-range.
 RabbitMQ adds timed-out, cancelled, broker-restarts and blocked, and SQS failed-in-part, ignored,
-delivered-twice and blocked. silent-connection needs --with, except on Kafka and RabbitMQ.
+delivered-twice and blocked. silent-connection needs --with, except on Kafka and RabbitMQ. An
+application also gets retries, overlaps, second-replica, deployment and backlog.
 
 The clocks of Python, Node, Ruby, JVM and Go workers skip ahead together with the broker's, so you
 can test with your production timeouts.

@@ -169,6 +169,8 @@ class Pools(WithReport):
             "-c",
             "1",
         )
+        # A killed Celery leaves its own temporary folders, which must not count as ours.
+        worker = ("env", f"TMPDIR={self.folder}", *worker)
         options = (
             "--publish",
             line([program, script]) + " {keys}",
