@@ -263,8 +263,7 @@ std::string crashed_sentence(const StepContext& context) {
 }
 
 std::string paused_sentence(const StepContext& context) {
-    return fmt::format("{} does not notice that it pauses {}", context.who(),
-                       context.line().detail);
+    return fmt::format("{} freezes {}", context.who(), context.line().detail);
 }
 
 std::string sent_sentence(const StepContext& context) {

@@ -1,10 +1,12 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/handler_line.h"
 #include "model/role.h"
 #include "sim/names.h"
 #include "sim/step.h"
@@ -33,6 +35,13 @@ struct Recording {
         bool is_trouble = false;
         /// It reads or changes a row that other messages use too.
         bool is_shared = false;
+        /// What a handler has learnt here: `finds no row`. It makes even a plain reply worth
+        /// showing.
+        std::string finding = {};
+        /// The handler takes another way because of it, or it takes an effect back.
+        bool is_decisive = false;
+        /// The write of another message that it has run into.
+        sim::StepNumber blocked_by = sim::no_step;
     };
     std::map<sim::StepNumber, Remark> remarks = {};
     /// Columns such as `due`, and values such as `status=new`, that the user has not written.
@@ -49,6 +58,18 @@ struct Recording {
         bool has_tries = false;
     };
     std::vector<Execution> executions = {};
+
+    /// They live as long as the program. Only a pipeline has them.
+    std::span<const HandlerLine> handler_lines = {};
+    /// A node comes to a line with a message, or is finished with that message.
+    struct Position {
+        sim::StepNumber next_step = sim::no_step;
+        sim::NodeId node = sim::NodeId::none;
+        const HandlerLine* line = nullptr;
+        bool is_finished = false;
+    };
+    /// By message, in the order of the trial.
+    std::map<sim::Subject, std::vector<Position>> positions = {};
 
     /// A committed write or a call that was not taken back. Only a pipeline lists them.
     struct Effect {

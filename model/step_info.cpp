@@ -32,15 +32,23 @@ Line StepContext::line() const {
     if (step.actor != sim::NodeId::none) line.who = who();
     if (is_run(step.subject)) line.about = subject();
     if (info.line != nullptr) info.line(*this, line);
+    if (const auto remark = recording.remarks.find(step.number);
+        remark != recording.remarks.end() && !remark->second.finding.empty() &&
+        step.as<sim::Arrived>() != nullptr)
+        line.detail = remark->second.finding;
     return line;
 }
 
 std::string StepContext::sentence() const {
     const auto own = info_of(recording, step).sentence;
     std::string text = own != nullptr ? own(*this) : plain_sentence(line());
-    if (const auto remark = recording.remarks.find(step.number); remark != recording.remarks.end())
-        text += remark->second.text;
-    return text;
+    const auto remark = recording.remarks.find(step.number);
+    if (remark == recording.remarks.end()) return text;
+    const std::string& finding = remark->second.finding;
+    if (const auto* const reply = step.as<sim::Arrived>(); reply != nullptr && !finding.empty())
+        text = fmt::format("{} runs {} for {}, and {}", who(), operation(reply->operation),
+                           subject(), finding);
+    return text + remark->second.text;
 }
 
 std::string plain_sentence(const Line& line) {

@@ -7,7 +7,7 @@ import {readFileSync, renameSync, writeFileSync} from "node:fs";
 import {gzipSync} from "node:zlib";
 
 const [modulePath, noticesPath, pagePath] = process.argv.slice(2);
-const scripts = ["elements", "worker", "engine", "link", "steps", "dragging", "step_editor", "editor", "results", "playground"];
+const scripts = ["elements", "worker", "engine", "link", "steps", "dragging", "step_marks", "step_editor", "editor", "changes", "results", "playground"];
 const read = (name) => readFileSync(new URL(`page/${name}`, import.meta.url), "utf8");
 
 const module = readFileSync(modulePath);

@@ -108,6 +108,9 @@ Json dispatch(Reader& in, const Progress& progress) {
     const scenarios::Scenario story = scenarios::read_scenario(text, story_file);
     if (verb == "run") return run_seeds(story, progress);
     if (verb == "prove") return prove(story, kinds_in(in), progress);
+    if (verb == "crash")
+        return crash_trial(story, in.text("line").value_or(""),
+                           in.text("side") == "after" ? "after" : "before");
     if (verb == "replay") return replay(story, trial_in(in));
     if (verb != "explain") refuse(verb, "request");
     bool gives_hints = true;

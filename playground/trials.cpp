@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "explore/course/crash_points.h"
 #include "explore/search/campaign.h"
 #include "explore/search/enumeration.h"
 #include "explore/search/replay_settings.h"
@@ -17,6 +18,7 @@
 #include "reports/trial/fix_text.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/setting_list.h"
+#include "scenarios/json/bad_input.h"
 
 namespace redeliver::playground {
 
@@ -66,11 +68,40 @@ struct Trial {
     scenarios::TrialResult result;
 };
 
-Trial run_trial(scenarios::TrialRunner& runner, Scenario story, const TrialChoice& choice) {
+Trial run_trial(scenarios::TrialRunner& runner, Scenario story, const TrialChoice& choice,
+                scenarios::Level level) {
     scenarios::apply_settings(story, choice.settings);
     const scenarios::Plan plan = plan_of(runner, story, choice.seed);
-    scenarios::TrialResult result = runner.run(story, plan, choice.seed, scenarios::Level::ledger);
+    scenarios::TrialResult result = runner.run(story, plan, choice.seed, level);
     return {make_case(story, plan, choice.seed, result), std::move(result)};
+}
+
+Json violation_json(const reports::TracePromise& promise) {
+    // The last sentence repeats the evidence.
+    Json why = Json::list();
+    for (std::size_t at = 0; at + 1 < promise.why.size(); ++at) why.add(promise.why[at].text);
+    return {{"name", promise.name},
+            {"is_required", promise.expected != "nothing"},
+            {"evidence", promise.subject + (promise.subject.empty() ? "" : " ") + promise.evidence},
+            {"why", why}};
+}
+
+Json places_json(const reports::Trace& trace) {
+    Json places = Json::list();
+    for (const reports::TraceFault& fault : trace.faults)
+        if (const auto& place = fault.place)
+            places.add(Json{{"line", place->line}, {"side", place->side}, {"label", place->label}});
+    return places;
+}
+
+Json unreached_json(const Scenario& story, const scenarios::Coverage& coverage) {
+    return reports::json_list(
+        unreached_points(story, coverage),
+        [](const scenarios::CoveragePoint& point) { return Json(point.path); });
+}
+
+Json edit_json(const scenarios::Variation::Edit& edit) {
+    return {{"path", edit.path}, {"before", edit.before.value_or("")}, {"after", edit.after}};
 }
 
 Json fix_json(const scenarios::Variation& change) {
@@ -82,6 +113,7 @@ Json fix_json(const scenarios::Variation& change) {
             {"summary", reports::fix_summary(change)},
             {"proof", change.proof.is_finished ? reports::proof_text(change.proof) : ""},
             {"also_breaks", change.also_breaks},
+            {"edits", reports::json_list(change.edits, edit_json)},
             {"set", settings}};
 }
 
@@ -116,6 +148,7 @@ Json run_seeds(const Scenario& story, const Progress& progress) {
             {"tried", std::vector{tried}},
             {"remarks", remarks},
             {"notes", design_notes(story, result.coverage)},
+            {"unreached", unreached_json(story, result.coverage)},
             {"promises", promises_json(story, result.promises, first)},
             {"command", command_for("run", story)}};
 }
@@ -155,22 +188,49 @@ Json prove(const Scenario& story, std::vector<scenarios::FaultVariant> kinds,
             {"tried", tried},
             {"remarks", is_explained ? Json::list() : Json(explored.judgement.sentences)},
             {"notes", explored.judgement.notes},
+            {"unreached", unreached_json(story, result.coverage)},
             {"has_all_faults", choice == scenarios::FaultChoice::all},
             {"promises", promises_json(story, result.promises, first)},
             {"command", command}};
 }
 
+Json crash_trial(const Scenario& story, const std::string& path, std::string_view side) {
+    const scenarios::BaseTrial base(story, 1);
+    for (const auto& [message, positions] : base.recording().positions) {
+        // A pinned fault counts all steps of the handler that have the same words.
+        std::map<std::string, std::uint32_t> occurrences;
+        for (const auto& position : positions) {
+            const model::HandlerLine& line = *position.line;
+            if (position.is_finished || line.kind != model::HandlerLine::Kind::step) continue;
+            const std::uint32_t occurrence = ++occurrences[line.handler + ' ' + line.words];
+            if (line.path != path) continue;
+            return choice_json(
+                {base.seed(),
+                 {fmt::format(
+                     R"(faults={{"{}":"{}us","pinned":[{{"{}":"{}","in":"{}","subject":"{}","occurrence":{},"crash":{{}}}}]}})",
+                     base.scenario().faults.until ? "until" : "start_until",
+                     faults_until(base.scenario()).count(), side, line.words, line.handler,
+                     base.recording().text(message), occurrence)}});
+        }
+    }
+    throw scenarios::BadInput(
+        {}, "this step never runs in seed 1 without another fault, so one crash cannot come there");
+}
+
 Json replay(const Scenario& story, const TrialChoice& choice) {
     scenarios::TrialRunner runner;
-    const Trial trial = run_trial(runner, story, choice);
+    const Trial trial = run_trial(runner, story, choice, scenarios::Level::everything);
+    const auto no_tables = [](sim::StepNumber, sim::StepNumber, const scenarios::StateVisitor&) {};
+    const reports::Trace trace =
+        reports::trace_of({trial.recorded.scenario, trial.recorded.plan, choice.seed, trial.result},
+                          no_tables, {}, {.most = 1});
     Json broken = Json::list();
-    for (const scenarios::PromiseVerdict& each : trial.result.verdicts)
-        if (each.verdict.holds == properties::Holds::violated)
-            broken.add(Json{{"name", each.name},
-                            {"is_required", expected_of(trial.recorded.scenario, each.name) !=
-                                                Expected::nothing}});
+    for (const reports::TracePromise& each : trace.promises)
+        if (each.verdict == "violated") broken.add(violation_json(each));
     return {{"fingerprint", fmt::format("{:016x}", trial.result.fingerprint)},
             {"command", replay_command(story, choice)},
+            {"is_conclusive", explore::is_conclusive(trial.result)},
+            {"places", places_json(trace)},
             {"broken", broken}};
 }
 
@@ -180,7 +240,8 @@ Json explain(const Scenario& story, const TrialChoice& choice,
     scenarios::TrialRunner runner;
     std::uint64_t begun = 0;
     runner.attend([&](const scenarios::Whereabouts&) { progress(begun++, 0); });
-    const scenarios::Case recorded = run_trial(runner, story, choice).recorded;
+    const scenarios::Case recorded =
+        run_trial(runner, story, choice, scenarios::Level::ledger).recorded;
     const auto hints = gives_hints ? scenarios::Hints::given : scenarios::Hints::hidden;
     auto explained = promise ? explore::explain_briefly(runner, recorded, *promise, explore::brief,
                                                         hints, &story)
@@ -193,11 +254,11 @@ Json explain(const Scenario& story, const TrialChoice& choice,
     explained->file = "shrunk.json";
     const reports::Trace trace = reports::traced_case(runner, *explained);
     const auto broken = std::ranges::find(trace.promises, *promise, &reports::TracePromise::name);
-    const std::string evidence =
-        broken->subject + (broken->subject.empty() ? "" : " ") + broken->evidence;
     return {
         {"page", html(trace)},
-        {"evidence", evidence},
+        {"violation", violation_json(*broken)},
+        {"places", places_json(trace)},
+        {"needs_fault", !trace.faults.empty()},
         {"shrunk", write_case(explained->shrunk.best)},
         {"is_complete", explained->explanation.extent == scenarios::Explanation::Extent::complete},
         {"fixes", reports::json_list(explained->explanation.suggestions(), fix_json)}};

@@ -26,7 +26,13 @@ struct TrialChoice {
     std::vector<std::string> settings = {};
 };
 
-/// The fingerprint of the trial, the command that prints it too, and the promises that it breaks.
+/// The TrialChoice whose only fault is a crash `before` or `after` the step with this path, for the
+/// first message that gets there. Throws BadInput if none does.
+reports::Json crash_trial(const scenarios::Scenario& story, const std::string& path,
+                          std::string_view side);
+
+/// The fingerprint of the trial, the command that prints it too, the places of its faults, and the
+/// promises that it breaks.
 reports::Json replay(const scenarios::Scenario& story, const TrialChoice& choice);
 
 /// The page of the trial. With a promise that it breaks, the trial is shrunk and gets fixes.

@@ -87,8 +87,8 @@ private:
         last_ = runner_.run(scenario, plan, lesson_seed, scenarios::Level::everything);
         if (!is_conclusive(last_)) contradict("one of its trials hits a limit before it ends");
         const auto idle = system_of(scenario).thresholds(scenario).idle;
-        const auto [known, is_new] =
-            known_.emplace(std::pair(last_.fingerprint, idle), result_.trials.size());
+        const auto [known, is_new] = known_.emplace(
+            std::tuple(last_.fingerprint, idle, &system_of(scenario)), result_.trials.size());
         if (!is_new) return known->second;
         const std::size_t fired = plan.faults.size() - last_.inert_faults.size();
         LessonTrial trial{scenario, std::move(plan), last_.outcomes,
@@ -183,8 +183,10 @@ private:
     std::uint32_t jobs_;
     scenarios::TrialRunner runner_;
     TrialResult last_;
-    /// The idle threshold scales the gauge, even where it changes no step.
-    std::map<std::pair<std::uint64_t, sim::Duration>, std::size_t> known_;
+    /// The idle threshold scales the gauge, even where it changes no step. Each design of a
+    /// pipeline is a system of its own, with its own listing.
+    std::map<std::tuple<std::uint64_t, sim::Duration, const scenarios::SystemKind*>, std::size_t>
+        known_;
     LessonTrials result_;
 };
 

@@ -12,9 +12,9 @@ function dropPlace({clientX, clientY}, item) {
     const list = under?.closest(".list") ?? under?.closest(".handler")?.querySelector(".list");
     if (!list) return undefined;
     const steps = [...list.firstElementChild.children];
-    // By the top of the step, because the row of the dragged one has moved with the pointer.
+    // By the gap above the step, because the row of the dragged one has moved with the pointer.
     const isAbove = (/** @type {Element} */ step) =>
-        step.getBoundingClientRect().top + step.firstElementChild.clientHeight / 2 < clientY;
+        step.firstElementChild.getBoundingClientRect().bottom + step.querySelector(".row").clientHeight / 2 < clientY;
     const index = steps.filter(isAbove).length;
     return {list, index, before: steps[index] ?? list.lastElementChild};
 }

@@ -9,6 +9,7 @@
  *     set      set                         {text}, with the settings applied
  *     run                                  Search
  *     prove    only                        Search
+ *     crash    line, side                  TrialChoice
  *     replay   seed, set                   Replayed
  *     explain  seed, set, promise, hints   Explained
  *
@@ -21,12 +22,20 @@
  * }} PromiseCounts
  * @typedef {{
  *     outcome: "as_expected" | "wrong" | "inconclusive", trials: number, tried: string[], remarks: string[],
- *     notes: string[], has_all_faults?: boolean,
+ *     notes: string[], unreached: string[], has_all_faults?: boolean,
  *     promises: PromiseCounts[], command: string,
  * }} Search
- * @typedef {{fingerprint: string, command: string, broken: {name: string, is_required: boolean}[]}} Replayed
- * @typedef {{is_proven: boolean, summary: string, proof: string, also_breaks: string[], set: string[]}} Fix
- * @typedef {{page: string, fixes: Fix[], evidence?: string, shrunk?: string, is_complete?: boolean}} Explained
+ * @typedef {{line: string, side: "before" | "during" | "after", label: string}} FaultPlace
+ * @typedef {{name: string, is_required: boolean, evidence: string, why: string[]}} Violation
+ * @typedef {{fingerprint: string, command: string, is_conclusive: boolean, places: FaultPlace[], broken: Violation[]}} Replayed
+ * @typedef {{
+ *     is_proven: boolean, summary: string, proof: string, also_breaks: string[], set: string[],
+ *     edits: {path: string, before: string, after: string}[],
+ * }} Fix
+ * @typedef {{
+ *     page: string, fixes: Fix[], violation?: Violation, places?: FaultPlace[], needs_fault?: boolean, shrunk?: string,
+ *     is_complete?: boolean,
+ * }} Explained
  */
 
 /** The simulator has refused a request, or has failed. */

@@ -22,6 +22,7 @@ class Playground {
     constructor(module) {
         this.engine = new Engine(module);
         this.editor = new Editor(new Engine(module), (origin) => this.onEdit(origin));
+        this.marks = this.editor.steps.marks;
         /** @type {CourseStories | null} */
         this.course = JSON.parse(byId("course").textContent);
         /** @type {TrialChoice | undefined} The trial that is shown. */
@@ -33,6 +34,10 @@ class Playground {
 
         byId("run").addEventListener("click", () => this.search("run"));
         byId("prove").addEventListener("click", () => this.search("prove"));
+        byId("steps").addEventListener("click", (/** @type {any} */ {target}) => {
+            const gap = target.closest(".gap")?.dataset.gap;
+            if (gap) this.attempt(() => this.crashAt(gap));
+        });
         byId("stop").addEventListener("click", () => this.stop());
         byId("replay").addEventListener("submit", (/** @type {Event} */ event) => {
             event.preventDefault();
@@ -44,6 +49,11 @@ class Playground {
         byId("load").addEventListener("click", () => byId("file").click());
         byId("file").addEventListener("change", () => this.attempt(() => this.openFile()));
         byId("stories").addEventListener("change", () => this.attempt(() => this.open(`#${byId("stories").value}`)));
+        byId("find").addEventListener("change", () => {
+            const name = byId("find").value.trim();
+            byId("find").value = "";
+            if (name) this.attempt(() => this.open(`#name=${name}`));
+        });
         addEventListener("hashchange", () => this.attempt(() => this.open(location.hash)));
     }
 
@@ -58,9 +68,10 @@ class Playground {
             group("Start here", "name", [...designs].map(([name, title]) => ({name, title}))),
             group("Exercises", "exercise", this.course?.exercises),
             group("Lessons", "lesson", this.course?.lessons),
-            systems.map((/** @type {{name: string, stories: string[]}} */ {name, stories}) =>
-                group(`Stories of ${name}`, "name", stories.map((story) => ({name: story, title: story}))),
-            ),
+        );
+        fill(
+            byId("story-names"),
+            systems.flatMap((/** @type {{name: string, stories: string[]}} */ {name, stories}) => stories.map((story) => option(story, name))),
         );
         byId("home").hidden = !this.course;
         fill(byId("build"), `redeliver ${build}. The simulator runs in this page, and nothing is sent anywhere.`);
@@ -92,6 +103,7 @@ class Playground {
     notify(text, tone = "soft") {
         byId("notice").className = tone;
         fill(byId("notice"), text);
+        if (tone === "bad") byId("notice").scrollIntoView({block: "nearest"});
     }
 
     /**
@@ -112,8 +124,11 @@ class Playground {
         if (entry) this.offerFaults(entry.only);
         else if (byId("faults").value !== "crash,lose_reply") this.offerFaults([]);
         await this.editor.change(story.text, "opened");
-        byId("stories").value = kind === "story" ? "" : `${kind}=${name}`;
+        byId("stories").value = `${kind}=${name}`;
+        byId("stories").value ||= "";
         if (setsAddress) history.replaceState(null, "", hash);
+        // On a phone, the results otherwise begin below the whole editor.
+        byId("bench").classList.toggle("results-first", Boolean(story.trial));
         if (story.trial) this.showTrial(story.trial);
     }
 
@@ -184,18 +199,21 @@ class Playground {
     /** A result is about the text that it was computed for. */
     forgetResults() {
         this.stop(byId("busy").hidden ? "" : "Stopped, because the story has changed.");
+        this.marks.crashes.clear();
         this.forgetSearch();
         byId("stories").value = "";
     }
 
     forgetSearch() {
         this.forgetTrial();
+        this.marks.update({unreached: []});
         for (const id of ["search", "search-command"]) fill(byId(id));
     }
 
     forgetTrial() {
         this.trial = undefined;
-        for (const id of ["trial", "fixes", "page", "shared"]) fill(byId(id));
+        this.marks.update({places: []});
+        for (const id of ["trial", "reason", "fixes", "page", "shared"]) fill(byId(id));
     }
 
     stop(notice = "Stopped. What was not finished proves nothing.") {
@@ -241,18 +259,34 @@ class Playground {
             const search = await this.ask(kind === "run" ? "Running" : "Proving", {do: kind, only});
             fill(byId("search"), searchResult(kind, search, (trial) => this.showTrial(trial)));
             fill(byId("search-command"), copyLine("Command", search.command));
+            // A search that stops at its first trial says nothing about branches.
+            if (kind === "run" || search.trials > 1) this.marks.update({unreached: search.unreached});
             const broken = search.promises.find((each) => each.is_required && each.first);
             if (broken) await this.showTrial({...broken.first, promise: broken.name});
         });
     }
 
-    /** @param {TrialChoice} choice */
-    showTrial(choice) {
+    /** @param {string} gap Such as "before handlers.pay.steps.2". */
+    async crashAt(gap) {
+        this.forgetSearch();
+        const [side, line] = gap.split(" ");
+        await this.showTrial(await this.ask("Crashing", {do: "crash", line, side}), gap);
+    }
+
+    /**
+     * @param {TrialChoice} choice
+     * @param {string} [gap] Where the user has asked for its crash.
+     */
+    showTrial(choice, gap) {
         return this.attempt(async () => {
             this.forgetTrial();
             /** @type {Replayed} */
-            const {fingerprint, command, broken} = await this.ask("Replaying", {do: "replay", ...choice});
-            const promise = (broken.find(({name}) => name === choice.promise) ?? broken.find((each) => each.is_required))?.name;
+            const {fingerprint, command, broken, places, is_conclusive} = await this.ask("Replaying", {do: "replay", ...choice});
+            const violation = broken.find(({name}) => name === choice.promise) ?? broken.find((each) => each.is_required);
+            const promise = violation?.name;
+            if (gap) this.marks.crashes.set(gap, violation ? "broken" : is_conclusive && places.length > 0 ? "held" : "open");
+            this.marks.update({places});
+            fill(byId("reason"), violation && reasonOf(violation));
             this.trial = {...choice, promise};
             const verdict = promise ? `breaks ${spaced(promise)}` : "breaks no required promise";
             const title = `Seed ${choice.seed}${choice.set.length > 0 ? " with chosen faults" : ""} ${verdict}`;
@@ -271,10 +305,14 @@ class Playground {
             /** @type {Explained} */
             const explained = await this.ask(doing, {do: "explain", ...this.trial, hints});
             if (explained.shrunk) files.append(button("Save shrunk.json", () => saveFile("shrunk.json", explained.shrunk)));
-            const toPage = button("See why, step by step ↓", () => byId("page").scrollIntoView({behavior: "smooth"}));
+            if (explained.violation) {
+                fill(byId("reason"), reasonOf(explained.violation, explained.needs_fault));
+                if (gap && !explained.needs_fault) this.marks.crashes.set(gap, "anyway");
+                this.marks.update({places: explained.places});
+            }
+            const toPage = button("Watch it, step by step ↓", () => byId("page").scrollIntoView({behavior: "smooth"}));
             fill(
                 byId("fixes"),
-                explained.evidence && tag("p", {class: "evidence bad"}, `${explained.evidence}.`),
                 explained.shrunk && hints && fixList(explained, (fix) => this.apply(fix)),
                 tag("div", {class: "actions"}, toPage),
             );

@@ -75,6 +75,19 @@ function searchResult(kind, search, open) {
 }
 
 /**
+ * @param {Violation} violation
+ * @param {boolean} needsFault False if the trial has no fault.
+ * @returns {Child[]}
+ */
+function reasonOf({evidence, why}, needsFault = true) {
+    return [
+        tag("p", {class: "evidence bad"}, `${evidence}.`),
+        tag("ol", {class: "why"}, why.map((sentence) => tag("li", {}, sentence))),
+        !needsFault && tag("p", {class: "warn"}, "This happens without any fault."),
+    ];
+}
+
+/**
  * Only a proven change gets a button.
  * @param {Explained} explained
  * @param {(fix: Fix) => void} apply
@@ -93,7 +106,7 @@ function fixList({fixes, is_complete}, apply) {
                 {},
                 fix.is_proven && tag("b", {}, "Fix: "),
                 fix.summary,
-                tag("small", {class: "change"}, fix.set.join("\n")),
+                changeOf(fix),
                 fix.is_proven && tag("small", {}, `Proven on the smallest failing trial: ${fix.proof}.`),
                 !fix.proof && tag("small", {}, "Its proof did not finish."),
                 fix.also_breaks.length > 0 && tag("small", {class: "warn"}, `That trial then breaks ${fix.also_breaks.map(spaced).join(", ")}.`),

@@ -31,6 +31,7 @@ class StepEditor {
     constructor(host, onChange) {
         this.host = host;
         this.onChange = onChange;
+        this.marks = new StepMarks(host);
         /** @type {any} */
         this.story = undefined;
         /** The pointer of the step whose form is open. */
@@ -73,6 +74,7 @@ class StepEditor {
             );
         const handlers = namesIn(system.handlers).map((name) => this.handler(name));
         fill(this.host, tag("div", {class: "parts"}, this.broker(), this.messages(), parts), tag("div", {class: "handlers"}, handlers));
+        this.marks.update();
         if (focus) /** @type {HTMLElement} */ (this.host.querySelector(`[data-focus="${CSS.escape(focus)}"]`))?.focus();
     }
 
@@ -146,7 +148,7 @@ class StepEditor {
             this.changed(`Removed the list “${title}”.`);
         };
         const control = button("✕", remove, {class: "quiet", "aria-label": `Remove the list “${title}”`});
-        return tag("div", {class: "branch"}, tag("div", {class: "soft title"}, title, control), this.list(path));
+        return tag("div", {class: "branch"}, tag("div", {class: "soft title"}, tag("span", {}, title), control), this.list(path));
     }
 
     /** @param {Path} path */
@@ -167,7 +169,8 @@ class StepEditor {
         const choices = offered.map((step, index) => option(String(index), stepWords(asObject(step))));
         const adder = tag("select", {class: "add", "aria-label": `Add a step to ${path[1]}`, "data-focus": `add ${pointer}`, change: add}, option("", "+ step"), choices);
         const items = tag("ol", {}, steps.map((/** @type {Step} */ _, /** @type {number} */ index) => this.step(path, index)));
-        const element = tag("div", {class: "list", "data-pointer": pointer}, items, adder);
+        const end = steps.length > 0 && this.gap("after", [...path, steps.length - 1]);
+        const element = tag("div", {class: "list", "data-pointer": pointer}, items, end, adder);
         this.listPaths.set(element, path);
         return element;
     }
@@ -203,12 +206,24 @@ class StepEditor {
         const item = tag(
             "li",
             {class: "step", "data-pointer": pointer, "data-verb": verb},
+            this.gap("before", path),
             row,
             this.opened === pointer && this.form(list, index),
             branches.map((key) => this.branch([...path, key])),
         );
         makeDraggable(row, item, (target, place) => this.move(list, index, this.listPaths.get(target), place));
         return item;
+    }
+
+    /**
+     * The place between two steps. The page listens for clicks on it.
+     * @param {"before" | "after"} side
+     * @param {Path} path
+     */
+    gap(side, path) {
+        const name = `${side} ${path.join(".")}`;
+        const label = `Crash ${path[1]} ${side} ${stepWords(asObject(this.at(path)))}`;
+        return tag("button", {type: "button", class: "gap", "data-gap": name, "data-focus": name, title: label}, tag("span", {class: "offscreen"}, label));
     }
 
     /**
@@ -314,7 +329,7 @@ class StepEditor {
         );
         if (!place) return false;
         place.classList.add("wrong");
-        place.firstElementChild.after(tag("p", {class: "mistake", role: "alert"}, mistake.message));
+        place.querySelector(":scope > :not(.gap)").after(tag("p", {class: "mistake", role: "alert"}, mistake.message));
         return true;
     }
 }

@@ -104,8 +104,9 @@ function offeredOptions(system, step) {
               insert: [{status: "new"}, ["if_exists"]],
               update: [{to: "a status", from: "a status"}, ["if_missing"]],
               delete: [{where: "a status"}, ["if_missing"]],
-              join: [{}, ["else"]],
-              mark: [{expires: "24h"}, ["if_exists"]],
+              join: [{where: "a status", of: ["children", "rows"]}, ["else"]],
+              mark: [{key: ["message", "session"], expires: "24h"}, ["if_exists"]],
+              unmark: [{if: ["any", "mine"]}, []],
               call: [{key: ["none", "message", "fresh"], timeout: "30s", tries: "1"}, []],
               publish: [{after: "0s", tries: "1"}, []],
           };

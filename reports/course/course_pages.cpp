@@ -102,7 +102,10 @@ std::string course_page(const Course& course, const std::string& title, const Js
 Trace pictured(Trace trace) {
     derive_drops(trace);
     derive_effects(trace);
+    use_story_words(trace);
     Trace kept;
+    kept.handler_lines = std::move(trace.handler_lines);
+    kept.faults = std::move(trace.faults);
     kept.nodes = std::move(trace.nodes);
     kept.tables = std::move(trace.tables);
     kept.broker_clock = std::move(trace.broker_clock);
@@ -112,7 +115,8 @@ Trace pictured(Trace trace) {
     kept.totals = std::move(trace.totals);
     kept.steps = std::move(trace.steps);
     std::erase_if(kept.steps, [](const TraceStep& step) {
-        return !step.is_shown && step.meaning.empty() && step.mark.empty() && step.tables.empty();
+        return !step.is_shown && step.meaning.empty() && step.mark.empty() && step.tables.empty() &&
+               step.line.empty();
     });
     return kept;
 }

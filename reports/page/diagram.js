@@ -134,13 +134,14 @@ class Diagram {
         this.is_narrow = width < 520;
         this.scroller.classList.toggle("narrow", this.is_narrow);
         this.scroller.classList.toggle("compact", this.is_compact);
+        const is_pipeline = Boolean(this.trial.about.handler_lines);
         this.gutter = this.is_narrow ? 40 : this.is_compact ? 108 : 112;
         const text = this.is_narrow ? 158 : this.is_compact ? 190 : lanes > 7 ? 540 : 360;
         this.lane_width = Math.floor(
             Math.min(
                 this.is_compact ? 52 : this.prints ? 34 : 64,
                 Math.max(
-                    this.is_narrow ? 21 : this.is_compact ? 24 : 30,
+                    is_pipeline ? 20 : this.is_narrow ? 21 : this.is_compact ? 24 : 30,
                     (width - this.gutter - text) / lanes,
                 ),
             ),
@@ -149,6 +150,10 @@ class Diagram {
         this.width = Math.max(width, this.text_left + text);
         this.canvas.style.width = `${this.width}px`;
         this.heads.style.width = `${this.width}px`;
+        // The user has chosen the names of a pipeline's nodes, and would not recognise them if they were cut.
+        this.has_upright_heads = is_pipeline && this.lane_width < 60;
+        this.heads.classList.toggle("upright", this.has_upright_heads);
+        this.scroller.classList.toggle("pipeline", is_pipeline);
         put(
             this.heads,
             el("span", {class: "head step"}, this.is_narrow ? "" : "step"),
@@ -164,7 +169,8 @@ class Diagram {
 
     lane_head(lane, index) {
         const names = this.trial.lanes.map((each) => each.title);
-        const title = this.lane_width >= 60 ? lane.title : short_name(lane.title, this.lane_width, names);
+        const has_room = this.lane_width >= 60 || this.has_upright_heads;
+        const title = has_room ? lane.title : short_name(lane.title, this.lane_width, names);
         return el(
             "button",
             {

@@ -39,6 +39,7 @@ std::string html(const Trace& trace) {
     Trace shown = without_unseen_runs(trace);
     derive_drops(shown);
     derive_effects(shown);
+    use_story_words(shown);
     fill(
         page, "<!-- trace -->",
         "<script type=\"application/json\" id=\"trace\">" + script_text(json(shown)) + "</script>");

@@ -82,7 +82,7 @@ function show_try(trial) {
             ...each.map((one) => option(one, path ? one.value : one.title)),
         );
         select.addEventListener("change", () => view.change({try: select.value}));
-        const [group, name] = path ? path.split(".") : ["", "leave out a fault"];
+        const [, group, name] = /^(?:(.*)\.)?(.*)$/s.exec(path || "leave out a fault");
         return el(
             "label",
             {class: "knob"},
@@ -90,7 +90,7 @@ function show_try(trial) {
                 "span",
                 {},
                 group ? el("i", {}, group + ".") : "",
-                name ?? path,
+                name,
                 each.some(keeps) ? el("b", {title: "One of its values keeps the promise"}, " ✓") : "",
             ),
             select,
@@ -236,7 +236,8 @@ function trial_of(trial, neighbour) {
                 .filter((name) => name && !named.has(name)),
         ),
     ].map((name) => ({name, role: name.replace(/-\d+$/, "")}));
-    return new Trial({nodes: [...about.nodes, ...extra], promises: [], tables: []}, neighbour.shown ?? []);
+    const {handler_lines} = about;
+    return new Trial({nodes: [...about.nodes, ...extra], promises: [], tables: [], handler_lines}, neighbour.shown ?? []);
 }
 
 function show_compare(trial, neighbour) {

@@ -17,7 +17,7 @@ class Picture {
      * @param {PictureOptions} options `tables` has the beginnings of the titles to draw, and `hide` the nodes to omit.
      */
     constructor(element, trace, options = {}) {
-        const whole = {about: trace.about ?? trace, steps: trace.steps ?? []};
+        const whole = pictureWithLines({about: trace.about ?? trace, steps: trace.steps ?? []});
         /** @type {Record<string, string>} */
         this.words = {...pictureWords, ...options.words};
         this.cast = new PictureCast(whole, options, this.words);
@@ -32,7 +32,9 @@ class Picture {
 
         this.stage = new PictureStage(whole.about, this.cast, this.frames, this.words);
         this.controls = new PictureControls(this, !whole.about.is_real);
-        this.root = pictureElement("root", this.stage.element, ...this.controls.elements);
+        this.listing = new PictureListing(whole.about, this.cast, this.words);
+        const floor = pictureElement("floor", this.stage.element, this.listing.element);
+        this.root = pictureElement("root", floor, ...this.controls.elements);
         this.root.setAttribute("role", "group");
         this.root.setAttribute("aria-label", this.words["picture.label"]);
         element.replaceChildren(this.root);
@@ -163,6 +165,7 @@ class Picture {
         const frame = this.frames[this.index];
         this.root.dataset.step = String(frame.step);
         this.controls.show(frame);
+        this.listing.show(frame);
         if (!this.stage.plan) return;
         this.stage.draw(frame, isAnimated ? picturePace.flight / this.speed : 0);
         if (isAnimated && frame.since_us !== undefined) this.passTime(frame.since_us, frame.at_us);

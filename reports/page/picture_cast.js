@@ -22,7 +22,9 @@
  */
 
 const pictureMostNodesInZone = 5;
+const pictureMostPipelineNodes = 6;
 const pictureMostTables = 8;
+const pictureMostPipelineTables = 14;
 const pictureMostValues = 200;
 
 /** @param {PictureStep} step */
@@ -48,6 +50,9 @@ class PictureCast {
         this.boxes = [];
         /** The idle time after which others may claim a message, in words. */
         this.threshold = trace.about.idle_us ? pictureDuration(words, trace.about.idle_us) : "";
+        /** @type {Set<string>} */
+        this.handlers = new Set(trace.about.handler_lines?.map((/** @type {PictureLine} */ {handler}) => handler));
+        this.isPipeline = this.handlers.size > 0;
         const hidden = options.hide ?? [];
         this.isHidden = (name = "") => hidden.some((each) => name === each || name.startsWith(each + "-"));
 
@@ -56,7 +61,7 @@ class PictureCast {
         for (const table of tables) this.weighColumns(table);
         this.tables = options.tables?.length
             ? tables.filter(({title}) => options.tables.some((start) => title.startsWith(start)))
-            : pictureTellingTables(tables);
+            : pictureTellingTables(tables).slice(0, this.isPipeline ? pictureMostPipelineTables : pictureMostTables);
         this.makeBoxes(trace.steps, words);
     }
 
@@ -140,9 +145,16 @@ class PictureCast {
             if (column === subject) column.type = "message";
             else if (column.type === "message") column.type = "text";
         }
+        // With several queues and the steps beside them, the status of a row matters more than a broker's bookkeeping.
+        if (this.isPipeline)
+            for (const column of table.columns.filter(({weight, type}) => weight > 0 && type === "text")) {
+                if (column.name === "id" && subject) column.weight = 0;
+                if (["status", "counter", "lag"].includes(column.name)) column.weight = 95;
+            }
         // A table without messages is there for what changes in it.
         const changing = table.columns.find(({weight}) => weight === 60);
-        if (changing && !table.columns.some(({type}) => type === "age")) changing.weight = subject ? 75 : 95;
+        const hasMeasure = table.columns.some(({type, weight}) => type === "age" || (weight === 95 && !subject));
+        if (changing && !hasMeasure) changing.weight = subject ? 75 : 95;
         if (!subject && !changing) for (const column of table.columns) column.weight ||= column.values.size ? 60 : 0;
     }
 
@@ -154,6 +166,7 @@ class PictureCast {
         const involved = new Set(this.tables.map(({node}) => node));
         const withEffects = new Set();
         for (const step of steps) {
+            if (step.source) involved.add(step.runner);
             if (!step.is_shown) continue;
             if (step.about || step.mark) involved.add(step.actor);
             if (step.meaning ? step.meaning !== "settled" : pictureIsEffect(step)) involved.add(step.node);
@@ -162,10 +175,12 @@ class PictureCast {
         for (const zone of /** @type {const} */ (["producer", "broker", "worker", "store"])) {
             const names = [...this.zones.keys()].filter(
                 (name) =>
-                    this.zones.get(name) === zone && !this.isHidden(name) && (zone === "worker" || involved.has(name)),
+                    this.zones.get(name) === zone &&
+                    !this.isHidden(name) &&
+                    (zone === "worker" || involved.has(name) || this.handlers.has(name.replace(/-1$/, ""))),
             );
-            const others = names.length > pictureMostNodesInZone ? names.splice(pictureMostNodesInZone - 1) : [];
-            for (const name of names) {
+            const others = this.crowdIn(names, involved);
+            for (const name of names.filter((each) => !others.includes(each))) {
                 const tables = this.tables.filter(({node}) => node === name);
                 const holds = zone === "producer" || zone === "worker" || (withEffects.has(name) && !tables.length);
                 this.addBox({name, zone, tables, holds}, [name]);
@@ -182,6 +197,21 @@ class PictureCast {
             );
             table.label = pictureShort(isAlone ? start(table) : table.title, 30);
         }
+    }
+
+    /**
+     * The nodes of a zone that have to share one box. Each handler of a pipeline keeps a box for one of its nodes.
+     * @param {string[]} names
+     * @param {Set<string>} involved
+     */
+    crowdIn(names, involved) {
+        if (names.length <= pictureMostNodesInZone) return [];
+        if (!this.isPipeline) return names.slice(pictureMostNodesInZone - 1);
+        const busiest = names.toSorted((a, b) => Number(involved.has(b)) - Number(involved.has(a)));
+        const kept = new Set(new Map(busiest.toReversed().map((name) => [pictureHandlerOf(name), name])).values());
+        for (const name of busiest) if (involved.has(name) && kept.size < pictureMostPipelineNodes) kept.add(name);
+        const others = names.filter((name) => !kept.has(name));
+        return others.length > 1 ? others : [];
     }
 
     /**
@@ -226,7 +256,7 @@ function pictureTellingTables(tables) {
     const chosen = used.filter(({columns}) => columns.some(({type}) => type === "message"));
     const settling = used.find(({showsSettling}) => showsSettling);
     if (settling && !chosen.some(({showsSettling}) => showsSettling)) chosen.unshift(settling);
-    return (chosen.length ? chosen : used).slice(0, pictureMostTables);
+    return chosen.length ? chosen : used;
 }
 
 /**
@@ -236,6 +266,7 @@ function pictureTellingTables(tables) {
 function pictureZones({about, steps}) {
     const family = (name = "") => name.replace(/-?\d+$/, "");
     const consumers = new Set();
+    for (const {handler, words, kind} of about.handler_lines ?? []) if (!kind && words === "ack") consumers.add(handler);
     for (const step of steps)
         if (step.meaning === "delivered" || ["WorkStarted", "PartitionsAssigned"].includes(step.kind))
             consumers.add(family(step.actor));

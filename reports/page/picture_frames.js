@@ -39,6 +39,8 @@ class PictureFilm {
         /** @type {Map<string, Set<string>>} The messages on which each node is working. */
         this.working = new Map();
         this.counters = {deliveries: 0, executions: 0, effects: 0};
+        /** @type {Set<string>} Each handler of a pipeline with each message that it has received. */
+        this.received = new Set();
         this.number = 0;
 
         this.tables.apply(about.tables);
@@ -53,7 +55,7 @@ class PictureFilm {
      */
     add(group, releases) {
         const [first] = group;
-        const mayBeTold = group.some((step) => step.is_shown || step.meaning);
+        const mayBeTold = group.some((step) => step.is_shown || step.meaning || step.isOnlySign);
         if (mayBeTold && this.frames.length === 0) {
             this.tables.snapshot();
             this.push(pictureTelling("start"), 0);
@@ -65,7 +67,9 @@ class PictureFilm {
         let best = null;
         for (const step of group) {
             const isSilent = this.isSilent(step);
-            const telling = pictureTell(step, events, this.follow(step), this.cast);
+            let telling = pictureTell(step, events, this.follow(step), this.cast);
+            if (step.source && !this.cast.isHidden(step.runner))
+                telling = pictureTellLine(step, telling, this.isRedelivery(step));
             if (telling && !isSilent && (!best || telling.rank > best.rank)) best = telling;
             this.number = step.number;
         }
@@ -73,6 +77,16 @@ class PictureFilm {
         for (const step of group)
             for (const message of releases.get(step.number) ?? [])
                 this.change(step.actor, {held: this.stateOf(step.actor).held.filter((each) => each !== message)});
+    }
+
+    /** @param {PictureStep} step It has a `source`. */
+    isRedelivery({meaning, source, about, how = "", delivery}) {
+        if (meaning !== "delivered") return false;
+        const key = `${source.handler} ${about}`;
+        const isKnown = this.received.has(key);
+        this.received.add(key);
+        // The children of a message have its name, but each has a first delivery.
+        return isKnown && delivery?.count !== 1 && !how.endsWith("delivery 1");
     }
 
     /**
@@ -236,7 +250,8 @@ const pictureIsOnBehalf = (step) => step.kind === "RolledBack";
  */
 function pictureTakes(step, cast) {
     const zone = cast.zones.get(step.actor);
-    if (!step.about || !step.is_shown || pictureIsOnBehalf(step) || step.kind === "SendSucceeded") return false;
+    const isSeen = step.is_shown || (step.source && step.kind !== "Cut");
+    if (!step.about || !isSeen || pictureIsOnBehalf(step) || step.kind === "SendSucceeded") return false;
     return zone === "worker" || zone === "producer";
 }
 
@@ -284,7 +299,8 @@ function pictureReleases(steps, cast) {
  */
 function pictureInstants(steps, cast) {
     const standsAlone = (/** @type {PictureStep} */ step) =>
-        Boolean(step.meaning) || pictureIsEffect(step) || step.kind === "WorkStarted" || step.mark === "absorbed";
+        Boolean(step.meaning) || pictureIsEffect(step) || step.kind === "WorkStarted" || step.mark === "absorbed" ||
+        Boolean(step.finding || (step.source && step.mark === "stored"));
     const hasAge = (/** @type {{title: string}} */ change) =>
         cast.tables.some(({title, columns}) => title === change.title && columns.some(({type}) => type === "age"));
     /** @type {PictureStep[][]} */

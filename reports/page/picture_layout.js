@@ -12,9 +12,9 @@
  * @property {number} width
  * @property {number} top Where its first row begins in its box.
  * @typedef {PictureRect & {box: PictureBox, lane: number, tables: PictureTablePlan[], slots: number,
- *                          slotsTop: number}} PictureBoxPlan
+ *                          slotsTop: number, hasState: boolean}} PictureBoxPlan
  * @typedef {{boxes: PictureBoxPlan[], scale: number, isUpright: boolean, width: number, height: number}} PicturePlan
- * @typedef {{weight: number, rows: number}} PictureDetail
+ * @typedef {{weight: number, rows: number, isCompact?: boolean}} PictureDetail A compact worker has no line for its state.
  */
 
 /** picture.css has the same lengths. */
@@ -91,8 +91,10 @@ class PictureLayout {
         // A table without a node belongs to the brokers, so it leaves them only if smaller text does not help.
         const hasLoose = this.cast.boxes.some(({zone}) => zone === "loose");
         const homes = isUpright || !hasLoose ? ["broker"] : ["broker", "shelf", "worker", "store", "producer"];
+        // The steps beside the stage take room, but they also say what a worker is doing.
+        const details = pictureDetails.flatMap((each) => (this.cast.isPipeline ? [each, {...each, isCompact: true}] : each));
         for (let least = leastScale; ; least *= 0.9)
-            for (const detail of pictureDetails) {
+            for (const detail of details) {
                 // Below the wanted size, legible text no longer justifies tables that say nothing.
                 if (least < leastScale && least > 0.5 && (detail.rows < 2 || detail.weight > 80)) continue;
                 for (const home of homes)
@@ -147,9 +149,10 @@ class PictureLayout {
             width = Math.max(plan.hasTitle ? Math.max(width, title) : width + cellGap + title, plan.width);
         }
         if (box.holds) width = Math.max(width, this.tokenWidth + (box.zone === "store" ? 1.6 : 0));
-        if (box.zone === "worker" && box.holds) width = Math.max(width, stateWidth);
+        const hasState = box.zone === "worker" && box.holds && !detail.isCompact;
+        if (hasState) width = Math.max(width, stateWidth);
 
-        let height = padY + line * (box.zone === "worker" && box.holds ? 2 : 1);
+        let height = padY + line * (hasState ? 2 : 1);
         const slotsTop = height;
         const slots = box.holds ? Math.min(this.peak(box.name), isUpright ? 2 : 3, Math.max(1, detail.rows - 1)) : 0;
         height += slots * line;
@@ -160,7 +163,8 @@ class PictureLayout {
             plan.top = height + line * (Number(plan.hasTitle) + Number(plan.hasHeadings));
             height = plan.top + plan.lines * line + 0.1;
         }
-        return {box, tables, slots, slotsTop, lane: 0, x: 0, y: 0, width: width + 2 * pad, height: height + padY + 0.1};
+        const size = {width: width + 2 * pad, height: height + padY + 0.1};
+        return {box, tables, slots, slotsTop, hasState, lane: 0, x: 0, y: 0, ...size};
     }
 
     /**
@@ -216,7 +220,11 @@ const pictureName = (name) => pictureShort(name, 16);
  * @param {PictureCast} cast
  * @param {string} value
  */
-const pictureCell = (cast, value = "") => (value === "null" ? "" : pictureShort(cast.messages.get(value) ?? value, 26));
+function pictureCell(cast, value = "") {
+    // The default group of a pipeline's topic only repeats its name: "events_workers events-0".
+    const text = cast.isPipeline ? value.replace(/^(\w+)_workers (?=\1-)/, "") : value;
+    return value === "null" ? "" : pictureShort(cast.messages.get(value) ?? text, 26);
+}
 
 /**
  * Sets the position of each box. Zones follow each other along the flow, and a zone that is too long for the stage

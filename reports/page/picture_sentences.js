@@ -7,6 +7,8 @@
  * @property {number} rank Of several steps at one instant, the highest is told. Rank 2 always gets a frame.
  * @property {"good" | "bad" | ""} tone
  * @property {{from: string, to: string, sign?: string}[]} moves
+ * @property {string} [line] The path of the handler's step that runs.
+ * @property {string} [place] The queue or table that this step uses.
  * @typedef {object} PictureContext What earlier steps say about the message of a step.
  * @property {number} deliveries
  * @property {number} executions
@@ -56,7 +58,7 @@ function pictureTell(step, events, context, cast) {
     const node = step.node || actor;
     const how = pictureDetail(step);
     const isAtServer = ["broker", "store"].includes(cast.zones.get(actor));
-    const client = isAtServer && cast.zones.get(actor) === "store" ? context.worker : actor;
+    const client = step.runner ?? (cast.zones.get(actor) === "store" ? context.worker : actor);
     const request = message && client && client !== node ? [{from: client, to: node}] : [];
     /** @type {(key: string, rank: number, more?: Partial<PictureTelling>) => PictureTelling} */
     const told = (key, rank, more = {}) => ({
@@ -125,6 +127,48 @@ function pictureTell(step, events, context, cast) {
     if ((isUnseen && !events.length) || kind === "Stalled") return null;
     const tone = mark === "absorbed" ? "good" : ["lost", "forgot", "crash"].includes(mark) ? "bad" : "";
     return told(pictureFallback(what, message), 0, {tone});
+}
+
+/** The sentence for a pipeline's committed row, by the start of the step's words. */
+const pictureSentenceOfRow = new Map([
+    ["row", "step_inserted"],
+    ["changed row", "step_updated"],
+    ["deleted row", "step_deleted"],
+]);
+
+/**
+ * Tells a step of a pipeline with the names that its story uses.
+ * @param {PictureStep} step It has a `source`.
+ * @param {PictureTelling | null} usual What pictureTell says.
+ * @param {boolean} isRepeat Whether the same handler has received the message before.
+ * @returns {PictureTelling | null}
+ */
+function pictureTellLine(step, usual, isRepeat) {
+    const {source, runner: actor, about: message = "", finding = "", what = ""} = step;
+    /** @type {(key: string, values: Record<string, string>, more?: Partial<PictureTelling>) => PictureTelling} */
+    const told = (key, values, more = {}) => ({
+        tone: "",
+        moves: step.peer ? [{from: actor, to: step.peer}] : [],
+        ...usual,
+        key,
+        rank: 2,
+        values: {...usual?.values, actor, message, step: source.words, ...values},
+        line: source.path,
+        place: values.table ?? values.queue ?? source.words.split(" ")[1],
+        ...more,
+    });
+    const [change, table] = what.split(" in ");
+    if (source.words === "reply" && what === "Accepted") return null;
+    if (finding) return told("step_found", {finding}, step.peer ? {moves: [{from: actor, to: step.peer}]} : {});
+    if (step.isOnlySign && !usual) return told("step_run", {});
+    if (usual?.key === "published" && source.words.startsWith("publish "))
+        return told("step_published", {queue: source.words.replace("publish ", "")});
+    if (usual?.key.startsWith("delivered"))
+        return told(isRepeat ? "step_delivered_again" : "step_delivered", {queue: step.queue});
+    if (actor && table && pictureSentenceOfRow.has(change) && usual?.key !== "effect_again")
+        return told(pictureSentenceOfRow.get(change), {table, how: pictureDetail(step)}, {moves: [{from: actor, to: step.actor}]});
+    if (usual?.key === "settled") return told("settled", {what: "", queue: step.queue});
+    return usual && {...usual, line: source.path};
 }
 
 /**

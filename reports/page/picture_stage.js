@@ -107,19 +107,25 @@ class PictureStage {
         for (const set of this.gauges) set(at_us);
     }
 
-    /** All workers get the same wires, and one to each store, so that wires do not tell what will happen. */
+    /**
+     * All workers get the same wires, and one to each store, so that wires do not tell what will happen. In a pipeline,
+     * the nodes of each handler get those that it uses.
+     */
     drawWires() {
         const {boxes} = this.plan;
-        const peers = (/** @type {PictureBox} */ box) =>
-            box.zone === "worker" ? this.cast.boxes.filter(({zone}) => zone === "worker") : [box];
+        const {isPipeline} = this.cast;
+        const kindOf = (/** @type {PictureBox} */ box) =>
+            box.zone !== "worker" ? box : isPipeline ? pictureHandlerOf(box.name) : box.zone;
+        const peers = (/** @type {PictureBox} */ box) => this.cast.boxes.filter((each) => kindOf(each) === kindOf(box));
         const isLinked = (/** @type {PictureBox} */ a, /** @type {PictureBox} */ b) =>
-            (a.zone === "worker" && b.zone === "store") ||
+            (a.zone === "worker" && b.zone === "store" && !isPipeline) ||
             peers(a).some((one) =>
                 peers(b).some((two) => this.links.get(one).has(two) || this.links.get(two).has(one)),
             );
         return boxes.flatMap((from) =>
             boxes
-                .filter((to) => from.lane >= 0 && to.lane === from.lane + 1 && isLinked(from.box, to.box))
+                .filter((to) => from.lane >= 0 && (isPipeline ? to.lane > from.lane : to.lane === from.lane + 1))
+                .filter((to) => isLinked(from.box, to.box))
                 .map((to) => pictureLine("picture-wire", pictureRoute(this.plan, from, to))),
         );
     }
@@ -129,7 +135,7 @@ class PictureStage {
      * @param {PictureFrame} frame
      */
     drawBox(plan, frame) {
-        const {box, x, y, width, height} = plan;
+        const {box, x, y, width, height, hasState} = plan;
         const {status = "", held = [], isFaulty = false} = frame.nodes.get(box.name) ?? {};
         const name = pictureElement("name", box.zone === "loose" ? box.tables[0].label : pictureName(box.name));
         const head = pictureElement("head", name);
@@ -138,7 +144,6 @@ class PictureStage {
         element.classList.toggle("picture-active", this.cast.boxOf.get(String(frame.values.actor)) === box);
         element.classList.toggle("picture-faulty", isFaulty);
 
-        const hasState = box.zone === "worker" && box.holds;
         if (hasState) {
             const state = status || (held.length ? "busy" : "waiting");
             const word = this.words[`picture.state.${state}`];
@@ -210,6 +215,10 @@ class PictureStage {
         }
         if (count === 0) parts.push(pictureAt(pictureElement("empty", this.words["picture.empty"]), {top}));
 
+        // The same message can be in several queues or tables. An arrow goes to the one that the step names, even if it is empty.
+        const named = owner.box.tables.find(({title}) => title.split(" ")[1] === frame.place && frame.place);
+        if (named === table && !rows.some(isSubject)) this.spots.set(owner.box, [owner.x + pad, owner.y + top + line / 2]);
+
         rows.forEach((row, index) => {
             const place = {
                 left: pad + (index % across) * (columns[0].width + 0.3),
@@ -221,6 +230,7 @@ class PictureStage {
             const element = pictureAt(pictureElement("row", ...cells), place);
             if (row.change) element.dataset.change = row.change;
             parts.push(element);
+            if (named && named !== table) return;
             // A token leaves from a row that was there before, and flies to a row that changes.
             const isTarget = frame.moves.some(({to}) => to === table.node);
             if (!isSubject(row) || (this.spots.has(owner.box) && isTarget !== Boolean(row.change))) return;

@@ -110,7 +110,9 @@ function ordered_columns(table) {
 
 function cell_element({about, messages}, table, column, row) {
     const shows = shown_by(table, column);
-    const value = row.values[column];
+    // A pipeline keeps the time at which a row is due in microseconds.
+    const is_due = about.handler_lines && column === "due" && /^\d+$/.test(row.values[column]);
+    const value = is_due ? moment(Number(row.values[column])) : row.values[column];
     const was = row.was && Object.hasOwn(row.was, column) ? row.was[column] : undefined;
     const content = was === undefined ? [value] : [el("del", {}, was), " ", el("ins", {}, value)];
     const classes = was === undefined ? "" : "differs";

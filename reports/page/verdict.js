@@ -118,29 +118,26 @@ function show_verdict(trial) {
     document.title = `${promise ? "⚑" : verdict_signs[about.outcome]} ${trial_name(about)} – redeliver`;
 }
 
-/** The steps of a pipeline's handlers. Only the trace of a failure has them, in its test. */
-function handler_list({test}) {
-    let system;
-    try {
-        ({system} = JSON.parse(test.slice(test.indexOf("\n"))));
-    } catch {
-        return null;
-    }
-    if (system?.kind !== "pipeline") return null;
-    const words = (step) =>
-        typeof step === "string"
-            ? step
-            : Object.entries(step ?? {})
-                  .filter(([, value]) => !Array.isArray(value))
-                  .map(([key, value], place) => {
-                      const text = typeof value === "object" ? Object.values(value ?? {}).join(" to ") : value;
-                      return place > 0 ? `(${key}: ${text})` : value === true ? key : `${key} ${text}`;
-                  })
-                  .join(" ");
-    const lines = Object.entries(system.handlers ?? {}).map(([name, handler]) =>
-        el("li", {}, el("b", {}, name), " ", [handler?.steps ?? []].flat().map(words).join(" → ")),
-    );
-    return el("ul", {class: "handlers", "aria-label": "Steps of the handlers"}, ...lines);
+/** The main steps of a pipeline's handlers, and the place of each fault. A branch appears only if a fault fired in it. */
+function handler_list({handler_lines: lines = [], faults = []}) {
+    if (lines.length === 0) return null;
+    const marks = (line, side) =>
+        faults
+            .filter(({place}) => place?.line === line.path && place.side === side)
+            .map(({place}) => el("mark", {}, `✕ ${place.label}`));
+    const pieces = (line) => {
+        const [before, during, after] = ["before", "during", "after"].map((side) => marks(line, side));
+        if (line.depth && before.length + during.length + after.length === 0) return [];
+        const words = line.depth ? `(${line.path.split(".").at(-2)}: ${line.words})` : line.words;
+        return [...before, el("span", {}, words, line.options ? el("i", {}, ` ${line.options}`) : "", ...during), ...after];
+    };
+    const item = (head) => {
+        const steps = lines.filter(({kind, handler}) => !kind && handler === head.handler).flatMap(pieces);
+        const row = steps.flatMap((step, place) => [place > 0 ? " → " : " ", step]);
+        return el("li", {}, el("b", {}, head.words), ...marks(head, "during"), ...row);
+    };
+    const items = lines.filter(({kind}) => kind === "handler").map(item);
+    return el("ul", {class: "handlers", "aria-label": "Steps of the handlers"}, ...items);
 }
 
 const trial_name = (about) => (about.is_real ? about.story : `${about.story}, seed ${about.seed}`);
@@ -155,6 +152,36 @@ function sentence(text = "") {
     return with_arrows(text);
 }
 
+/** The counters that matter for a promise, by a word of its name. The first row that fits applies. */
+const counters_by_promise = [
+    [/poison|dead_letter/, ["delivered", "failures", "failed_steps", "overload_refusals", "dead_lettered"]],
+    [/order|overlap|executed/, ["delivered", "claimed", "executions"]],
+    [/drains|growth/, ["published", "acknowledged", "pending", "unread"]],
+    [/intention|gives_up|runs_exist/, ["attempted", "published", "refused"]],
+    [/between|recovers|in_time/, ["not_accepted", "failed_steps", "overload_refusals", "skipped"]],
+    [/./, ["delivered", "executions", "effects", "acknowledged"]],
+];
+
+/** Hides the counters that say nothing about the promise, behind a button. Harm always stays. */
+function fold_ledger(about) {
+    const name = main_promise(about)?.name ?? "any";
+    const wanted = ["accepted", ...counters_by_promise.find(([pattern]) => pattern.test(name))[1]];
+    // Nothing says what a system's own counter is about, so it stays unless it is zero.
+    const is_own = (cell) => !cell.dataset.total && !about.runs?.length;
+    const matters = (cell) =>
+        cell.matches(".bad") || wanted.includes(cell.dataset.name) || (is_own(cell) && about.totals[cell.dataset.name] > 0);
+    const others = [...by_id("ledger").children].filter((cell) => !matters(cell));
+    if (others.length < 2) return;
+    for (const cell of others) cell.classList.add("other");
+    const toggle = () => button.setAttribute("aria-expanded", String(by_id("ledger").classList.toggle("whole")));
+    const button = el(
+        "button",
+        {type: "button", class: "more", "aria-expanded": "false", onclick: toggle},
+        counted(others.length, "other counter"),
+    );
+    by_id("ledger").append(button);
+}
+
 function show_ledger(trial) {
     const {totals = {}} = trial.about;
     const cell = ([name, meaning, , tone]) => {
@@ -165,6 +192,7 @@ function show_ledger(trial) {
                 type: "button",
                 class: `total${value === 0 ? " zero" : tone === "bad" ? " bad" : ""}`,
                 "data-total": name,
+                "data-name": name,
                 title: `${meaning}: show them in the diagram`,
                 "aria-pressed": "false",
                 onclick: () => view.change({filter: view.state.filter === name ? "" : name}),
@@ -181,16 +209,17 @@ function show_ledger(trial) {
         .map(([name, value]) =>
             el(
                 "span",
-                {class: is_harm(name) ? "total bad" : "total"},
+                {class: is_harm(name) ? "total bad" : "total", "data-name": name},
                 el("b", {}, grouped(value)),
                 el("span", {}, is_harm(name) ? "⚑ " : "", spaced(name)),
             ),
         );
     put(by_id("ledger"), ...ledger.filter(([name]) => name in totals).map(cell), ...own);
+    fold_ledger(trial.about);
 }
 
 function mark_ledger(filter) {
-    for (const cell of by_id("ledger").querySelectorAll("button")) {
+    for (const cell of by_id("ledger").querySelectorAll("[data-total]")) {
         cell.classList.toggle("chosen", cell.dataset.total === filter);
         cell.setAttribute("aria-pressed", String(cell.dataset.total === filter));
     }

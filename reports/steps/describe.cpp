@@ -15,6 +15,9 @@ std::uint32_t weight_of(const scenarios::Recording& recording, const sim::Step& 
 }
 
 bool is_shown(const scenarios::Recording& recording, const sim::Step& step) {
+    if (const auto remark = recording.remarks.find(step.number);
+        remark != recording.remarks.end() && !remark->second.finding.empty())
+        return true;
     const Interest interest = info_of(recording, step).interest;
     if (interest != Interest::of_messages) return interest == Interest::always;
     if (!model::is_run(step.subject)) return false;

@@ -115,7 +115,7 @@ struct WhatText {
 std::string fault_text(const Fault& fault) {
     const std::string when =
         std::visit([](const auto& each) { return when_text(each); }, fault.when);
-    const std::string whom = fault.target.empty() ? "whoever does it" : fault.target;
+    const std::string whom = fault.target.empty() ? "that process" : fault.target;
     return when + ": " + std::visit(WhatText{fault, whom}, fault.what);
 }
 

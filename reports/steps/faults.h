@@ -6,7 +6,7 @@
 
 namespace redeliver::reports {
 
-/// A fault in words: `before XACK for run-6 is sent: crash whoever does it, restart after 2s`.
+/// A fault in words: `before XACK for run-6 is sent: crash that process, restart after 2s`.
 std::string fault_text(const sim::Fault& fault);
 
 }  // namespace redeliver::reports

@@ -200,6 +200,7 @@ public:
         tell_shared_rows();
         tell_first_trouble();
         tell_other_runs();
+        tell_decisive_steps();
         tell_decision();
         tell_own_crash();
         for (const StepNumber number : by_weight()) tell(number);
@@ -229,6 +230,22 @@ private:
             if (remark.is_shared && number <= verdict_.step && !is_about_another_message(*step) &&
                 ++told[step->subject] <= read_and_write)
                 tell(number);
+        }
+    }
+
+    /// The last two different steps that found something in their way, found nothing, or took an
+    /// effect back.
+    void tell_decisive_steps() {
+        constexpr std::size_t most = 2;
+        std::set<std::string> told;
+        for (const auto& [number, remark] : recording_.remarks | std::views::reverse) {
+            const Step* const step = find_step(recording_, number);
+            if (!remark.is_decisive || number > verdict_.step || is_about_another_message(*step))
+                continue;
+            if (told.size() == most) return;
+            if (!told.insert(describe(recording_, *step).what + remark.finding).second) continue;
+            tell(number);
+            tell(remark.blocked_by);
         }
     }
 

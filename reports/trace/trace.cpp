@@ -8,6 +8,7 @@
 #include "model/actor_steps.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
+#include "reports/steps/handler_lines.h"
 #include "reports/text/words.h"
 #include "reports/trace/table_changes.h"
 #include "reports/trial/document_words.h"
@@ -279,6 +280,8 @@ std::string_view word(scenarios::Role role) {
 TraceStep trace_step(const Recording& recording, const Step& step) {
     Line line = describe(recording, step);
     const auto* const fired = step.as<sim::FaultFired>();
+    const model::HandlerLine* const handler_line = line_of(recording, step);
+    const auto remark = recording.remarks.find(step.number);
     return {.number = step.number,
             .at_us = microseconds(step.at),
             .kind = std::string(info_of(recording, step).name),
@@ -298,7 +301,27 @@ TraceStep trace_step(const Recording& recording, const Step& step) {
             .delivery = delivery_of(recording, step),
             .tables = {},
             .node = node_of(recording, step),
-            .meaning = std::string(word(info_of(recording, step).meaning))};
+            .meaning = std::string(word(info_of(recording, step).meaning)),
+            .line = handler_line == nullptr ? "" : handler_line->path,
+            .finding = remark == recording.remarks.end() ? "" : remark->second.finding};
+}
+
+void use_story_words(Trace& trace) {
+    std::map<std::string_view, const model::HandlerLine*> lines;
+    for (const model::HandlerLine& line : trace.handler_lines) lines[line.path] = &line;
+    const auto reword = [&](TraceStep& step) {
+        const model::HandlerLine* const line = lines[step.line];
+        if (line == nullptr) return;
+        if (step.meaning == "delivered") step.what = "receives";
+        if (step.what == line->request) step.what = line->words;
+        step.how = in_story_words(step.how, line);
+    };
+    std::ranges::for_each(trace.steps, reword);
+    // A neighbour that changes the design may have other steps at the same paths.
+    for (TraceNeighbour& neighbour : trace.neighbours)
+        if (neighbour.path.empty()) std::ranges::for_each(neighbour.shown, reword);
+    for (TraceFault& fault : trace.faults)
+        if (fault.place) fault.text = in_story_words(fault.text, lines[fault.place->line]);
 }
 
 std::string Trace::extent() const {
@@ -365,6 +388,11 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
                                 .fired = std::ranges::count(trial.result.inert_faults, fault) == 0,
                                 .need = "",
                                 .command = ""});
+    trace.handler_lines.assign(recording.handler_lines.begin(), recording.handler_lines.end());
+    for (std::uint32_t fault = 0; fault < trial.plan.faults.size(); ++fault)
+        if (const auto place = place_of(recording, trial.plan.faults[fault], fault))
+            trace.faults[fault].place = {place->line->path, std::string(place->side), place->fired,
+                                         place->label};
     for (const auto& each : trial.result.verdicts)
         trace.promises.push_back(promise_of(trial, each, why));
     for (const auto& total : trial.result.totals)

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/handler_line.h"
 #include "sim/step.h"
 
 /// A trial as a document of its own: what pages and exports are made of, and nothing else is.
@@ -17,10 +18,11 @@
 /// every machine. Times are microseconds since the trial began.
 namespace redeliver::reports {
 
-inline constexpr std::uint32_t trace_version = 4;
+inline constexpr std::uint32_t trace_version = 5;
 /// Version 3 adds how far back a last chance was looked for, the checks and the harm that a story
 /// is there to show, and tells what is only a cost from what is broken. Version 4 adds the node and
 /// the meaning of steps, the node of tables and clocks, and what each column shows.
+/// Version 5 adds the steps of a pipeline's handlers, and the place of steps and faults among them.
 inline constexpr std::uint32_t oldest_trace_version = 2;
 
 /// Who has a lane.
@@ -90,6 +92,10 @@ struct TraceStep {
     /// What the step does to its message: `published`, `delivered`, `settled`, `dead_lettered`,
     /// `dropped`, or empty.
     std::string meaning = {};
+    /// The path of the line in Trace::handler_lines at which it happens, or empty.
+    std::string line = {};
+    /// What that line has found: `finds no row to delete`.
+    std::string finding = {};
 };
 
 /// How a node's wall clock goes from a step on: it shows `at_us + ahead_us + at_us
@@ -133,12 +139,21 @@ struct TraceCheck {
     bool passes = false;
 };
 
+/// Where in the handlers a fault has fired.
+struct TraceFaultPlace {
+    std::string line;  ///< A path in Trace::handler_lines.
+    std::string side;  ///< `before`, `during` or `after`.
+    sim::StepNumber step = sim::no_step;
+    std::string label;  ///< `crash`, `failover of postgres`
+};
+
 struct TraceFault {
     std::uint32_t number = 0;  ///< In the plan, from 1.
     std::string text;
     bool fired = false;
     std::string need;     ///< `needed`, `not_needed`, or empty where that was not tried.
     std::string command;  ///< That shows the trial without it.
+    std::optional<TraceFaultPlace> place = {};
 };
 
 /// What became of a run: see properties::Biography.
@@ -240,6 +255,8 @@ struct Trace {
     std::vector<TraceStep> steps;  ///< All of them, or a stretch without gaps: see TraceWindow.
     /// Real processes ran the trial. It has no seed and no fingerprint, and both are to be ignored.
     bool is_real = false;
+    /// Only a pipeline has them.
+    std::vector<model::HandlerLine> handler_lines = {};
 
     /// `269 steps`, or `steps 4,100–24,099 of 1,200,000` where it does not hold all.
     std::string extent() const;
@@ -269,5 +286,8 @@ void derive_version_4(Trace& trace);
 /// Gives the meaning `dropped` to the steps that discard a message, but whose kind does not always
 /// do so and therefore has no meaning.
 void derive_drops(Trace& trace);
+
+/// Names requests as the story does: `ack` in place of `DeleteMessage`.
+void use_story_words(Trace& trace);
 
 }  // namespace redeliver::reports

@@ -54,6 +54,8 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceSte
     in("actor", it.actor);
     in("node", it.node);
     in("meaning", it.meaning);
+    in("line", it.line);
+    in("finding", it.finding);
     in("incarnation", it.incarnation);
     in("subject", it.subject);
     in("cause", it.cause);
@@ -109,6 +111,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceFau
     in.always("text", it.text);
     in.always("fired", it.fired);
     in("need", it.need);
+    in("place", it.place);
     in("command", it.command);
 }
 
@@ -179,6 +182,25 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceExp
     in("chance", it.chance);
 }
 
+template <class A, class T>
+void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceFaultPlace> {
+    in.always("line", it.line);
+    in.always("side", it.side);
+    in.always("step", it.step);
+    in.always("label", it.label);
+}
+
+template <class A, class T>
+void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, model::HandlerLine> {
+    in("kind", it.kind);
+    in.always("handler", it.handler);
+    in.always("path", it.path);
+    in.always("words", it.words);
+    in("options", it.options);
+    in("request", it.request);
+    in("depth", it.depth);
+}
+
 /// Of the first line; the version and the number of steps are seen to apart.
 template <class A, class T>
 void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
@@ -208,6 +230,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
     in.always("commands", it.commands);
     in("explanation", it.explanation);
     in("test", it.test);
+    in("handler_lines", it.handler_lines);
     in("neighbours", it.neighbours);
     in.always("tables", it.tables);
     in("rows_left_out", it.rows_left_out);
@@ -215,6 +238,10 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
 
 template <class Kind>
 struct Words;
+template <>
+struct Words<model::HandlerLine::Kind> {
+    static constexpr std::string_view all[] = {"step", "handler", "branch"};
+};
 template <>
 struct Words<RowChange::Kind> {
     static constexpr std::string_view all[] = {"insert", "replace", "erase"};

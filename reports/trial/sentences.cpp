@@ -8,6 +8,7 @@
 
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
+#include "reports/steps/handler_lines.h"
 #include "reports/steps/why.h"
 #include "reports/text/paragraph.h"
 #include "reports/trial/explanation.h"
@@ -70,6 +71,21 @@ void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, 
         text.insert(text.size() - 1, ", " + name);
 }
 
+/// A crash or a pause between two steps of a handler cuts no request that would say where it was.
+void name_place(std::string& text, const Trial& trial, const Step& step) {
+    const Recording& recording = *trial.result.recording;
+    const Step* const cause = find_step(recording, step.cause);
+    const auto* const fired = cause == nullptr ? nullptr : cause->as<sim::FaultFired>();
+    const bool is_crash = step.as<sim::Crashed>() != nullptr;
+    if (fired == nullptr || (!is_crash && step.as<sim::Paused>() == nullptr) ||
+        !describe(recording, step).about.empty())
+        return;
+    const auto place = place_of(recording, trial.plan.faults[fired->fault], fired->fault);
+    if (place && place->line->kind == model::HandlerLine::Kind::step)
+        text.insert(std::min(text.find_first_of(":,"), text.size() - 1),
+                    fmt::format(" {} '{}'", place->side, place->line->words));
+}
+
 std::string last_sentence(const Trial& trial, const scenarios::PromiseVerdict& broken) {
     const Recording& recording = *trial.result.recording;
     const properties::Verdict& verdict = broken.verdict;
@@ -84,7 +100,12 @@ std::string last_sentence(const Trial& trial, const scenarios::PromiseVerdict& b
 }  // namespace
 
 std::string sentence_of(const Recording& recording, const Step& step) {
-    return model::StepContext{recording, step}.sentence() + ".";
+    const model::HandlerLine* const line = line_of(recording, step);
+    const std::string text = in_story_words(model::StepContext{recording, step}.sentence(), line);
+    // A broker has its own verb for this, such as to delete or to commit.
+    const bool is_ack = line != nullptr && line->words == "ack" &&
+                        info_of(recording, step).meaning == model::Meaning::settled;
+    return is_ack ? fmt::format("{} ('ack' in {}).", text, line->handler) : text + ".";
 }
 
 Json sentence_json(const Sentence& sentence) {
@@ -117,6 +138,7 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
         std::string text = sentence_of(recording, step);
         if (info_of(recording, step).decision != nullptr && nearest(explanation))
             text.insert(text.size() - 1, with_other_value(*nearest(explanation)));
+        name_place(text, trial, step);
         for (const std::uint32_t fault : clues.faults)
             if (first_effect(recording, fault) == number)
                 name_fault(text, fault, trial.plan.faults[fault], step);

@@ -430,6 +430,35 @@ Outcome<bool> RedisClient::del(const std::string& key) {
     return outcome_of<bool>(connection_->run("DEL", key, script), is_positive);
 }
 
+Outcome<bool> RedisClient::lock(const std::string& key, const std::string& owner, Duration expiry) {
+    const redis::Set command{.key = key,
+                             .value = owner,
+                             .condition = redis::Set::Condition::if_absent,
+                             .expiry = redis::ExpireIn{milliseconds(expiry)}};
+    const auto script = [=](ScriptContext& server) {
+        Reply reply = server.call(command);
+        if (is_ok(reply))
+            server.show("SET NX", key + ": OK",
+                        fmt::format("sets the new key {} for {}", key, owner));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("SET NX", owner, script), is_ok);
+}
+
+Outcome<bool> RedisClient::unlock(const std::string& key, const std::string& owner, Unlock when) {
+    const auto script = [=](ScriptContext& server) {
+        Reply value = server.call(redis::Get{key});
+        const std::optional<std::string> holder = text_in(value);
+        if (!holder || (when == Unlock::if_owned && holder != owner)) return value;
+        Reply reply = server.call(redis::Del{{key}});
+        if (is_positive(reply))
+            server.show("DEL", key,
+                        fmt::format("deletes the key {}, which {} has set", key, *holder));
+        return reply;
+    };
+    return outcome_of<bool>(connection_->run("DEL", owner, script), is_positive);
+}
+
 Outcome<std::int64_t> RedisClient::increment(const std::string& key) {
     const auto script = [=](ScriptContext& server) {
         Reply reply = server.call(redis::Incrby{key});

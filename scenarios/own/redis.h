@@ -108,6 +108,12 @@ public:
                       std::optional<Duration> expiry = {});
     /// DEL: true if the key existed.
     Outcome<bool> del(const std::string& key);
+    /// SET NX PX with `owner` as the value: true if the lock was free. This call and the next are
+    /// about the message that `owner` names.
+    Outcome<bool> lock(const std::string& key, const std::string& owner, Duration expiry);
+    enum class Unlock : std::uint8_t { always, if_owned };
+    /// DEL, or a script that compares the value first: true if it deleted the key.
+    Outcome<bool> unlock(const std::string& key, const std::string& owner, Unlock when);
     /// INCR: the new value, or 0 if the server answered with an error.
     Outcome<std::int64_t> increment(const std::string& key);
 

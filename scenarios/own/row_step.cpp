@@ -102,9 +102,15 @@ std::string row_sentence(const model::StepContext& context) {
     // The title of a new row ends with the type of the event that it counts as.
     const std::string title = line.what.substr(0, line.what.find(" ("));
     const std::string about = line.about.empty() ? "" : " for " + line.about;
-    const bool is_new = title.starts_with("row");
-    return fmt::format("{} {} {}{}{}{}", line.who, is_new ? "commits" : "has",
-                       title.starts_with("older") ? "an " : "a ", title, about,
+    constexpr auto row_verbs = std::to_array<std::pair<std::string_view, std::string_view>>(
+        {{"changed ", "updates a"},
+         {"deleted ", "deletes a"},
+         {"lost ", "loses a"},
+         {"older ", "goes back to an older"},
+         {"", "commits a"}});
+    const auto [adjective, verb] = *std::ranges::find_if(
+        row_verbs, [&](const auto& each) { return title.starts_with(each.first); });
+    return fmt::format("{} {} {}{}{}", line.who, verb, title.substr(adjective.size()), about,
                        line.detail.empty() ? "" : " (" + line.detail + ")");
 }
 

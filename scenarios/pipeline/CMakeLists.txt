@@ -5,6 +5,7 @@ add_folder_library(pipeline
         history.cpp
         interpreter.cpp
         kafka_transport.cpp
+        marks.cpp
         pinned_steps.cpp
         pipeline.cpp
         promises.cpp
@@ -18,6 +19,7 @@ add_folder_library(pipeline
         design.cpp
         faults.cpp
         kind.cpp
+        listing.cpp
         mistakes.cpp
         read_design.cpp
         read_promises.cpp

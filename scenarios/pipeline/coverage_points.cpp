@@ -34,6 +34,14 @@ public:
                                .missed = fmt::format("the handler {} never ran", handler_.name),
                                .mistake = why_never_triggered(design_, handler_)});
             add_steps(steps, {path + ".steps", handler_.name});
+            if (handler_.fails_whole_batch)
+                handler_.whole_batch_point =
+                    add({.path = path + ".rest_of_batch",
+                         .missed =
+                             fmt::format("no batch of {} failed after its first message; let more "
+                                         "messages arrive at once, with a shorter workload.span",
+                                         handler_.name),
+                         .follows = steps.point});
         });
     }
 

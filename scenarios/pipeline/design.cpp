@@ -19,11 +19,24 @@ std::uint32_t attempt_limit(const Design& design, const Queue& queue) {
     return design.broker.kind == BrokerKind::rocketmq && !queue.is_ordered ? rocketmq_default : 0;
 }
 
+bool is_session_lock(const Handler& handler, const Step& step) {
+    bool is_released = false;
+    if (step.verb == Verb::mark && step.is_for_session)
+        for_each_step(handler, [&](const Step& other) {
+            is_released |= other.verb == Verb::unmark && other.name == step.name;
+        });
+    return is_released;
+}
+
 Duration longest_timer(const Design& design) {
+    Duration expiry{};
     Duration age{};
     Duration delay{};
     Duration poll{};
     for (const Handler& handler : design.handlers) {
+        for_each_step(handler, [&](const Step& step) {
+            if (is_session_lock(handler, step)) expiry = std::max(expiry, step.after);
+        });
         // Any retention is shorter than some outage, so outlasting a clean-up would show nothing.
         const bool only_cleans_up = std::ranges::all_of(handler.steps, [](const Step& step) {
             return step.verb == Verb::remove && !step.undoes;
@@ -38,7 +51,7 @@ Duration longest_timer(const Design& design) {
             if (step.verb == Verb::insert || step.verb == Verb::publish)
                 delay = std::max(delay, step.after);
     }
-    return age + delay == Duration{} ? Duration{} : age + delay + poll;
+    return std::max(expiry, age + delay == Duration{} ? Duration{} : age + delay + poll);
 }
 
 std::uint32_t children_at(const Design& design, std::string_view effect) {

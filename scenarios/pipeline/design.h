@@ -10,6 +10,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "model/handler_line.h"
 #include "scenarios/json/value.h"
 #include "scenarios/own/system.h"
 #include "scenarios/story/system_kind.h"
@@ -164,6 +165,12 @@ struct Step {
     Key key = Key::none;
     bool waits = true;
     bool covers_batch = false;
+    /// All messages of a session share the mark.
+    bool is_for_session = false;
+    /// An `unmark` leaves alone what another message has set.
+    bool checks_owner = false;
+    /// A `join` waits for the rows that exist so far, and not for all children.
+    bool joins_rows = false;
     Duration timeout{};
     std::uint32_t tries = 1;
     Duration backoff{};
@@ -172,6 +179,8 @@ struct Step {
     std::optional<Steps> if_missing = {};
     ErrorBranches errors = {};
     PointIndex point = {};
+    /// An index in Design::lines. Nothing for the default `nack`.
+    std::optional<std::size_t> line = {};
 };
 
 /// `ack`, `insert orders`
@@ -227,6 +236,12 @@ struct Handler {
     std::uint32_t concurrency = 1;
     std::uint32_t batch = 1;
     bool gives_rest_back = false;
+    /// One failure brings the whole batch back, as with AWS Lambda.
+    bool fails_whole_batch = false;
+    /// Reached when such a failure brings back a message that had succeeded.
+    PointIndex whole_batch_point = {};
+    /// An index in Design::lines.
+    std::size_t line = 0;
     /// Zero switches each of these off.
     Duration extends_every{};
     Duration between_messages{};
@@ -327,6 +342,7 @@ struct Design {
     std::vector<std::string> ignored;
     std::vector<scenarios::CoveragePoint> coverage_points;
     std::vector<std::string> warnings;
+    std::vector<model::HandlerLine> lines;
 };
 
 /// How many processes of this handler run at some time in a trial.
@@ -334,6 +350,9 @@ std::uint32_t most_processes(const Design& design, std::size_t handler);
 
 /// The attempts after which the broker dead-letters a message of this queue. 0 if it never does.
 std::uint32_t attempt_limit(const Design& design, const Queue& queue);
+
+/// Whether the step takes a session's mark that its own handler releases.
+bool is_session_lock(const Handler& handler, const Step& step);
 
 /// See SystemKind::longest_timer. Zero if the design has none.
 Duration longest_timer(const Design& design);

@@ -69,6 +69,11 @@ void History::record_effect(const Effect& effect, const own::Moment& moment) {
          find_named(design_.services, effect.name) != nullptr, moment.at});
 }
 
+void History::mark_as_decisive(const own::Moment& moment) {
+    if (model::Recording* const recording = backstage_.annotated())
+        recording->remarks[moment.step].is_decisive = true;
+}
+
 void History::erase_effects(const std::string& place, MessageId message) {
     if (model::Recording* const recording = backstage_.annotated();
         recording != nullptr && !place.empty())
@@ -102,6 +107,7 @@ void History::on_row(std::size_t table, RowChange change, model::database::RowVi
     if (change == RowChange::lost) entry->is_lost = true;
     if (change == RowChange::deleted) entry->is_undone = place.undoing.contains(moment.subject);
     if (change == RowChange::restored) entry->is_undone = false;
+    if (change == RowChange::deleted && entry->is_undone) mark_as_decisive(moment);
     if (change != RowChange::lost && entry->statuses.back().name != status.name)
         entry->statuses.push_back(status);
     count(place, moment);
@@ -145,6 +151,7 @@ void History::on_call(const Service& service, std::uint32_t child, const own::Mo
     }
     const auto undone = places_.find(service.undoes);
     if (undone == places_.end()) return;
+    mark_as_decisive(moment);
     // It takes back one call, or one for each child. A call that comes later stays.
     std::set<std::uint32_t> children;
     for (Instance& entry : undone->second.entries[moment.subject])

@@ -70,6 +70,14 @@ Result result_of(const sim::Outcome<SqlAnswer>& answer) {
     return answer->ok() ? Result::done : Result::failed;
 }
 
+std::string missing_row_text(const Step& step) {
+    const bool has_status = !step.where.empty() && step.name != inbox_table;
+    return fmt::format("finds no row{}{}", has_status ? " with status " + step.where : "",
+                       step.verb == Verb::remove   ? " to delete"
+                       : step.verb == Verb::update ? " to update"
+                                                   : "");
+}
+
 /// Null if these branches do not say what follows this failure.
 const Steps* branch_in(const ErrorBranches& branches, Result failure) {
     if (failure == Result::no_answer && branches.on_no_answer) return &*branches.on_no_answer;
@@ -97,6 +105,7 @@ void Interpreter::start(Item item, Source& source) {
     has_answered_ = false;
     works_done_ = 0;
     seen_.clear();
+    note_line(handler_.line);
     if (handler_.between_messages == 0s) return;
     const Duration start = std::max(shared_->next_start, system_.elapsed());
     shared_->next_start = start + handler_.between_messages;
@@ -112,6 +121,7 @@ Result Interpreter::handle(Item item, Source& source) {
     const Result result = run(handler_.steps, false);
     if (is_work && result != Result::done) system_.note_failed_work(handler_, 0, item);
     roll_back();
+    note_end();
     return result;
 }
 
@@ -140,6 +150,7 @@ Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
     }
     if (result == Result::done && std::exchange(is_in_transaction_, false)) result = send("COMMIT");
     roll_back();
+    note_end();
     return result;
 }
 
@@ -189,9 +200,42 @@ void Interpreter::remark_on_failure(const Step& step, const Steps* branch) {
     system_.remark(message_, text, true);
 }
 
+void Interpreter::note_line(std::size_t line) {
+    model::Recording* const recording = system_.backstage().annotated();
+    if (recording == nullptr) return;
+    line_ = line;
+    recording->handler_lines = system_.design.lines;
+    recording->positions[message_].push_back({system_.world().recorder().last() + 1,
+                                              sim::Process::current()->node(),
+                                              &system_.design.lines[line]});
+}
+
+void Interpreter::note_end() {
+    note_line(line_);
+    if (model::Recording* const recording = system_.backstage().annotated())
+        recording->positions[message_].back().is_finished = true;
+}
+
+void Interpreter::note_finding(std::string_view finding, sim::StepNumber blocked_by) {
+    model::Recording::Remark* const remark = system_.last_remark(message_);
+    if (remark == nullptr) return;
+    remark->finding = finding;
+    remark->is_decisive = true;
+    remark->blocked_by = blocked_by;
+}
+
+sim::StepNumber Interpreter::last_update(const Step& step) const {
+    const auto& all = system_.history.updates(step.name);
+    const auto found = all.find(system_.key_of(message_));
+    return found == all.end() || found->second.empty() ? sim::no_step
+                                                       : found->second.back().when.step;
+}
+
 void Interpreter::note_duplicate(const Step& step) {
     system_.duplicate_absorbed.add();
     system_.record(message_, Found{});
+    note_finding(step.sql.empty() ? "finds that the mark is set already"
+                                  : "finds that the row exists already");
     system_.remark(message_,
                    [&] { return (step.sql.empty() ? " marked as " : " in ") + step.name; });
 }
@@ -214,6 +258,7 @@ Interpreter::Outcome Interpreter::execute_with_tries(const Step& step) {
 
 Interpreter::Outcome Interpreter::execute(const Step& step) {
     if (system_.pinned_steps.is_idle()) return perform_for_children(step);
+    if (step.line) note_line(*step.line);
     PinnedSteps::Execution execution{handler_, step, {message_, child_}};
     if (const auto failure = system_.pinned_steps.before(execution)) {
         // As with a poison message, the work takes its time before it fails.
@@ -331,13 +376,13 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
         note_duplicate(step);
         return {.branch = &step.if_exists};
     }
+    if (has_row) return {};
+    if (step.if_missing) {
+        system_.record(message_, Missing{});
+        system_.remark(message_, [&] { return " in " + step.name; });
+    }
     // A cancellation that comes too early changes no row, so no other step would show it.
-    if (!has_row && !step.if_missing && step.verb != Verb::read && handler_.poll.table != step.name)
-        system_.remark(
-            message_, [&] { return "; '" + words_of(step) + "' finds no row"; }, true);
-    if (has_row || !step.if_missing) return {};
-    system_.record(message_, Missing{});
-    system_.remark(message_, [&] { return " in " + step.name; });
+    if (system_.backstage().annotated() != nullptr) note_finding(missing_row_text(step));
     return {.branch = &step.if_missing};
 }
 
@@ -345,6 +390,7 @@ Interpreter::Outcome Interpreter::after_keyed(const Step& step, const SqlAnswer&
     if (step.verb != Verb::read) {
         if (answer.affected > 0) return {};
         system_.record(message_, ConditionFailed{});
+        note_finding("changes nothing, because the condition is not met", last_update(step));
         system_.remark(message_, [&] {
             return ", because the condition of '" + words_of(step) + "' is not met";
         });
@@ -362,36 +408,26 @@ Interpreter::Outcome Interpreter::after_keyed(const Step& step, const SqlAnswer&
                                 row.status == "new" ? "" : " status=" + row.status, row.version,
                                 row.counter, is_met ? "" : ", which does not meet the condition"),
             .is_shared = true};
+    if (!is_met) note_finding("finds that the condition is not met", last_update(step));
     return {.branch = is_met ? nullptr : &step.if_missing};
 }
 
 Interpreter::Outcome Interpreter::after_join(const Step& step, const SqlAnswer& answer) {
-    const std::uint32_t children = system_.design.tables[step.target].children;
+    const std::size_t wanted =
+        step.joins_rows ? answer.rows.size() : system_.design.tables[step.target].children;
+    const auto found =
+        static_cast<std::size_t>(std::ranges::count_if(answer.rows, [&](const auto& row) {
+            return step.where.empty() || row[0].text() == step.where;
+        }));
     system_.record(message_, ChildrenCounted{});
-    system_.remark(message_, [&] {
-        return fmt::format(
-            " in {}, and finds {} of {}{}", step.name, answer.affected, children,
+    if (model::Recording::Remark* const remark = system_.last_remark(message_)) {
+        note_finding(fmt::format("finds {} of {}{}", found, wanted,
+                                 step.where.empty() ? "" : " with status " + step.where));
+        remark->text = fmt::format(
+            " in {}, and {}{}", step.name, remark->finding,
             is_in_transaction_ ? "; it cannot see what others have not committed yet" : "");
-    });
-    return {.branch = answer.affected >= children ? nullptr : &step.if_missing};
-}
-
-Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child) {
-    if (!redis_) redis_.emplace(system_.redis->client());
-    std::string key = step.name + ':' + system_.name_of(message_);
-    if (child > 0) key += ':' + std::to_string(child);
-    if (step.verb == Verb::unmark) system_.held_marks.erase(key);
-    const auto answer =
-        step.verb == Verb::mark ? redis_->set_if_absent(key, "1", step.after) : redis_->del(key);
-    if (!answer.arrived()) return {answer.refused() ? Result::refused : Result::no_answer};
-    if (step.verb == Verb::mark && answer.value() && system_.backstage().annotated() != nullptr &&
-        !system_.held_marks.insert(key).second)
-        system_.remark(
-            message_,
-            [&] { return "; the earlier mark " + step.name + " has expired or was lost"; }, true);
-    if (step.verb == Verb::unmark || answer.value()) return {};
-    note_duplicate(step);
-    return {.branch = &step.if_exists};
+    }
+    return {.branch = found >= wanted ? nullptr : &step.if_missing};
 }
 
 Result Interpreter::call(const Step& step, std::uint32_t child) {

@@ -78,11 +78,19 @@ private:
     Outcome perform(const Step& step, std::uint32_t child);
     void remark_on_failure(const Step& step, const Steps* branch);
     void note_duplicate(const Step& step);
+    /// Notes what the step has found, if the trial is recorded. See Recording::Remark.
+    void note_finding(std::string_view finding, sim::StepNumber blocked_by = sim::no_step);
+    /// The commit that last changed the message's row in a keyed table.
+    sim::StepNumber last_update(const Step& step) const;
+    /// These two keep Recording::positions, if the trial is recorded.
+    void note_line(std::size_t line);
+    void note_end();
     Outcome run_statement(const Step& step, std::uint32_t child);
     Parameters parameters_of(const Step& step, std::uint32_t child);
     Outcome after_keyed(const Step& step, const SqlAnswer& answer);
     Outcome after_join(const Step& step, const SqlAnswer& answer);
     Outcome run_mark(const Step& step, std::uint32_t child);
+    void note_new_mark(const Step& step, const std::string& key);
     Result call(const Step& step, std::uint32_t child);
     Result publish(const Step& step, std::uint32_t child);
     Result send(std::string_view sql);
@@ -98,6 +106,7 @@ private:
 
     MessageId message_ = MessageId::none;
     std::uint32_t child_ = 0;
+    std::size_t line_ = 0;
     /// What it has read for this message, by keyed table.
     std::map<std::size_t, KeyedRow> seen_;
     std::int64_t polled_due_ = 0;

@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <map>
+#include <numeric>
 #include <string>
 #include <utility>
 
@@ -122,19 +123,20 @@ public:
     }
 
     void nack(std::size_t position) override {
-        const kafka::ConsumerRecord& record = records_[position];
-        auto& [offset, failures] = failures_[record.partition];
-        if (std::exchange(offset, record.offset) != record.offset) failures = 0;
-        if (++failures >= queue_.attempts && queue_.attempts > 0) {
-            if (!dead_letters_) dead_letters_.emplace(cluster_, kafka::ProducerConfig{});
-            const kafka::Record copy{
-                .key = record->key, .value = record->value, .message = record->message};
-            if (gives_up_) owners_.emplace(record->message, group_);
-            if (dead_letters_->send(queue_.dead, copy).get().ok()) return ack({&position, 1});
+        if (dead_letters_after_failure(records_[position])) return ack({&position, 1});
+        retry_later(records_[position]);
+    }
+
+    void fail_batch(std::size_t failed, std::size_t) override {
+        if (!dead_letters_after_failure(records_[failed])) {
+            for (const kafka::ConsumerRecord& record : records_) retry_later(record);
+            return;
         }
-        rewind(record);
-        client_.pause(record.partition);
-        paused_until_[record.partition] = elapsed() + queue_.retry_delay.value_or(0s);
+        // A commit cannot pass the dead letter without passing the records before it.
+        std::vector<std::size_t> handled(failed + 1);
+        std::iota(handled.begin(), handled.end(), 0);
+        ack(handled);
+        give_back(failed + 1);
     }
 
     std::uint32_t attempt(std::size_t position) override {
@@ -165,6 +167,24 @@ public:
     void close() override { client_.close(); }
 
 private:
+    /// Counts a failure. Returns true if it was the last attempt, and the dead letter is written.
+    bool dead_letters_after_failure(const kafka::ConsumerRecord& record) {
+        auto& [offset, failures] = failures_[record.partition];
+        if (std::exchange(offset, record.offset) != record.offset) failures = 0;
+        if (++failures < queue_.attempts || queue_.attempts == 0) return false;
+        if (!dead_letters_) dead_letters_.emplace(cluster_, kafka::ProducerConfig{});
+        const kafka::Record copy{
+            .key = record->key, .value = record->value, .message = record->message};
+        if (gives_up_) owners_.emplace(record->message, group_);
+        return dead_letters_->send(queue_.dead, copy).get().ok();
+    }
+
+    void retry_later(const kafka::ConsumerRecord& record) {
+        rewind(record);
+        client_.pause(record.partition);
+        paused_until_[record.partition] = elapsed() + queue_.retry_delay.value_or(0s);
+    }
+
     /// Kafka has no delay. The consumer of a retry topic pauses a partition until its next record
     /// is due, so the later ones wait too.
     void hold_back_early_records() {

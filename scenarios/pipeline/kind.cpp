@@ -140,6 +140,11 @@ public:
             if (table.is_keyed)
                 for (const char* const verb : {"SELECT ", "UPDATE "})
                     operations.push_back(verb + table.name);
+        for (const Handler& handler : design_->handlers)
+            for_each_step(handler, [&](const Step& step) {
+                if (step.is_for_session)
+                    operations.push_back(performed_operation(step, design_->broker.kind));
+            });
         return operations;
     }
     std::span<const model::FaultInfo> faults() const override { return pipeline_faults(); }

@@ -58,6 +58,11 @@ bool does_the_same(const Step& one, const Step& other) {
 
 }  // namespace
 
+std::string performed_operation(const Step& step, BrokerKind broker) {
+    if (step.verb == Verb::work) return "work";
+    return step.verb == Verb::begin ? "BEGIN" : request_of(step, broker);
+}
+
 std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design) {
     std::vector<scenarios::HandlerStep> all;
     for (const Handler& handler : design.handlers)
@@ -141,9 +146,7 @@ void PinnedSteps::add_to_recording(const Execution& execution, model::Recording&
     const std::string operation = scenarios::operation_of({execution.handler.name, words_of(step)});
     recording.executions.push_back(
         {.operation = operation,
-         .request = step.verb == Verb::work    ? "work"
-                    : step.verb == Verb::begin ? "BEGIN"
-                                               : request_of(step, design_.broker.kind),
+         .request = performed_operation(step, design_.broker.kind),
          .message = execution.item.message,
          .occurrence = ++occurrences_[{operation, execution.item.message}],
          .node = sim::Process::current()->node(),

@@ -13,6 +13,9 @@ namespace redeliver::pipeline {
 
 std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design);
 
+/// `work`, `BEGIN`, `DeleteMessage`. Empty if the step does not always perform the same one.
+std::string performed_operation(const Step& step, BrokerKind broker);
+
 /// Fires the faults that a plan pins before or after the steps of handlers.
 class PinnedSteps {
 public:

@@ -72,6 +72,8 @@ Duration longest_redis_delay(const Design& design) {
     return longest;
 }
 
+bool tries_again(const Step& step) { return step.verb == Verb::nack || step.verb == Verb::publish; }
+
 bool has_consumer(const Design& design) {
     return std::ranges::count(design.handlers, Trigger::queue, &Handler::trigger) > 0;
 }
@@ -287,6 +289,11 @@ void Pipeline::declare_times() {
             longest +=
                 step.time.longest() + step.timeout + (step.verb == Verb::pause ? step.after : 0s);
             if (step.tries > 1) longest += longest_backoff(step);
+            // The messages that wait for the lock of a crashed process are not retried without end.
+            if (is_session_lock(handler, step) ||
+                (step.is_for_session && step.if_exists &&
+                 std::ranges::any_of(*step.if_exists, tries_again)))
+                longest += step.after;
         });
         executions += std::max(works, 1U);
         wait = std::max(wait, longest);

@@ -51,11 +51,17 @@ public:
     /// is recorded.
     template <class Text>
     void remark(MessageId message, const Text& text, bool is_trouble = false) {
+        model::Recording::Remark* const added = last_remark(message);
+        if (added == nullptr) return;
+        if (const std::string more = text(); !added->text.ends_with(more)) added->text += more;
+        added->is_trouble |= is_trouble;
+    }
+    /// The remark on the last step about the message. Null unless the trial is recorded.
+    model::Recording::Remark* last_remark(MessageId message) {
         model::Recording* const recording = backstage().annotated();
-        if (recording == nullptr) return;
-        auto& added = recording->remarks[world().recorder().last_about(message).number];
-        if (const std::string more = text(); !added.text.ends_with(more)) added.text += more;
-        added.is_trouble |= is_trouble;
+        return recording == nullptr
+                   ? nullptr
+                   : &recording->remarks[world().recorder().last_about(message).number];
     }
     void cover(PointIndex point) {
         if (point) backstage().covered()[*point] = 1;
@@ -70,7 +76,8 @@ public:
     History history{design, backstage()};
     // For remarks, so both stay empty unless the trial is recorded.
     std::set<std::tuple<const Handler*, Item, std::int64_t>> polled_rows;
-    std::set<std::string> held_marks;
+    /// By key, the reply that told a handler that it has set the mark.
+    std::map<std::string, sim::StepNumber> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;
     std::unique_ptr<Transport> transport;

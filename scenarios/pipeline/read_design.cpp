@@ -10,6 +10,7 @@
 #include "scenarios/pipeline/children.h"
 #include "scenarios/pipeline/coverage_points.h"
 #include "scenarios/pipeline/dead_letters.h"
+#include "scenarios/pipeline/listing.h"
 #include "scenarios/pipeline/mistakes.h"
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/statements.h"
@@ -186,9 +187,15 @@ Handler read_handler(Section& in, Design& design, const std::string& name) {
     if (polls) in.object("on", [&](Section& inner) { read_poll(inner, design, handler.poll); });
     if (handler.trigger == Trigger::queue) subscribe(in, design, handler, on->text);
     const bool keeps_order = !polls && !serves && design.queues[handler.queue].is_ordered;
-    in.set_applies(polls || (!serves && is_one_of(broker, {redis, kafka, sqs})));
-    handler.gives_rest_back = in.word("rest_of_batch", keeps_order ? 1 : 0, {"go_on", "give_back"},
-                                      "what happens to the rest of a batch after a failure") == 1;
+    const bool has_batches = polls || (!serves && is_one_of(broker, {redis, kafka, sqs}));
+    in.set_applies(has_batches);
+    const std::size_t rest =
+        in.word("rest_of_batch", keeps_order ? 1 : 0, {"go_on", "give_back", "fail_all"},
+                "what happens to the rest of a batch after a failure", {"fail_all"});
+    handler.gives_rest_back = rest == 1;
+    handler.fails_whole_batch = rest == 2 && has_batches && handler.batch > 1;
+    if (rest == 2 && polls)
+        in.reject("rest_of_batch", R"(found "fail_all", which needs a handler of a queue)");
     in.set_applies(true);
     read_steps(in, design, handler);
     return handler;
@@ -432,11 +439,13 @@ Design read_design(json::Reader& system) {
     read_handlers(in, design);
     read_operations(in, design);
     check_whole(in, design);
+    match_marks(in, design);
     trace_children(in, design);
     find_final_queues(design);
     read_promises(in, design);
     write_statements(design);
     add_coverage_points(design);
+    add_listing(design);
     warn_of_idle_dead_letter_queues(design);
     warn_of_hidden_races(design);
     return design;

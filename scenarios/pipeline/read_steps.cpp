@@ -176,6 +176,15 @@ private:
                                       "for each message; use 'update'",
                                       step.name));
         if (step.verb == Verb::join) {
+            step.where = in.name("where");
+            step.joins_rows =
+                in.word("of", 0, {"children", "rows"},
+                        "whether it waits for all children, or for the rows that exist so far",
+                        {"rows"}) == 1;
+            if (step.joins_rows && step.where.empty())
+                in.reject(
+                    "of",
+                    R"(found "rows" without "where", so the join would always go on; write, for example, "where": "done")");
             step.if_missing = branch(in, "else", path);
             if (!step.if_missing)
                 in.reject("", R"(found 'join' without "else", the steps of a child that is not )"
@@ -274,7 +283,19 @@ private:
     void read_mark(Section& in, std::string_view word, Step& step, const Path& path) {
         design_.has_marks = true;
         step.name = in.name(word);
-        if (step.verb == Verb::unmark) return;
+        if (step.verb == Verb::unmark) {
+            step.checks_owner =
+                in.word("if", 0, {"any", "mine"}, "whose mark it deletes", {"any"}) == 1;
+            return;
+        }
+        in.set_role(Section::Role::load);
+        step.is_for_session = in.word("key", 0, {"message", "session"},
+                                      "whether the messages of a session share the mark") == 1;
+        in.set_role(Section::Role::choice);
+        if (step.is_for_session && in.take("expires") == nullptr)
+            in.reject(
+                "",
+                R"(found a session's mark without an expiry; write, for example, "expires": "30s")");
         step.after = in.duration("expires", 24h, 1ms, "how long Redis keeps the mark");
         step.if_exists = branch(in, "if_exists", path);
     }
@@ -362,6 +383,30 @@ std::size_t queue_named(Section& in, std::string_view key, const std::string& na
         std::erase_if(design.unused_queues, [&](const Queue& each) { return each.name == name; });
     }
     return index_named(in, key, name, design.queues, "queue");
+}
+
+void match_marks(Section& in, Design& design) {
+    std::set<std::string> shared;
+    for (const Handler& handler : design.handlers)
+        for_each_step(handler, [&](const Step& step) {
+            if (step.is_for_session) shared.insert(step.name);
+        });
+    for (Handler& handler : design.handlers)
+        for_each_step(handler, [&](Step& step) {
+            if (step.verb == Verb::unmark) step.is_for_session = shared.contains(step.name);
+            if (step.verb == Verb::mark && !step.is_for_session && shared.contains(step.name))
+                in.reject(
+                    "handlers",
+                    fmt::format(
+                        R"(found '{}' in {} without "key": "session", which another step gives this mark; add it, or use a second name)",
+                        words_of(step), handler.name));
+            if (step.checks_owner && !step.is_for_session)
+                in.reject(
+                    "handlers",
+                    fmt::format(
+                        R"(found "if": "mine" at '{}' in {}, which needs a mark with "key": "session")",
+                        words_of(step), handler.name));
+        });
 }
 
 void read_steps(Section& in, Design& design, Handler& handler) {

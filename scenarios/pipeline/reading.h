@@ -14,6 +14,9 @@ Design read_design(json::Reader& system);
 /// inbox table to the design if a step uses it.
 void read_steps(Section& in, Design& design, Handler& handler);
 
+/// Gives each `unmark` the key of its `mark`, once all handlers are read.
+void match_marks(Section& in, Design& design);
+
 /// The index of a table, which is added if it is the inbox.
 std::size_t table_named(Section& in, std::string_view key, const std::string& name, Design& design);
 

@@ -44,6 +44,9 @@ public:
                         whole_seconds(std::clamp<Duration>(10 * service.key_lifetime, 24h, 720h)),
                     "let " + service.name + " keep its idempotency keys for longer than any retry");
         using enum Promise::Kind;
+        add_option([](const Step& step) { return step.joins_rows; }, "of",
+                   json::text_value("children"),
+                   "let the join wait for the known number of children");
         std::set<std::string> joined;
         for (const Handler& handler : design_.handlers)
             for_each_step(handler, [&](const Step& step) {
@@ -79,7 +82,13 @@ public:
         for (const Handler& handler : design_.handlers) {
             if (handler.batch > 1 && !handler.gives_rest_back)
                 add("handlers." + handler.name + ".rest_of_batch=give_back",
-                    "give back the rest of the batch after a failure in " + handler.name);
+                    handler.fails_whole_batch
+                        ? "acknowledge the messages that succeed in " + handler.name +
+                              ", as with a partial batch response"
+                        : "give back the rest of the batch after a failure in " + handler.name);
+            if (handler.fails_whole_batch && !design_.queues[handler.queue].is_ordered)
+                add("handlers." + handler.name + ".rest_of_batch=go_on",
+                    "let each message of a batch succeed or fail by itself in " + handler.name);
             if (handler.trigger == Trigger::rows && !handler.poll.locks &&
                 handler.count * handler.concurrency > 1)
                 add("handlers." + handler.name + ".on.lock=true",

@@ -70,6 +70,8 @@ std::string message_statement(const Step& step, const Table& table, const Poll& 
         return fmt::format("INSERT INTO \"{}\" VALUES ($1, '{}', $2{}){}", step.name, step.status,
                            table.children > 0 ? ", $3" : "",
                            table.is_unique ? " ON CONFLICT DO NOTHING" : "");
+    if (step.verb == Verb::join && !step.where.empty())
+        return fmt::format("SELECT status FROM \"{}\" WHERE message = $1", step.name);
     std::string rows = "WHERE message = $1" + status_filter(step.where);
     if (table.children > 0 && step.is_for_child && step.verb != Verb::join)
         rows += " AND child = $3";

@@ -264,7 +264,7 @@ private:
 
     /// A mark that another step takes or releases is a lock or a join.
     bool is_duplicate_filter(const Step& mark) const {
-        return mark.verb == Verb::mark && only_answers(mark.if_exists) &&
+        return mark.verb == Verb::mark && !mark.is_for_session && only_answers(mark.if_exists) &&
                count_steps(design_, [&](const Step& step) {
                    return step.name == mark.name &&
                           (step.verb == Verb::mark || step.verb == Verb::unmark);
@@ -375,7 +375,8 @@ std::vector<scenarios::Redesign> step_repairs(const Design& design) {
         for (const StepList& list : lists) (StepRepairs(design, list, all).*repair)();
     for (const Handler& handler : design.handlers)
         for (std::size_t at = 0; at + 1 < handler.steps.size(); ++at)
-            if (handler.steps[at].verb == Verb::mark && handler.steps[at + 1].verb == Verb::publish)
+            if (handler.steps[at].verb == Verb::mark && !handler.steps[at].is_for_session &&
+                handler.steps[at + 1].verb == Verb::publish)
                 add_outbox_for_mark(design, handler.steps[at], handler.steps[at + 1], all);
     return all;
 }

@@ -42,6 +42,10 @@ public:
     virtual std::uint32_t attempt(std::size_t position) = 0;
     /// The handler will not look at the messages from this position on.
     virtual void give_back(std::size_t /*first*/) {}
+    /// Asks for all `size` messages again, because the one at `failed` has failed.
+    virtual void fail_batch(std::size_t /*failed*/, std::size_t size) {
+        for (std::size_t each = 0; each < size; ++each) nack(each);
+    }
     /// Restarts the timeout of a message. Another process calls it, while the handler works.
     virtual void extend(std::size_t /*position*/) {}
     /// Takes no message for this time.

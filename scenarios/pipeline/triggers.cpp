@@ -21,6 +21,11 @@ struct Skipped {
         "{who} skips {message}, because the operator has moved its queue to the end";
 };
 
+struct BatchFailed {
+    static constexpr std::string_view timeline_words = "fails the batch";
+    static constexpr std::string_view sentence = "{who} does not acknowledge {message}";
+};
+
 /// A process that is told to stop is killed after this time, as Kubernetes does it.
 constexpr Duration grace_period = 30s;
 
@@ -86,7 +91,10 @@ private:
                 recording->remarks[deliveries[position_]] = {
                     fmt::format("; it is number {} in a batch of {}", position_ + 1, batch_.size()),
                     true};
-            if (deferred_.empty() || deferred_.back() != position_) is_held_[position_] = false;
+            const bool is_deferred = !deferred_.empty() && deferred_.back() == position_;
+            if (handler_.fails_whole_batch && !is_deferred) return fail_batch();
+            if (handler_.fails_whole_batch) continue;
+            if (!is_deferred) is_held_[position_] = false;
             if (goes_on && !shared_.is_stopping) continue;
             std::fill(is_held_.begin() + static_cast<std::ptrdiff_t>(position_) + 1, is_held_.end(),
                       false);
@@ -96,6 +104,25 @@ private:
         if (!deferred_.empty()) consumer_->ack(deferred_);
         deferred_.clear();
         is_held_.clear();
+    }
+
+    void fail_batch() {
+        if (position_ > 0) system_.cover(handler_.whole_batch_point);
+        const MessageId culprit = batch_[position_].message;
+        for (const Item& item : batch_) {
+            if (item.message == culprit) continue;
+            system_.record(item.message, BatchFailed{});
+            system_.remark(
+                item.message,
+                [&] {
+                    return ", because " + system_.name_of(culprit) +
+                           " has failed in the same batch";
+                },
+                true);
+        }
+        deferred_.clear();
+        is_held_.clear();
+        consumer_->fail_batch(position_, batch_.size());
     }
 
     bool is_skipped(MessageId message) {
@@ -111,7 +138,8 @@ private:
     }
 
     void answer(const Step& step) override {
-        if (step.covers_batch) return deferred_.push_back(position_);
+        if (handler_.fails_whole_batch && step.verb == Verb::nack) return;
+        if (step.covers_batch || handler_.fails_whole_batch) return deferred_.push_back(position_);
         is_held_[position_] = false;
         if (step.verb == Verb::nack) return consumer_->nack(position_);
         // On Kafka, a later commit of an earlier offset would take this one back.

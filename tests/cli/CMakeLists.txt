@@ -10,6 +10,7 @@ add_layer_tests(cli
         own_program_test.cpp
         own_sweep_test.cpp
         pipeline_state_test.cpp
+        pipeline_steps_test.cpp
         pipeline_test.cpp
         pipeline_verdicts_test.cpp
         sandbox_test.cpp

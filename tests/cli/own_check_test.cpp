@@ -371,7 +371,7 @@ TEST(OwnCheck, OutlivesAWorkerThatEndsTheProgramAndSaysWhen) {
     EXPECT_FALSE(result.holds);
     EXPECT_THAT(result.text, StartsWith("worker ended the program at "));
     EXPECT_THAT(result.text, HasSubstr(" of a trial with SIGABRT\n"));
-    EXPECT_THAT(result.text, HasSubstr("crash whoever does it"));
+    EXPECT_THAT(result.text, HasSubstr("crash that process"));
     EXPECT_EQ(count_of("  fault  ", result.text), 1u);
     EXPECT_THAT(result.text, HasSubstr("crashing.json gdb --args ./orders_test"));
     EXPECT_TRUE(files.have("crashing.json"));

@@ -345,6 +345,24 @@ async function checkLayout(reader) {
     assert.deepEqual(new Set((await narrow.all(".switch .option", linesOfWords)).flat()), new Set([1]));
 }
 
+/** The saga's picture has its queues and actors, marks the student's steps, and tells of the step that finds nothing. */
+async function checkSaga(reader) {
+    await reader.open("saga", "#watch");
+    await reader.expectText("queue book", "queue booked", "queue cancel", "api-1", "timer-1", "abort-1", "finish-1");
+    const visibleFaults = () => reader.all(".picture-fault:not([hidden])", "[each.textContent, each.nextSibling.dataset.path]");
+    assert.deepEqual(await visibleFaults(), []);
+    const lines = new Map();
+    for (let [left] = await reader.all(".picture-slider", "Number(each.max)"); left > 0; --left) {
+        await reader.tab.press("ArrowRight");
+        const [caption] = await reader.all(".picture-caption", "each.textContent");
+        lines.set(caption, await reader.all(".picture-line[aria-current]", "each.dataset.path"));
+    }
+    assert.deepEqual(lines.get("undo-1 runs “delete rooms” for message-1, and finds no row to delete."), ["handlers.undo.steps.0"]);
+    assert.deepEqual(lines.get("hotel-1 adds a row for message-1 to rooms."), ["handlers.hotel.steps.1"]);
+    assert.doesNotMatch([...lines.keys()].join(), /DeleteMessage|message-2/);
+    assert.deepEqual(await visibleFaults(), [["✕ pause", "handlers.hotel.steps.0"]]);
+}
+
 /** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */
 async function checkNavigation(reader) {
     const {tab} = reader;
@@ -434,7 +452,7 @@ try {
     const tab = await browser.open("about:blank", {script: `${flaws}\n${walk}`});
     for (const screen of [projector, zoomed, phone]) {
         const reader = new Reader(tab, site, screen);
-        const few = isShort ? samples.slice(0, 1) : samples;
+        const few = isShort ? samples.slice(0, 1) : [...samples, "saga"];
         for (const name of screen === projector ? names : few) await reader.take(name);
         await reader.open("index");
         await reader.look("index");
@@ -448,6 +466,7 @@ try {
     const reader = new Reader(tab, site, projector);
     await checkWords(reader);
     await checkLayout(reader);
+    if (!isShort) await checkSaga(reader);
     await checkNavigation(reader);
     await checkMotion(reader);
     await checkHostileText(tab);

@@ -439,6 +439,10 @@ const tests = {
         }
         await tab.press("Escape");
         assert.equal(await rows(), before);
+        const shown = () => tab.value(`[...document.querySelectorAll("#ledger .total")].filter((each) => each.checkVisibility()).length`);
+        assert.ok((await shown()) <= 8, "only the counters that matter");
+        await tab.click("#ledger .more");
+        assert.equal(await shown(), Object.keys(totals).length);
         await tab.click(`[data-total="executions"]`);
         assert.match(await rows(), new RegExp(`^showing ${totals.executions} of .*: executions`));
         assert.ok(

@@ -124,8 +124,44 @@ const tests = {
         await until(other, "document.querySelector('.apply')");
         assert.equal(await text(other, "#fingerprint"), fingerprint);
         assert.equal((await steps(other, "billing"))[0], "ack");
+        assert(await other.value("document.querySelector('.evidence').getBoundingClientRect().bottom < innerHeight"));
         await expectAccessible(other);
         await finish(other);
+    },
+
+    async "crashes between two steps of an edited design, and finds that place marked"() {
+        const tab = await open(page);
+        await focus(tab, '[data-focus="/system/handlers/billing/steps/3"]');
+        await tab.press("ArrowUp");
+        assert.deepEqual((await steps(tab, "billing")).slice(2), ["ack", "insert receipts"]);
+        const gap = (index) => `[data-gap="before handlers.billing.steps.${index}"]`;
+        const all = (selector, value) => tab.value(`[...document.querySelectorAll('${selector}')].map((each) => each.${value})`);
+        await tab.click(gap(2));
+        await until(tab, "document.querySelector('iframe')");
+        await tab.click(gap(3));
+        await until(tab, "document.querySelector('.apply')");
+        assert.deepEqual(await all(".gap .mark", "textContent"), ["✓ crash: no promise breaks", "✕ crash: breaks a promise"]);
+        assert.deepEqual(await all(".fired", "dataset.gap"), ["before handlers.billing.steps.3"]);
+        assert.match(await text(tab, "#reason"), /has no row in receipts.*crashes before 'insert receipts'/);
+        assert.doesNotMatch(await text(tab, "#reason"), /DeleteMessage/);
+        assert.equal(await inTrial(tab, "document.querySelector('.picture-fault').nextSibling.textContent.trim()"), "insert receipts");
+        assert(await tab.value("byId('reason').offsetTop < byId('fixes').offsetTop"));
+        assert.deepEqual(await all("#fixes > .fixes li:first-child :is(del, ins)", "textContent"), ["− ack", "+ ack"]);
+        await expectAccessible(tab);
+
+        await tab.click(".apply");
+        await until(tab, "byId('notice').textContent.startsWith('Applied')");
+        assert.deepEqual(await all(".mark", "textContent"), []);
+        await finish(tab);
+    },
+
+    async "finds an included story by its name, and marks a branch that never ran"() {
+        const tab = await open(page);
+        await tab.choose("#find", "barrier-stops-late-booking");
+        await until(tab, "playground.editor.name === 'barrier-stops-late-booking'");
+        await search(tab, "run");
+        assert.equal(await text(tab, ".unreached .words"), "publish bookednever ran");
+        await finish(tab);
     },
 
     async "edits with the keyboard, shows a mistake at its step, undoes it, and keeps edits over a reload"() {

@@ -45,7 +45,8 @@ TEST(Playground, FindsALossAndAppliesItsProvenFix) {
     EXPECT_THAT(ask(trial)["broken"].dump(), HasSubstr("card_exactly_once"));
     trial.update({{"do", "explain"}, {"promise", loss["name"]}});
     const Json explained = ask(trial);
-    EXPECT_THAT(explained["evidence"].get<std::string>(), HasSubstr("has no call to card"));
+    EXPECT_THAT(explained["violation"]["evidence"].get<std::string>(),
+                HasSubstr("has no call to card"));
     // The starter lists no promise under "expect", and that must not make its loss an expected one.
     EXPECT_EQ(Json::parse(explained["shrunk"].get<std::string>())["scenario"]["expect"]["breaks"],
               Json::array());
@@ -56,6 +57,26 @@ TEST(Playground, FindsALossAndAppliesItsProvenFix) {
     EXPECT_EQ(ask(trial)["fixes"], Json::array());
 }
 
+TEST(Playground, CrashesAtTheChosenOneOfTwoEqualSteps) {
+    const std::string text = with(
+        opened("starter"),
+        {R"(handlers.billing.steps=["work 1ms","ack","work 1ms","call card","insert receipts"])"});
+    for (const auto& [step, is_lost] : {std::pair{"0", false}, {"2", true}}) {
+        const std::string line = std::string("handlers.billing.steps.") + step;
+        Json trial = ask({{"do", "crash"}, {"text", text}, {"line", line}, {"side", "before"}});
+        trial.update({{"do", "replay"}, {"text", text}});
+        const Json replayed = ask(trial);
+        EXPECT_EQ(replayed["places"],
+                  Json::array({{{"line", line}, {"side", "before"}, {"label", "crash"}}}));
+        EXPECT_EQ(replayed["broken"].dump().find("crashes before 'work'") != std::string::npos,
+                  is_lost)
+            << replayed;
+    }
+    EXPECT_THAT(
+        ask({{"do", "crash"}, {"text", text}, {"line", "handlers.api.steps.1.if_exists.0"}}).dump(),
+        HasSubstr("never runs"));
+}
+
 TEST(Playground, AHandlerThatNeverRanIsNoPass) {
     const std::string text = with(
         opened("starter"),
@@ -64,6 +85,7 @@ TEST(Playground, AHandlerThatNeverRanIsNoPass) {
              R"(handlers.audit={"on":{"rows":"receipts","where":"nwe"},"steps":["work 1ms"]})"}));
     const Json whole = ask({{"do", "prove"}, {"text", text}, {"only", Json::array()}});
     EXPECT_EQ(whole["outcome"], "inconclusive");
+    EXPECT_EQ(whole["unreached"], Json::array({"handlers.audit"}));
     EXPECT_THAT(whole["remarks"].dump(), HasSubstr("the handler audit never ran"));
     const Json narrowed = proof_of(text);
     EXPECT_EQ(narrowed["outcome"], "as_expected");

@@ -11,14 +11,14 @@ using namespace sim;
 TEST(FaultText, SaysWhenAtAStepAndWhoIsMeant) {
     EXPECT_EQ(fault_text({.when = AtStep{.operation = "XACK", .subject = "run-6"},
                           .what = Crash{.restart_after = 2s}}),
-              "before XACK for run-6 is sent: crash whoever does it, restart after 2s");
+              "before XACK for run-6 is sent: crash that process, restart after 2s");
     EXPECT_EQ(fault_text({.when = AtStep{.operation = "work",
                                          .subject = "run-6",
                                          .occurrence = 2,
                                          .point = Point::middle,
                                          .node = "worker-1"},
                           .what = Pause{.lasts = 4s}}),
-              "in the middle of the 2nd work on run-6 by worker-1: pause whoever does it for 4s");
+              "in the middle of the 2nd work on run-6 by worker-1: pause that process for 4s");
 }
 
 TEST(FaultText, TellsALostRequestFromALostAnswer) {

@@ -53,7 +53,7 @@ TEST_F(TrialReport, HeadingMarksEachFaultFiredOrInert) {
     EXPECT_EQ(trial_heading(trial, {}),
               "crash-before-xack, seed 7\n"
               "  A worker dies between its work and its XACK.\n"
-              "  fault 1  fired  before XACK for run-6 is sent: crash whoever does it, restart "
+              "  fault 1  fired  before XACK for run-6 is sent: crash that process, restart "
               "after 60s\n"
               "  fault 2  inert  at 9s: reset the connections of worker-2\n");
 }

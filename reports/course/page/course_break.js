@@ -65,7 +65,7 @@ class BreakPart {
             const step = button(
                 "step",
                 () => this.kill(crash),
-                tag("span", {}, say(`break.${crash.point}`, {operation: crash.operation})),
+                tag("span", {}, say(`break.${crash.point}`, {operation: this.wordsOf(crash)})),
                 tag("span", {class: "unknown"}, sign("?")),
             );
             step.title = say("break.kill", {actor: crash.actor});
@@ -73,6 +73,16 @@ class BreakPart {
         });
         this.strip.hidden = crashes.length === 0;
         fill(this.strip, tag("h2", {id: "strip-title"}, say("break.strip")), tag("div", {}, this.steps), this.noFault);
+    }
+
+    /**
+     * A pipeline has its own words for an operation: `ack` for `DeleteMessage`.
+     * @param {Crash} crash
+     */
+    wordsOf({trial, operation}) {
+        const {faults = [], handler_lines: lines = []} = this.data.trials[trial].trace.about;
+        const line = lines.find((/** @type {PictureLine} */ {path}) => path === faults[0]?.place?.line);
+        return line ? (line.kind ? say("break.receive") : line.words) : operation;
     }
 
     /**

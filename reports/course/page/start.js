@@ -4,6 +4,7 @@
 /// <reference path="../../page/picture_controls.js" />
 /// <reference path="../../page/picture_frames.js" />
 /// <reference path="../../page/picture_layout.js" />
+/// <reference path="../../page/picture_listing.js" />
 /// <reference path="../../page/picture_routes.js" />
 /// <reference path="../../page/picture_sentences.js" />
 /// <reference path="../../page/picture_stage.js" />

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace redeliver::model {
+
+/// One line in the listing of a pipeline's handlers, in the words of its story.
+struct HandlerLine {
+    enum class Kind : std::uint8_t { step, handler, branch } kind = Kind::step;
+    std::string handler = {};
+    std::string path = {};     ///< `handlers.pay.steps.0.on_error`
+    std::string words = {};    ///< `call card`, `on_error`, or the name of the handler.
+    std::string options = {};  ///< `key: message`, or what the handler listens to.
+    std::string request = {};  ///< The operation that a step performs, such as `DeleteMessage`.
+    std::uint32_t depth = 0;   ///< The number of branches around it.
+};
+
+}  // namespace redeliver::model

@@ -1,0 +1,67 @@
+// The steps `mark` and `unmark`.
+
+#include <fmt/format.h>
+
+#include "scenarios/pipeline/interpreter.h"
+
+namespace redeliver::pipeline {
+
+namespace {
+
+/// True if the step has set or deleted the key.
+Outcome<bool> send_mark(RedisClient& redis, const Step& step, const std::string& key,
+                        const std::string& owner) {
+    using enum RedisClient::Unlock;
+    if (step.verb == Verb::mark)
+        return step.is_for_session ? redis.lock(key, owner, step.after)
+                                   : redis.set_if_absent(key, "1", step.after);
+    return step.is_for_session ? redis.unlock(key, owner, step.checks_owner ? if_owned : always)
+                               : redis.del(key);
+}
+
+}  // namespace
+
+Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child) {
+    if (!redis_) redis_.emplace(system_.redis->client());
+    std::string owner = system_.name_of(message_);
+    if (child > 0) owner += ':' + std::to_string(child);
+    const std::string key =
+        step.name + ':' +
+        (step.is_for_session ? fmt::format("session-{}", system_.key_of(message_)) : owner);
+    // Another handler can set the mark again before the reply to this request is back.
+    auto released = system_.held_marks.extract(step.verb == Verb::unmark ? key : "");
+    const auto answer = send_mark(*redis_, step, key, owner);
+    if (!answer.arrived()) return {answer.refused() ? Result::refused : Result::no_answer};
+    if (step.verb == Verb::unmark) {
+        if (!answer.value()) {
+            system_.held_marks.insert(std::move(released));
+            note_finding(step.checks_owner ? "finds no mark of its own" : "finds no mark");
+        }
+        return {};
+    }
+    if (answer.value()) {
+        note_new_mark(step, key);
+        return {};
+    }
+    if (step.is_for_session) {
+        const auto held = system_.held_marks.find(key);
+        note_finding("finds that the mark of its session is set already",
+                     held == system_.held_marks.end() ? sim::no_step : held->second);
+    } else {
+        note_duplicate(step);
+    }
+    return {.branch = &step.if_exists};
+}
+
+void Interpreter::note_new_mark(const Step& step, const std::string& key) {
+    if (system_.backstage().annotated() == nullptr) return;
+    const sim::StepNumber reply = system_.world().recorder().last_about(message_).number;
+    const bool was_free = system_.held_marks.insert_or_assign(key, reply).second;
+    if (step.is_for_session) system_.last_remark(message_)->finding = "sets the mark";
+    if (!was_free)
+        system_.remark(
+            message_,
+            [&] { return "; the earlier mark " + step.name + " has expired or was lost"; }, true);
+}
+
+}  // namespace redeliver::pipeline
