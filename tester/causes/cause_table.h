@@ -49,6 +49,9 @@ CauseRows consuming_causes();
 CauseRows writing_causes();
 CauseRows retrying_causes();
 
+/// The test of a row in `writing_causes`, to which an earlier row gives way.
+MaybeMatch marked_before_publish(const Incident& it);
+
 /// In the order in which they are tried, which is that of the lists above.
 const CauseRows& every_cause();
 

@@ -49,6 +49,8 @@ MaybeMatch timer_in_memory(const Incident& it) {
 /// The verdict has shown that the fault does less harm to a job that comes alone.
 MaybeMatch lost_in_batch(const Incident& it) {
     if (!it.has_fault({"backlog"}) || !(it.lacks_work() || it.breach().is_stranded)) return {};
+    // A relay that marks its rows first loses a single one too, so the batch is not the bug.
+    if (marked_before_publish(it)) return {};
     return it.fault() != nullptr ? match_of({it.fault()})
                                  : Match{it.plan().fault.value().at.service};
 }

@@ -110,18 +110,6 @@ MaybeMatch gap_in(const Incident& it) {
          next});
 }
 
-MaybeMatch marked_before_publish(const Incident& it) {
-    if (it.record().is_of_producer) {
-        const Action* const mark = first_of(it.done(), Action::Kind::write);
-        const bool is_early = mark != nullptr && mark->commit < it.fault()->index;
-        return it.lacks_work() && is_early ? match_of({mark}) : MaybeMatch();
-    }
-    MaybeMatch gap = gap_in(it);
-    if (!gap || gap->steps.back()->is(Action::Kind::write)) return {};
-    const Action& start = *it.attempt().front();
-    return start.is_poll() && start.shares_target(*gap->steps.front()) ? gap : MaybeMatch();
-}
-
 bool is_in_one_store(const Match& gap) {
     const Action& next = *gap.steps.back();
     return next.is(Action::Kind::write) && next.event->server == gap.steps.front()->event->server;
@@ -192,6 +180,18 @@ bool uses_two_connections(const Incident& it, const Match& match) {
 }
 
 }  // namespace
+
+MaybeMatch marked_before_publish(const Incident& it) {
+    if (it.record().is_of_producer) {
+        const Action* const mark = first_of(it.done(), Action::Kind::write);
+        const bool is_early = mark != nullptr && mark->commit < it.fault()->index;
+        return it.lacks_work() && is_early ? match_of({mark}) : MaybeMatch();
+    }
+    MaybeMatch gap = gap_in(it);
+    if (!gap || gap->steps.back()->is(Action::Kind::write)) return {};
+    const Action& start = *it.attempt().front();
+    return start.is_poll() && start.shares_target(*gap->steps.front()) ? gap : MaybeMatch();
+}
 
 CauseRows writing_causes() {
     return {

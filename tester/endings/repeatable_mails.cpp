@@ -11,6 +11,11 @@ using MailRules = std::set<std::pair<std::size_t, Rule>>;
 /// Only a write of its sender can keep a mail from being sent again, and only if that sender runs.
 void add_mails_at(std::size_t position, const PlannedFault& fault, const Record& record,
                   const std::vector<WritingStep>& steps, MailRules& mails) {
+    // A deployment holds the step while other services go on, so its mail is sent after their
+    // steps.
+    while (fault.fault == Fault::deployment && position < record.steps.size() &&
+           record.steps[position].service != fault.at.service)
+        ++position;
     const bool hits_all = fault.fault == Fault::short_outage || fault.fault == Fault::long_outage;
     std::map<std::string, std::optional<std::size_t>> last_writes;
     for (const WritingStep& each : steps)

@@ -72,7 +72,7 @@ class Shop(WithApplication):
         self.enter_shop("naive")
         output = self.gives(1, [], "--json", "--procfile", "Procfile", "--postgres", "empty", *SHOP_REQUEST)
         findings = json.loads(output[output.index("{\n") :])["findings"]
-        self.assertTrue(all(each["confirmed"] for each in findings), output)
+        self.assertTrue(all(each["confirmed"] and "source" in each for each in findings), output)
         found = {
             (each["service"], each["cause"]): " | ".join(line["code"] for line in each["source"])
             for each in findings
