@@ -118,6 +118,8 @@ public:
                   .kinds = variants_,
                   .singles = singles_.size()};
         scope_.strikes = Scope::Strikes::of_strategy;
+        if (std::ranges::count(variants_, find_variant("pause_past_timer")) == 0)
+            std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
         if (!system_of(scenario).shared_operations().empty()) scope_.overlaps = overlaps_.size();
         scope_.baseline_points = std::ranges::count(base_.result().covered, 1);
         scope_.is_baseline_broken =

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t most_pairs = 100;
 constexpr std::size_t most_gaps = 8;
+constexpr std::string_view take_lock = "SET NX";
 /// At one gap, the network's latency and the work times decide who is first, so each gap gets
 /// several seeds, and more if there are few gaps and pairs.
 constexpr std::size_t fewest_seeds = 4;
@@ -51,6 +52,32 @@ std::vector<std::pair<std::size_t, std::size_t>> pairs_in(const std::vector<Mess
     return pairs;
 }
 
+/// A pause alone may not show that a lock is unsafe, because the waiting message need not come back
+/// before the holder wakes up. So the first message of the pair pauses before each step after its
+/// lock, and the second one arrives as that lock expires.
+void add_expired_locks(const Attempt& overlap, std::pair<std::size_t, std::size_t> pair,
+                       const Recording& recording, Duration expiry,
+                       std::vector<Attempt>& attempts) {
+    using namespace std::chrono_literals;
+    const Message& holder = overlap.plan.messages[pair.first];
+    std::set<std::string> seen;
+    bool has_lock = false;
+    for (const Recording::Execution& each : recording.executions) {
+        if (sim::number_of(each.message) != holder.number) continue;
+        if (has_lock && seen.insert(each.operation).second)
+            // The holder's own redelivery may compete for the lock, so two gaps are tiny.
+            for (const Duration gap : {0ms, 2ms, 1000ms}) {
+                Attempt& attempt = attempts.emplace_back(overlap);
+                attempt.plan.messages[pair.second].at = holder.at + expiry + gap;
+                std::ranges::stable_sort(attempt.plan.messages, {}, &Message::at);
+                sim::Fault& pause = attempt.plan.faults.emplace_back();
+                pause.when = sim::AtStep{each.operation, recording.text(each.message)};
+                pause.what = sim::Pause{expiry + 5s};
+            }
+        has_lock |= each.request == take_lock;
+    }
+}
+
 }  // namespace
 
 std::vector<Attempt> overlaps_of(const Scenario& scenario, std::vector<Message> messages,
@@ -73,6 +100,11 @@ std::vector<Attempt> overlaps_of(const Scenario& scenario, std::vector<Message> 
                     Attempt{.seed = seed + round, .plan = {.messages = messages, .faults = {}}});
                 attempt.plan.messages[second].at = messages[first].at + gap;
             }
+    const Duration expiry = system_of(scenario).longest_timer();
+    if (expiry > Duration{} && std::ranges::count(shared, take_lock) > 0)
+        for (std::size_t round = 0; round < fewest_seeds; ++round)
+            add_expired_locks({.seed = seed + round, .plan = {.messages = messages, .faults = {}}},
+                              pairs.front(), recording, expiry, attempts);
     return attempts;
 }
 

@@ -7,8 +7,9 @@
 
 namespace redeliver::scenarios {
 
-/// Trials without a fault, in each of which one message arrives so soon after the previous one of
-/// its session that both use their shared rows at the same time.
+/// Trials in each of which one message arrives so soon after the previous one of
+/// its session that both use their shared rows at the same time. They have no fault, unless the
+/// session has a lock: then the holder also pauses until it has expired.
 ///
 /// `recording` is that of a trial with these messages and this seed. The result is empty if the
 /// system has no shared rows, or if no two messages can have the same session.

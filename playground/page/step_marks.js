@@ -19,7 +19,7 @@ class StepMarks {
         this.places = [];
         /** @type {string[]} What no trial of the last search ran. */
         this.unreached = [];
-        /** @type {Map<string, keyof crashOutcomes>} By the `data-gap` of the place. */
+        /** @type {Map<string, keyof typeof crashOutcomes>} By the `data-gap` of the place. */
         this.crashes = new Map();
     }
 

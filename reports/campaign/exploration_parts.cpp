@@ -129,9 +129,8 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     if (scope.overlaps == 0U)
         facts.push_back({"races", "none was tried, because no two messages have the same session"});
     else if (scope.overlaps)
-        facts.push_back(
-            {"races", counted(scope.overlaps_tried, "trial") +
-                          " without a fault, in which two messages of a session overlap"});
+        facts.push_back({"races", counted(scope.overlaps_tried, "trial") +
+                                      " in which two messages of a session overlap"});
     if (scope.faults == 2) facts.push_back({"pairs", pairs_sentences(scope)});
     return facts;
 }

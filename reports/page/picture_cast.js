@@ -57,7 +57,11 @@ class PictureCast {
         this.isHidden = (name = "") => hidden.some((each) => name === each || name.startsWith(each + "-"));
 
         for (const step of trace.steps) this.learnMessage(step);
-        const tables = this.surveyTables(trace);
+        const named = new Set(trace.about.handler_lines?.map((/** @type {PictureLine} */ {words}) => words.split(" ")[1]));
+        // A lesson's story may have a table that only its repair uses.
+        const tables = this.surveyTables(trace).filter(
+            ({title, isUsed}) => !this.isPipeline || isUsed || !title.startsWith("table ") || named.has(title.split(" ")[1]),
+        );
         for (const table of tables) this.weighColumns(table);
         this.tables = options.tables?.length
             ? tables.filter(({title}) => options.tables.some((start) => title.startsWith(start)))

@@ -80,13 +80,12 @@ class PictureFilm {
     }
 
     /** @param {PictureStep} step It has a `source`. */
-    isRedelivery({meaning, source, about, how = "", delivery}) {
+    isRedelivery({meaning, source, about, hasChildren}) {
         if (meaning !== "delivered") return false;
         const key = `${source.handler} ${about}`;
         const isKnown = this.received.has(key);
         this.received.add(key);
-        // The children of a message have its name, but each has a first delivery.
-        return isKnown && delivery?.count !== 1 && !how.endsWith("delivery 1");
+        return isKnown && !hasChildren;
     }
 
     /**

@@ -26,13 +26,16 @@ function pictureWithLines({about, steps}) {
     const runners = new Map();
     /** @type {Map<string, PictureStep>} By node and message, the first step of the line that it is at. */
     const firsts = new Map();
+    // Children have the name of their message, so a second step about that name may repeat nothing.
+    const hasChildren = [...lines.values()].some(({options}) => options?.includes("children: "));
     const annotate = (/** @type {PictureStep} */ step) => {
         const source = lines.get(step.line);
         if (!source) return step;
         const runner = pictureHandlerOf(step.actor) === source.handler ? step.actor : runners.get(step.cause);
         runners.set(step.number, runner);
+        const queue = lines.get(`handlers.${source.handler}`)?.options?.replace("on ", "");
         /** @type {PictureStep} */
-        const annotated = {...step, source, runner, queue: lines.get(`handlers.${source.handler}`)?.options?.replace("on ", "")};
+        const annotated = {...step, source, runner, queue, hasChildren};
         if (step.kind === "FaultFired") return annotated;
         const key = `${runner} ${step.about}`;
         if (firsts.get(key)?.source !== source) {

@@ -160,12 +160,17 @@ function pictureTellLine(step, usual, isRepeat) {
     const [change, table] = what.split(" in ");
     if (source.words === "reply" && what === "Accepted") return null;
     if (finding) return told("step_found", {finding}, step.peer ? {moves: [{from: actor, to: step.peer}]} : {});
+    // The server's own note of a mark would repeat what the reply tells.
+    if (source.words.startsWith("mark ") && usual?.key === "other") return null;
+    // Other handlers, other work steps and children also count as executions of the message.
+    if (step.kind === "WorkStarted") return told("work_started", {});
+    if (usual?.key === "effect_again" && step.hasChildren) usual = {...usual, key: "effect", tone: "good"};
     if (step.isOnlySign && !usual) return told("step_run", {});
     if (usual?.key === "published" && source.words.startsWith("publish "))
         return told("step_published", {queue: source.words.replace("publish ", "")});
     if (usual?.key.startsWith("delivered"))
         return told(isRepeat ? "step_delivered_again" : "step_delivered", {queue: step.queue});
-    if (actor && table && pictureSentenceOfRow.has(change) && usual?.key !== "effect_again")
+    if (actor && table && pictureSentenceOfRow.has(change) && (usual?.key !== "effect_again" || change !== "row"))
         return told(pictureSentenceOfRow.get(change), {table, how: pictureDetail(step)}, {moves: [{from: actor, to: step.actor}]});
     if (usual?.key === "settled") return told("settled", {what: "", queue: step.queue});
     return usual && {...usual, line: source.path};

@@ -200,7 +200,6 @@ public:
         tell_shared_rows();
         tell_first_trouble();
         tell_other_runs();
-        tell_decisive_steps();
         tell_decision();
         tell_own_crash();
         for (const StepNumber number : by_weight()) tell(number);
@@ -263,7 +262,7 @@ private:
         if (!others_.empty()) tell(last_of(verdict_.subject, is_accepted));
     }
 
-    /// The first failure or cancellation, and the first redelivery. Later steps weigh more, and
+    /// The first failure, the decisive steps, and the first redelivery. Later steps weigh more, and
     /// would crowd them out.
     void tell_first_trouble() {
         StepNumber failure = sim::no_step;
@@ -287,6 +286,7 @@ private:
                 redelivery = number;
         }
         tell(failure);
+        tell_decisive_steps();
         tell(redelivery);
     }
 

@@ -101,11 +101,12 @@ std::string last_sentence(const Trial& trial, const scenarios::PromiseVerdict& b
 
 std::string sentence_of(const Recording& recording, const Step& step) {
     const model::HandlerLine* const line = line_of(recording, step);
-    const std::string text = in_story_words(model::StepContext{recording, step}.sentence(), line);
+    const std::string text = model::StepContext{recording, step}.sentence();
     // A broker has its own verb for this, such as to delete or to commit.
     const bool is_ack = line != nullptr && line->words == "ack" &&
                         info_of(recording, step).meaning == model::Meaning::settled;
-    return is_ack ? fmt::format("{} ('ack' in {}).", text, line->handler) : text + ".";
+    return is_ack ? fmt::format("{} ('ack' in {}).", text, line->handler)
+                  : in_story_words(text, line) + ".";
 }
 
 Json sentence_json(const Sentence& sentence) {

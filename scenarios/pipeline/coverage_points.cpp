@@ -37,10 +37,10 @@ public:
             if (handler_.fails_whole_batch)
                 handler_.whole_batch_point =
                     add({.path = path + ".rest_of_batch",
-                         .missed =
-                             fmt::format("no batch of {} failed after its first message; let more "
-                                         "messages arrive at once, with a shorter workload.span",
-                                         handler_.name),
+                         .missed = fmt::format(
+                             "no batch of {} failed after its first message; let several messages "
+                             "arrive at once, with --set workload.span=0s",
+                             handler_.name),
                          .follows = steps.point});
         });
     }

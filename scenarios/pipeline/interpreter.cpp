@@ -407,7 +407,10 @@ Interpreter::Outcome Interpreter::after_keyed(const Step& step, const SqlAnswer&
                                 system_.key_of(message_),
                                 row.status == "new" ? "" : " status=" + row.status, row.version,
                                 row.counter, is_met ? "" : ", which does not meet the condition"),
-            .is_shared = true};
+            .is_shared = true,
+            .finding = fmt::format("finds {}version={} counter={}",
+                                   row.status == "new" ? "" : "status=" + row.status + " ",
+                                   row.version, row.counter)};
     if (!is_met) note_finding("finds that the condition is not met", last_update(step));
     return {.branch = is_met ? nullptr : &step.if_missing};
 }

@@ -58,7 +58,9 @@ void Interpreter::note_new_mark(const Step& step, const std::string& key) {
     const sim::StepNumber reply = system_.world().recorder().last_about(message_).number;
     const bool was_free = system_.held_marks.insert_or_assign(key, reply).second;
     if (step.is_for_session) system_.last_remark(message_)->finding = "sets the mark";
-    if (!was_free)
+    if (step.is_for_session && !was_free)
+        note_finding("sets the mark, because the earlier one has expired or was lost");
+    else if (!was_free)
         system_.remark(
             message_,
             [&] { return "; the earlier mark " + step.name + " has expired or was lost"; }, true);

@@ -84,8 +84,8 @@ void warn_of_hidden_races(Design& design) {
         if (handler.trigger != Trigger::queue || design.queues[handler.queue].is_ordered) continue;
         bool shares_rows = false;
         for_each_step(handler, [&](const Step& step) {
-            shares_rows |=
-                step.is_for_session || (is_write(step) && design.tables[step.target].is_keyed);
+            shares_rows |= step.is_for_session || step.verb == Verb::join ||
+                           (is_write(step) && design.tables[step.target].is_keyed);
         });
         bool keeps_sessions_together = false;
         for (const Handler& sender : design.handlers)

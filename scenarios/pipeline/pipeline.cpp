@@ -44,6 +44,8 @@ struct KeyKnown {
 /// Each has a stack. Further requests wait for one of them.
 constexpr std::uint32_t most_users = 2000;
 constexpr std::uint32_t most_calls = 2000;
+/// Each attempt that fails can leave a lock behind, and an injected failure lasts for several.
+constexpr int most_abandoned_locks = 6;
 
 /// The kind of event that stands for the effects of a table or a service.
 const own::EventKind& effect_of(const std::string& name) {
@@ -293,7 +295,7 @@ void Pipeline::declare_times() {
             if (is_session_lock(handler, step) ||
                 (step.is_for_session && step.if_exists &&
                  std::ranges::any_of(*step.if_exists, tries_again)))
-                longest += step.after;
+                longest += most_abandoned_locks * step.after;
         });
         executions += std::max(works, 1U);
         wait = std::max(wait, longest);

@@ -194,6 +194,10 @@ Handler read_handler(Section& in, Design& design, const std::string& name) {
                 "what happens to the rest of a batch after a failure", {"fail_all"});
     handler.gives_rest_back = rest == 1;
     handler.fails_whole_batch = rest == 2 && has_batches && handler.batch > 1;
+    if (rest == 2 && !handler.fails_whole_batch)
+        design.warnings.push_back(fmt::format(
+            R"("fail_all" in {} was not tested: it needs a "batch" above 1, and sqs, redis or kafka)",
+            name));
     if (rest == 2 && polls)
         in.reject("rest_of_batch", R"(found "fail_all", which needs a handler of a queue)");
     in.set_applies(true);

@@ -80,15 +80,16 @@ public:
 
     void add_for_handlers(bool is_about_order) {
         for (const Handler& handler : design_.handlers) {
-            if (handler.batch > 1 && !handler.gives_rest_back)
-                add("handlers." + handler.name + ".rest_of_batch=give_back",
-                    handler.fails_whole_batch
-                        ? "acknowledge the messages that succeed in " + handler.name +
-                              ", as with a partial batch response"
-                        : "give back the rest of the batch after a failure in " + handler.name);
-            if (handler.fails_whole_batch && !design_.queues[handler.queue].is_ordered)
-                add("handlers." + handler.name + ".rest_of_batch=go_on",
-                    "let each message of a batch succeed or fail by itself in " + handler.name);
+            const std::string rest = "handlers." + handler.name + ".rest_of_batch=";
+            // A message that is given back uses up an attempt, which is worth it only to keep an
+            // order.
+            if (handler.fails_whole_batch)
+                add(rest + (design_.queues[handler.queue].is_ordered ? "give_back" : "go_on"),
+                    "acknowledge the messages that succeed in " + handler.name +
+                        ", as with a partial batch response");
+            else if (handler.batch > 1 && !handler.gives_rest_back)
+                add(rest + "give_back",
+                    "give back the rest of the batch after a failure in " + handler.name);
             if (handler.trigger == Trigger::rows && !handler.poll.locks &&
                 handler.count * handler.concurrency > 1)
                 add("handlers." + handler.name + ".on.lock=true",

@@ -22,7 +22,7 @@ struct Skipped {
 };
 
 struct BatchFailed {
-    static constexpr std::string_view timeline_words = "fails the batch";
+    static constexpr std::string_view timeline_words = "withholds the ack";
     static constexpr std::string_view sentence = "{who} does not acknowledge {message}";
 };
 

@@ -110,7 +110,7 @@ TEST(PipelineFixes, NoneIsOfferedWhereNoRepairFits) {
 }
 
 TEST(PipelineFixes, ADeleteTakesARoomBack) {
-    EXPECT_THAT(command({"explain", "saga.json"}).out, HasSubstr("'delete rooms' finds no row"));
+    EXPECT_THAT(command({"explain", "saga.json"}).out, HasSubstr("finds no row to delete"));
     EXPECT_EQ(command({"run", "saga-with-barrier.json"}).exit_code, 0);
 }
 
@@ -125,7 +125,7 @@ TEST(PipelineFixes, EachIncludedDesignWithStateFailsForItsReasonAndGetsItsFix) {
               "only if the message is newer"},
              {"recharge-repeats", "'update balances' fails", "record before acting"},
              {"relay-skips-a-failure", "'publish events' fails", "give back the rest"},
-             {"cancel-overtakes-booking", "'delete rooms' finds no row", "use a barrier"},
+             {"cancel-overtakes-booking", "finds no row to delete", "use a barrier"},
              {"retries-keep-up-overload", "after the trouble had ended", "fewer tries"},
              {"outage-fills-dead-letters", "maxReceiveCount", "redrive the dead letters"},
              {"fan-in-never-fires", "already marked as fired", "use an outbox"},

@@ -77,6 +77,12 @@ TEST(PipelineSteps, ALockSurvivesACrashButNotAPausePastItsExpiry) {
     EXPECT_THAT(expired.out, HasSubstr("finds no mark of its own"));
 }
 
+TEST(PipelineSteps, AnExpiredLockIsFoundEvenIfTheWaitingMessageComesBackLate) {
+    const Words settings = {"handlers.teller.steps.0.expires=5s", "queues.deposits.retry_delay=1m"};
+    EXPECT_EQ(explored("session-lock", "pause_past_timer", settings)["outcome"], "wrong");
+    EXPECT_EQ(explored("session-lock", "error_each_attempt")["outcome"], "as_expected");
+}
+
 TEST(PipelineSteps, OptionsThatCannotWorkAreRefused) {
     for (const auto& [steps, error] :
          {std::pair{R"([{"mark":"m","key":"session"},"ack"])", "without an expiry"},

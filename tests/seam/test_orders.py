@@ -55,12 +55,28 @@ class Orders(ProgramTest):
         self.survives(settings, lost_reply("INSERT payments", "order-1"))
 
     def test_the_groups_metadata_also_stops_a_zombie(self):
-        settings = ("--set", "send_offsets_with=group_metadata", "--set", "expect=" + json.dumps({"holds": SAFE}))
+        settings = (
+            "--set",
+            "send_offsets_with=group_metadata",
+            "--set",
+            "expect=" + json.dumps({"holds": SAFE}),
+        )
         self.call(0, "run", "zombie-producer-commits", *settings)
 
     def test_an_owner_that_its_transaction_timeout_has_fenced_goes_on(self):
-        settings = {"commit": "in_transaction", "charge": "topic", "deduplication": "none", "transactional.id": "per_partition", "session.timeout.ms": "2m"}
-        pause = {"operation": "COMMIT", "subject": "order-1", "point": "after_reply", "pause": {"lasts": "80s"}}
+        settings = {
+            "commit": "in_transaction",
+            "charge": "topic",
+            "deduplication": "none",
+            "transactional.id": "per_partition",
+            "session.timeout.ms": "2m",
+        }
+        pause = {
+            "operation": "COMMIT",
+            "subject": "order-1",
+            "point": "after_reply",
+            "pause": {"lasts": "80s"},
+        }
         self.survives(settings, pause)
 
     def test_two_unclean_shutdowns_in_an_isr_of_two_lose_an_order(self):
