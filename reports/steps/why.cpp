@@ -201,6 +201,7 @@ public:
         tell_first_trouble();
         tell_other_runs();
         tell_decision();
+        tell_ack_before_crash();
         tell_own_crash();
         for (const StepNumber number : by_weight()) tell(number);
         return {told_.begin(), told_.end()};
@@ -296,6 +297,26 @@ private:
             const auto decision = decision_at(recording_, *find_step(recording_, number));
             if (decision && decision->setting == clues_.setting) return tell(number);
         }
+    }
+
+    /// The last crash at a message that lacks an effect, and the acknowledgement without which the
+    /// broker would have made up for it.
+    void tell_ack_before_crash() {
+        if (recording_.handler_lines.empty() || verdict_.breach != properties::Breach::owed) return;
+        std::map<sim::NodeId, StepNumber> acks;
+        const Step* crash = nullptr;
+        for (const Step& step : recording_.steps) {
+            if (step.subject == verdict_.subject &&
+                info_of(recording_, step).meaning == model::Meaning::settled)
+                acks[step.actor] = step.number;
+            const Step* const cause = find_step(recording_, step.cause);
+            if (step.as<sim::Crashed>() != nullptr && cause != nullptr &&
+                cause->subject == verdict_.subject)
+                crash = &step;
+        }
+        if (crash == nullptr) return;
+        tell(crash->number);
+        tell(acks[crash->actor]);
     }
 
     // Some messages kill whoever works on them; the latest death explains the earlier ones.

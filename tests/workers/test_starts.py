@@ -70,7 +70,7 @@ class Starts(WithReport):
     def test_trials_and_starts_of_a_heavy_application(self):
         report = self.report(0, *heavy(), "--jobs", "2", texts=["outside this sample (use --all-steps)"])
         self.assertGreater(report["calm"]["steps"], 80)
-        self.assertLessEqual(report["planned"], 60)
+        self.assertLessEqual(report["planned"], 61)  # This includes the deployment and the backlog.
         self.assertGreater(report["not_sampled"], 1000)
         starts = starts_by_reason(report)
         self.assertEqual((starts["for the baselines"], starts["for another job"]), (4, 2))
