@@ -66,7 +66,7 @@ TEST(Explore, ExplainsWhatTheStoryIsAboutFirst) {
 TEST(Explore, DescribesTheTrialThatItsCommandReplays) {
     // Shrinking rounds this pause up to 40 s.
     EXPECT_THAT(explore({"crash-before-xack", "--only", "long_pause"}).out,
-                AllOf(HasSubstr("pauses for 31s"), HasSubstr(R"("pause":{"lasts":"31s"})")));
+                AllOf(HasSubstr("freezes for 31s"), HasSubstr(R"("pause":{"lasts":"31s"})")));
 }
 
 TEST(Explore, LeavesOutKindsOfFault) {

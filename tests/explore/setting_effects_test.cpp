@@ -62,7 +62,9 @@ TEST(Settings, EachOfEachSystemChangesSomeTrial) {
         {"signups", {"faults.random.fail_over_database=[3,3]"}},
         {"database-is-overloaded",
          {R"(handlers.worker.steps=[{"insert": "payments", "tries": 2}, "ack"])"}},
-        {"fan-in-never-fires", {R"(tables.results={"kind": "unique"})"}}};
+        {"fan-in-never-fires",
+         {R"(tables.results={"kind": "unique"})",
+          R"(handlers.worker.steps=["insert results", {"join": "results", "where": "new", "else": ["ack"]}, "publish callbacks", "ack"])"}}};
     std::map<std::string, bool> has_effect;
     TrialRunner runner;
     runner.cap(200'000);
