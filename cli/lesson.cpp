@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <thread>
@@ -148,15 +147,10 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
     all.has_playground = playground.has_value();
     scenarios::TrialRunner runner;
     std::uint64_t trial_count = 0;
-    const auto began = std::chrono::steady_clock::now();
     for (const explore::Lesson& each : all.lessons) {
-        // In a log, only a run that keeps its reader waiting needs these lines.
-        if (streams.err_is_terminal ||
-            std::chrono::steady_clock::now() - began > std::chrono::seconds{2}) {
-            streams.err.print(fmt::format("lesson {} of {}: {}\n", &each - all.lessons.data() + 1,
-                                          all.lessons.size(), each.name));
-            streams.err.flush();
-        }
+        streams.err.print(fmt::format("lesson {} of {}: {}\n", &each - all.lessons.data() + 1,
+                                      all.lessons.size(), each.name));
+        streams.err.flush();
         const auto trials = checked_trials(each, streams);
         if (!trials) continue;
         std::vector<reports::Trace> traces;

@@ -9,7 +9,7 @@ import {Browser, pause} from "../page/browser.mjs";
 const [program, page] = process.argv.slice(2);
 const browser = await Browser.start(program);
 try {
-    const tab = await browser.open(pathToFileURL(page).href, {width: 1280, height: 620});
+    const tab = await browser.open(pathToFileURL(page).href, {width: 1280, height: 860});
     await tab.prefer("light");
     while (!(await tab.value("document.body.dataset.state"))) await pause(50);
     await tab.value(`document.querySelector('[data-verb="ack"] .words').focus()`);
