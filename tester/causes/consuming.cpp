@@ -372,6 +372,12 @@ CauseRows consuming_causes() {
                      {"{1} does not requeue the message. Requeue it after an error that can pass, "
                       "and give up only after several attempts, into a dead-letter queue.{caution}",
                       [](const Incident&, const Match& match) { return match.steps.size() > 1; }},
+                     {"Retry after an error that can pass, and set aside only records that can "
+                      "never succeed.{caution} If another program reads that topic, start it in "
+                      "the same command, or use --accept.",
+                      [](const Incident& it, const Match&) {
+                          return it.record().in_unread_topic.contains(it.breach().message);
+                      }},
                      {"Retry after an error that can pass, and give up only after several "
                       "attempts.{caution} If giving up is intended, store this with --accept."}},
          .lesson = "dead-letter"},

@@ -10,6 +10,7 @@ from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder
 ALONE = ("--workers", "1")
 FAILED = ("--only", "failed")
 KILLED_LATE = ("--only", "killed-late")
+NO_FAULT = ["inconclusive: no fault was injected"]
 
 
 def consumer(*habit):
@@ -88,7 +89,8 @@ class Verdicts(WithKafka):
     def test_value_from_a_file(self):
         (self.folder / "order.bin").write_bytes(b'{"order": "o-{n}",\r\n "note": "\xc3\xa9"}')
         options = ("--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
-        self.gives(0, [], *options, "--message", "@file=order.bin @type=paid", *consumer("prints_record"))
+        message = "@file=order.bin @type=paid"
+        self.gives(2, NO_FAULT, *options, "--message", message, *consumer("prints_record"))
         line = (self.folder / "records.txt").read_text().splitlines()[0]
         self.assertIn(r"""b'o-1' b'{"order": "o-1",\r\n "note": "\xc3\xa9"}' [('type', b'paid')]""", line)
 
@@ -107,7 +109,7 @@ class Verdicts(WithKafka):
     def test_records_and_offsets_that_never_repeat(self):
         options = ("--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
         for message in ("order=o-{n} cents=999 @type=paid", '{"order": "o-{n}"}'):
-            self.gives(0, [], *options, "--message", message, *consumer("prints_record"))
+            self.gives(2, NO_FAULT, *options, "--message", message, *consumer("prints_record"))
         lines = (self.folder / "records.txt").read_text().splitlines()
         self.assertRegex(lines[0], r"""b'(o-\d+)' b'{"order": "\1", "cents": 999}' \[\('type', b'paid'\)\]""")
         self.assertRegex(lines[-1], r"""b'(o-\d+)' b'{"order": "\1"}' None""")
