@@ -30,6 +30,7 @@ const steps = [
     {kind: "Fetched", actor: "packer", node: "log-1", meaning: "delivered", what: "Fetch"},
     {kind: "Committed", actor: "packer", node: "log-1", meaning: "settled", what: "Commit"},
 ].map((step, i) => ({number: i + 1, at_us: (i + 1) * 1_000_000, about: "order-7", is_shown: true, ...step}));
+const system = {kind: "pipeline", handlers: {packer: {steps: [{call: "post", key: "message", on_error: ["nack"]}, "ack"]}}};
 const head = {
     trace: 4,
     step_count: steps.length,
@@ -68,6 +69,7 @@ const head = {
     reached: [],
     knobs: [],
     commands: [],
+    test: `// redeliver run FILE --from 1\n${JSON.stringify({system})}`,
     tables: logs.map((node, place) => ({...in_flight(node), place})),
 };
 mkdirSync(folder, {recursive: true});
@@ -94,6 +96,11 @@ try {
     assert.deepEqual(await texts("#tables a.run"), ["order-7", "order-7", "order-7"]);
     assert.deepEqual(await texts("#hops .hop"), ["Produce", "packer", "⚑ packer", "Commit"]);
     assert.deepEqual(await texts("#ledger .total"), ["2delivered", "1elections"]);
+    assert.deepEqual(
+        await texts("ul.handlers li"),
+        ["packer call post (key: message) → ack"],
+        "a trace of version 4 has its handlers only in its test",
+    );
     await tab.click(`[data-total="delivered"]`);
     assert.match((await texts("#diagram_bar .count"))[0], /^showing 2 of 5/);
     assert.doesNotMatch((await texts("#page"))[0], /undefined|NaN/);
