@@ -31,6 +31,14 @@ std::vector<Breach> literal_breaches(const Record& record, const Effects& expect
     return judge(literal, expected);
 }
 
+/// Whether an application, whose data is compared, has left out a step of its baselines. An unknown
+/// step in its place may be the same one under another name.
+bool only_lacks(const Record& record, const Step& step, const Baseline& baseline) {
+    const auto is_known = [&](const Step& each) { return baseline.points.traits.contains(each); };
+    return record.application && record.application->writes && step.message > 0 && is_known(step) &&
+           !record.traits.contains(step) && std::ranges::all_of(record.steps, is_known);
+}
+
 class Campaign {
 public:
     Campaign(const RunTrial& run, CampaignPlan plan, CampaignResult& result)
@@ -61,6 +69,7 @@ private:
                   std::size_t planned);
     void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried,
                   std::size_t planned);
+    void drop_irregular_faults();
     void try_pairs();
     void try_random();
     void confirm_all();
@@ -92,6 +101,7 @@ private:
     std::optional<EffectPlan> effects_;
     /// Faults that run only if the trial of a later kill, or of their retry, does not cover them.
     std::vector<PlannedFault> deferred_;
+    std::set<PlannedFault> at_irregular_steps_;
     std::vector<Sequel> sequels_;
     std::map<std::tuple<Group, Theme, Promise>, Slot> slots_;
     bool is_out_of_time_ = false;
@@ -136,6 +146,7 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
     plan_.on_planned();
     unless_stopped([&] {
         try_singles(singles, others.front().second);
+        drop_irregular_faults();
         if (!has_enough() && plan_.has_starts) {
             result_.starts.planned = starts.size();
             try_each(starts, result_.starts.tried, starts.size());
@@ -199,6 +210,17 @@ void Campaign::try_singles(const std::vector<PlannedFault>& faults, const Record
     for (const PlannedFault& fault : faults) positions.emplace(fault, positions.size());
     std::ranges::sort(result_.tried, {},
                       [&](const Tried& each) { return positions.at(each.fault); });
+}
+
+/// The baselines may all have had a step by chance, such as one of a scheduled job. A fault there
+/// is not owed, as it would not be if one of them had lacked the step.
+void Campaign::drop_irregular_faults() {
+    for (const PlannedFault& fault : at_irregular_steps_) {
+        result_.baseline.irregular.insert(fault.at.name());
+        result_.planned -=
+            std::erase_if(result_.tried, [&](const Tried& each) { return each.fault == fault; });
+        std::erase(result_.whole_plan, fault);
+    }
 }
 
 /// The trial of its cause alone has shown whether there is a failed request to retry, and whether
@@ -396,7 +418,12 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
         if (step.message > 0) result_.recovery_steps.insert(step.name());
     const Outcome outcome = tried.back().outcome;
     // Its only fault never fired, so it was a trial without faults.
-    if (outcome == Outcome::not_reached && trial.then.empty()) check_without_faults({}, record);
+    if (outcome == Outcome::not_reached && trial.then.empty()) {
+        check_without_faults({}, record);
+        if (judge(record, plan_.expected).empty() &&
+            only_lacks(record, trial.fault->at, result_.baseline))
+            at_irregular_steps_.insert(*trial.fault);
+    }
     if (outcome != Outcome::not_reached && outcome != Outcome::undecided)
         note_delays(trial, record);
     const bool can_go_on = outcome == Outcome::as_promised || outcome == Outcome::known;

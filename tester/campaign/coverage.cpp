@@ -19,7 +19,6 @@ using Skipped = RequestHistory::Skipped;
 void list_requests(const CampaignResult& result, const CampaignPlan& plan, const Usage& usage,
                    std::vector<Gap>& gaps) {
     Names steps;
-    for (const Step& step : result.baseline.points.steps) steps.insert({step.command, step.name()});
     const auto add = [&](Names names, std::string_view which, bool limits_result = false) {
         std::erase_if(names, [&](const std::string& name) { return steps.contains(name); });
         if (!names.empty())
@@ -37,6 +36,7 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
                                       listed(skipped[Skipped::repeated])});
     add(result.baseline.irregular, "steps that only some trials have",
         result.calm.application.has_value());
+    for (const Step& step : result.baseline.points.steps) steps.insert({step.command, step.name()});
     if (plan.has_pairs || plan.random > 0)
         steps.insert(result.recovery_steps.begin(), result.recovery_steps.end());
     add(result.recovery_steps, "steps that come only after a fault (use --faults 2)");

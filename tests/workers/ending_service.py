@@ -109,6 +109,23 @@ def upload(key):
     order(key, f"uploaded in {time.monotonic() - began:.3f} s")
 
 
+def step_by_chance(key, later_table=None):
+    """All baselines have the second step, and no trial after the first fault has."""
+    mark = Path("marks/failed")
+    try:
+        order(key)
+    except psycopg.Error:
+        mark.touch()
+        raise
+    if table := later_table if mark.exists() else "quotas":
+        with suppress(psycopg.Error):
+            sql(f"select * from {table}")
+
+
+def renamed_step(key):
+    step_by_chance(key, "accounts")
+
+
 def due_date(key):
     order(key, (datetime.date.today() + datetime.timedelta(30)).strftime("%d %B %Y"))
 

@@ -41,6 +41,16 @@ class Essentials(WithApplication):
 
 
 class Endings(WithApplication):
+    def test_step_that_the_baselines_had_by_chance(self):
+        (self.folder / "marks").mkdir()
+        options = ("--allow-path", "marks", "--exhaustive")
+        texts = ["passed: no violation in 1 trial", "steps that only some trials have: SELECT quotas in api"]
+        self.gives(0, texts, *application("step_by_chance", "request-lost"), *options)
+        (self.folder / "marks/failed").unlink()
+        self.finds(set(), *application("step_by_chance", "request-lost"), *options)
+        (self.folder / "marks/failed").unlink()
+        self.gives(2, ["1 planned fault never fired"], *application("renamed_step", "request-lost"), *options)
+
     def test_counter_that_expires(self):
         found = self.finds({"DIFFERENT"}, *application("usage", "answer-lost"), "--first")
         self.assertIn("value=1998", found["DIFFERENT"]["rows"][0])
