@@ -73,7 +73,10 @@ void RedisWrites::executed(const std::vector<model::redis::wire::ExecutedCommand
             const RedisKey key = {database, name};
             const std::string& command = words.front();
             if (model::redis::wire::is_read_only(command)) {
-                if (command.find("GET") != std::string::npos && known_.contains(key))
+                if (!known_.contains(key)) continue;
+                if (command == "HGET" || command == "HMGET")
+                    uses_[key].read_fields.insert(words.begin() + 2, words.end());
+                else if (command.find("GET") != std::string::npos)
                     uses_[key].is_read = true;
             } else if (changed_data) {
                 written_.insert(key);
@@ -195,10 +198,12 @@ void RedisWrites::compare(const RedisKey& key, RedisValue found) {
     std::ranges::set_symmetric_difference(old.entries, found.entries,
                                           std::inserter(changed, changed.end()));
     // A number that is read and then set to another is a counter too.
-    if (!changed.empty() && std::exchange(use.is_read, false))
-        for (const auto& [entry, text] : changed)
-            if (may_be_a_total(old, entry) && may_be_a_total(found, entry))
-                use.growing_fields.insert(entry);
+    for (const auto& [entry, text] : changed) {
+        const bool was_read = use.read_fields.erase(entry) > 0 || use.is_read;
+        if (was_read && may_be_a_total(old, entry) && may_be_a_total(found, entry))
+            use.growing_fields.insert(entry);
+    }
+    if (!changed.empty()) use.is_read = false;
 
     if (found.expires_at && !old.expires_at)
         changed.insert(found.entries.begin(), found.entries.end());

@@ -37,8 +37,9 @@ private:
     using Values = std::map<RedisKey, RedisValue>;
     /// What the trial has done with a key.
     struct Use {
-        /// Since its last write.
+        /// What was read since its last write: all of it, or some fields of a hash.
         bool is_read = false;
+        std::set<std::string> read_fields;
         bool is_written = false;
         bool is_incremented = false;
         /// Nothing if the key was deleted.

@@ -182,6 +182,17 @@ TEST_P(RedisWritesTest, ANumberThatIsReadAndSetAgainGrows) {
                 ElementsAre("Redis n: key!=n value=2 -> key!=n value=3"));
 }
 
+TEST_P(RedisWritesTest, AFieldGrowsOnlyIfItWasReadItself) {
+    ask({"HSET", "process", "info", "x", "memory", "1", "total", "1"});
+    ask({"EXPIRE", "process", "9"});
+    ask({"HGET", "process", "info"});
+    EXPECT_THAT(ask({"HSET", "process", "memory", "2"}), IsEmpty());
+    ask({"HMGET", "process", "info", "total"});
+    EXPECT_THAT(ask({"HSET", "process", "memory", "3"}), IsEmpty());
+    EXPECT_THAT(ask({"HSET", "process", "total", "2"}),
+                ElementsAre("Redis process: key!=process total=1 -> key!=process total=2"));
+}
+
 TEST_P(RedisWritesTest, AWriteThatIsTakenBackIsReportedInReverse) {
     server->checkpoint();
     ask({"INCR", "n"});
